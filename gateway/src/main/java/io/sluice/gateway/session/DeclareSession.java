@@ -19,6 +19,7 @@ import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.RoutingAccess;
 import io.sluice.tenantmanager.api.TenantView;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the declarations of one session, and brings them to their shards. <em>Confined to:</em> its event loop. */
 final class DeclareSession {
@@ -48,11 +49,7 @@ final class DeclareSession {
         String problem = declare.spec().problem(queue.queue());
         problem = problem == null ? DeadLetterRoute.problem(declare.spec().options()) : problem;
         String denied = RoutingAccess.denied(
-                scope.principal,
-                queue.group(),
-                queue.queue(),
-                QueueOptions.DEFAULT,
-                declare.spec().options().toMap());
+                scope.principal, queue.group(), declare.spec().options().toMap());
         if (!permits(declare.action(), queue)) {
             scope.refuse(
                     id,
@@ -122,7 +119,7 @@ final class DeclareSession {
                 declare.action(),
                 name,
                 declare.conditions(),
-                manages,
+                manages && deniedAnew(declare) == null,
                 presences.senderIn(group.name()),
                 room,
                 declare.spec());
@@ -155,8 +152,20 @@ final class DeclareSession {
                             done.consumers(),
                             done.spec()));
         } else if (event instanceof ShardEvent.Failed failed) {
-            fail(declare, failed.code(), failed.message());
+            String denial = failed.code() == ErrorCode.FORBIDDEN ? deniedAnew(declare) : null;
+            fail(declare, failed.code(), denial == null ? failed.message() : denial);
         }
+    }
+
+    /** Why the key may find a queue with these options, but not make it; or null. */
+    private @Nullable String deniedAnew(Declare declare) {
+        QueueAddress queue = QueueAddress.of(declare.queue());
+        return RoutingAccess.deniedAnew(
+                scope.principal,
+                queue.group(),
+                queue.queue(),
+                QueueOptions.DEFAULT,
+                declare.spec().options());
     }
 
     private void fail(Declare declare, ErrorCode code, String message) {

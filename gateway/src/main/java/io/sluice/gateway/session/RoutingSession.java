@@ -52,12 +52,12 @@ final class RoutingSession {
             QueueAdmin.Caller caller = new QueueAdmin.Caller(scope.principal, scope.peer.remoteHost());
             requests.paced(() -> scope.loop
                     .routing()
-                    .change(caller, request.group(), request.change(), () -> send(request, group))
+                    .change(caller, request.group(), request.change(), onlyRepeats -> send(request, group, onlyRepeats))
                     .onSuccess(answer -> requests.answer(bytes, frame(id, answer))));
         }
     }
 
-    private Future<RoutingDoor.Answer> send(ChangeRouting request, @Nullable GroupView group) {
+    private Future<RoutingDoor.Answer> send(ChangeRouting request, @Nullable GroupView group, boolean onlyRepeats) {
         if (group == null) {
             return Future.succeededFuture(
                     RoutingDoor.Answer.refused(ErrorCode.NOT_FOUND, "there is no queue group " + request.group()));
@@ -68,7 +68,7 @@ final class RoutingSession {
         ShardCall.start(
                 scope.shards,
                 route,
-                new ChangeRoutingCommand(request.change()),
+                ChangeRoutingCommand.of(request.change(), onlyRepeats),
                 ShardCall.FOR_A_WHILE,
                 event -> answer.complete(
                         event instanceof ShardEvent.Failed failed

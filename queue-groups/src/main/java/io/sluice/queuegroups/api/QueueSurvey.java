@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -136,6 +137,11 @@ public record QueueSurvey(
         long mostBytes = options.get(QueueOption.MAX_BYTES);
         long fitting = mostBytes == 0 || bytes <= mostBytes ? messages : (long) ((double) messages * mostBytes / bytes);
         return messages - (mostMessages == 0 ? fitting : Math.min(fitting, mostMessages));
+    }
+
+    /** The name of a local queue that a definition of its own name could not take over. */
+    public static String asideName(String name) {
+        return MappedNames.queue("amq.replaced." + name);
     }
 
     /** Whether a definition takes over the local queue of its name. Stored messages depend on these options. */

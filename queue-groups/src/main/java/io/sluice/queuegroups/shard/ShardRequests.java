@@ -96,7 +96,8 @@ final class ShardRequests {
                 env.log().batchBytes(),
                 env.clocks().steadyMs());
         this.mover = new GroupMover(here, env.groups().moveBytesPerSecond());
-        this.exports = new ShardExports(here, replica.machine(), env.groups().moveBytesPerSecond());
+        this.exports = new ShardExports(
+                here, replica.machine(), env.tenants(), env.groups().moveBytesPerSecond());
     }
 
     void received(Message<Object> message) {

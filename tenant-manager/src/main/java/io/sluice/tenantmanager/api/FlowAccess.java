@@ -18,8 +18,22 @@ public final class FlowAccess {
 
     /** For messages that wait: a redrive, or an undeletion under another name. */
     public static @Nullable String deniedMove(Principal key, String group, String from, String to) {
-        return denied(
-                key, group, from, to, reads(key, group, to), key.permissions().mayPublish(group, to));
+        // A route of its own may have brought its messages to a queue that it owns.
+        boolean writesSource = writes(key, group, from) || owns(key, group, from) && writes(key, group, ANY);
+        String denied = deniedRead(key, group, from, to, reads(key, group, to));
+        return denied != null || !writesSource || key.permissions().mayPublish(group, to)
+                ? denied
+                : deniedWrite(key, group, from, to);
+    }
+
+    /** For messages that leave a queue by a dead-letter exchange that somebody else has set. */
+    public static @Nullable String deniedPush(Principal key, String group, String from) {
+        return deniedRead(key, group, from, ANY, reads(key, group, ANY));
+    }
+
+    /** For messages that the key cannot choose, and so does not write. */
+    public static @Nullable String deniedRead(Principal key, String group, String from, String to) {
+        return deniedRead(key, group, from, to, reads(key, group, to));
     }
 
     /** For a group that returns under another name, with its messages and its routes. */
@@ -27,7 +41,7 @@ public final class FlowAccess {
         Permissions may = key.permissions();
         String subject = "group '" + from + "' cannot become '" + to + "'";
         if (reads(key, to, ANY) && !(may.mayConsume(from, ANY) && may.mayConsume(to, ANY))) {
-            return refusal(key, subject, "read", "consume:" + from + "/* and consume:" + to + "/*");
+            return refusal(key, subject, "read", "consume:" + (may.mayConsume(from, ANY) ? to : from) + "/*");
         }
         return (writes(key, from, ANY) || writes(key, to, ANY)) && !may.mayPublish(to, ANY)
                 ? refusal(key, subject, "write", "publish:" + to + "/*")
@@ -43,19 +57,27 @@ public final class FlowAccess {
     public static @Nullable String deniedRoute(
             Principal key, String group, String from, String to, boolean toExchange) {
         boolean mayWrite = key.permissions().mayPublish(group, to) || owns(key, group, to);
-        return denied(key, group, from, to, reads(key, group, toExchange ? ANY : to), mayWrite);
+        String denied = deniedRead(key, group, from, to, reads(key, group, toExchange ? ANY : to));
+        return denied != null || mayWrite || !writes(key, group, from) ? denied : deniedWrite(key, group, from, to);
     }
 
-    private static @Nullable String denied(
-            Principal key, String group, String from, String to, boolean readsTarget, boolean mayWriteTarget) {
-        String prefix = Partitions.home(group) + "/";
-        String subject = "messages of " + prefix + from + " cannot go to " + prefix + to;
-        if (readsTarget && !key.permissions().mayConsume(group, from)) {
-            return refusal(key, subject, "read", "consume:" + prefix + from);
-        }
-        return writes(key, group, from) && !mayWriteTarget
-                ? refusal(key, subject, "write", "publish:" + prefix + to)
+    private static @Nullable String deniedRead(
+            Principal key, String group, String from, String to, boolean readsTarget) {
+        return readsTarget && !key.permissions().mayConsume(group, from)
+                ? refusal(key, flow(group, from, to), "read", "consume:" + address(group, from))
                 : null;
+    }
+
+    private static String deniedWrite(Principal key, String group, String from, String to) {
+        return refusal(key, flow(group, from, to), "write", "publish:" + address(group, to));
+    }
+
+    private static String flow(String group, String from, String to) {
+        return "messages of " + address(group, from) + " cannot go to " + address(group, to);
+    }
+
+    private static String address(String group, String name) {
+        return Partitions.home(group) + "/" + name;
     }
 
     /** Whether it gets some of the messages there. */
@@ -65,12 +87,11 @@ public final class FlowAccess {
                 || coversTopics(may.consumeTopics(), group, name);
     }
 
-    /** Whether its messages can get there, also by a route of its own. */
+    /** Whether it can put some messages there. */
     private static boolean writes(Principal key, String group, String name) {
         Permissions may = key.permissions();
-        return may.mayPublish(group, name)
-                || coversTopics(may.publishTopics(), group, name)
-                || (name.equals(ANY) || owns(key, group, name)) && may.mayPublishIn(group);
+        return (name.equals(ANY) ? may.mayPublishIn(group) : may.mayPublish(group, name))
+                || coversTopics(may.publishTopics(), group, name);
     }
 
     private static boolean owns(Principal key, String group, String name) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The permissions that exchanges and dead letters need. A permission names an exchange as it names a queue, by its mapped name. */
@@ -29,9 +29,23 @@ public final class RoutingAccess {
     private static final List<QueueOption<?>> ROUTE =
             List.of(QueueOption.DEAD_LETTER_QUEUE, QueueOption.DEAD_LETTER_EXCHANGE, QueueOption.DEAD_LETTER_KEY);
 
-    /** What can make dead letters of messages that no consumer has failed. */
-    private static final List<QueueOption<?>> PRESSURE =
-            List.of(QueueOption.OVERFLOW, QueueOption.MAX_MESSAGES, QueueOption.MAX_BYTES, QueueOption.TTL_MS);
+    /** What makes dead letters of messages that no consumer has failed. */
+    private static final List<QueueOption<?>> PRESSURE = List.of(
+            QueueOption.OVERFLOW,
+            QueueOption.MAX_MESSAGES,
+            QueueOption.MAX_BYTES,
+            QueueOption.TTL_MS,
+            QueueOption.ACK_TIMEOUT_MS,
+            QueueOption.PAUSED);
+
+    /** The same in a policy. */
+    private static final List<PolicyKey> POLICY_PRESSURE = List.of(
+            PolicyKey.OVERFLOW,
+            PolicyKey.MAX_LENGTH,
+            PolicyKey.MAX_LENGTH_BYTES,
+            PolicyKey.MESSAGE_TTL,
+            PolicyKey.CONSUMER_TIMEOUT,
+            PolicyKey.DELIVERY_LIMIT);
 
     private RoutingAccess() {}
 
@@ -46,14 +60,7 @@ public final class RoutingAccess {
         if (change instanceof RoutingChange.DeclareExchange declare) {
             String alternate = declare.exchange().alternate();
             String denied = manage(key, group, declare.exchange().name());
-            if (denied != null || alternate.isEmpty()) {
-                return denied;
-            }
-            denied = passOn(key, group, alternate, "");
-            return denied != null
-                    ? denied
-                    : throughExchange(
-                            key, group, MappedNames.queue(declare.exchange().name()), alternate, "");
+            return denied != null || alternate.isEmpty() ? denied : passOn(key, group, alternate, "");
         }
         if (change instanceof RoutingChange.DeleteExchange delete) {
             return manage(key, group, delete.name());
@@ -66,13 +73,27 @@ public final class RoutingAccess {
         BindingSpec binding =
                 change instanceof RoutingChange.Bind bind ? bind.binding() : ((RoutingChange.Unbind) change).binding();
         String source = MappedNames.queue(binding.source());
-        String denied = key.permissions().mayConsume(group, source)
+        return key.permissions().mayConsume(group, source)
                 ? manage(key, group, binding.destination())
                 : needs(key, "consume", group, source);
-        return denied != null || change instanceof RoutingChange.Unbind
-                ? denied
-                : FlowAccess.deniedRoute(
-                        key, group, source, MappedNames.queue(binding.destination()), binding.toExchange());
+    }
+
+    /** Why the key may only repeat this exchange or binding, and not make it; or null. See {@link FlowAccess}. */
+    public static @Nullable String deniedAnew(Principal key, String group, RoutingChange change) {
+        if (change instanceof RoutingChange.DeclareExchange declare
+                && !declare.exchange().alternate().isEmpty()) {
+            ExchangeSpec exchange = declare.exchange();
+            return throughExchange(key, group, MappedNames.queue(exchange.name()), exchange.alternate(), "");
+        } else if (change instanceof RoutingChange.Bind bind) {
+            BindingSpec binding = bind.binding();
+            return FlowAccess.deniedRoute(
+                    key,
+                    group,
+                    MappedNames.queue(binding.source()),
+                    MappedNames.queue(binding.destination()),
+                    binding.toExchange());
+        }
+        return null;
     }
 
     /** A policy may come to hold for any queue or exchange. A dead-letter key alone may meet the default exchange. */
@@ -82,42 +103,80 @@ public final class RoutingAccess {
         String denied = exchange == null && routingKey == null
                 ? null
                 : throughExchange(key, group, ANY, Objects.toString(exchange, ""), Objects.toString(routingKey, ""));
+        if (denied == null
+                && POLICY_PRESSURE.stream().anyMatch(each -> policy.definition().containsKey(each.label()))) {
+            denied = FlowAccess.deniedPush(key, group, ANY);
+        }
         return denied != null || policy.alternate().isEmpty()
                 ? denied
                 : throughExchange(key, group, ANY, policy.alternate(), "");
     }
 
     /**
-     * Why the key may not set these options of a queue that it manages, or null.
+     * Why the key may not name these options for a queue that it manages, or null.
      *
-     * @param before the options that the queue has
      * @param named by label. A dead-letter key alone is judged as if the queue had the default exchange.
      */
-    public static @Nullable String denied(
-            Principal key, String group, String queue, QueueOptions before, Map<String, ?> named) {
+    public static @Nullable String denied(Principal key, String group, Map<String, ?> named) {
         Object exchange = named.get(QueueOption.DEAD_LETTER_EXCHANGE.label());
         Object routingKey = named.get(QueueOption.DEAD_LETTER_KEY.label());
         String deadLetters = Objects.toString(named.get(QueueOption.DEAD_LETTER_QUEUE.label()), "");
         String denied = "".equals(exchange) || exchange == null && routingKey == null
                 ? null
                 : passOn(key, group, Objects.toString(exchange, ""), Objects.toString(routingKey, ""));
-        denied = denied != null || deadLetters.isEmpty() ? denied : manage(key, group, deadLetters);
-        return denied != null ? denied : ofDeadLetters(key, group, queue, before, before.with(named));
+        return denied != null || deadLetters.isEmpty() ? denied : manage(key, group, deadLetters);
     }
 
-    /** A route that another one has set is not this key's doing, unless the key pushes messages into it. */
-    private static @Nullable String ofDeadLetters(
+    /**
+     * Why the key may not change the options of a queue so, or null. A route that somebody else has set is not this key's
+     * doing, unless the key pushes messages into it.
+     */
+    public static @Nullable String deniedAnew(
             Principal key, String group, String queue, QueueOptions before, QueueOptions after) {
         String exchange = after.get(QueueOption.DEAD_LETTER_EXCHANGE);
         String deadLetters = after.get(QueueOption.DEAD_LETTER_QUEUE);
-        boolean pushes = !exchange.isEmpty() || after.get(QueueOption.OVERFLOW) == OverflowPolicy.DEAD_LETTER;
-        Predicate<QueueOption<?>> changes = option -> !before.get(option).equals(after.get(option));
-        if (ROUTE.stream().noneMatch(changes) && !(pushes && PRESSURE.stream().anyMatch(changes))) {
+        boolean pushes = presses(before, after)
+                && (!exchange.isEmpty()
+                        || after.get(QueueOption.OVERFLOW) == OverflowPolicy.DEAD_LETTER
+                        || after.get(QueueOption.ACK_TIMEOUT_MS) > 0);
+        if (!pushes && !failsSooner(before, after) && !differ(ROUTE, before, after)) {
             return null;
         } else if (!exchange.isEmpty()) {
             return throughExchange(key, group, queue, exchange, after.get(QueueOption.DEAD_LETTER_KEY));
         }
         return deadLetters.isEmpty() ? null : FlowAccess.deniedRoute(key, group, queue, deadLetters, false);
+    }
+
+    /** Whether the change can make a queue give up messages that wait, or that consumers hold. */
+    public static boolean presses(QueueOptions before, QueueOptions after) {
+        return differ(PRESSURE, before, after)
+                && Stream.of(
+                                QueueOption.MAX_MESSAGES,
+                                QueueOption.MAX_BYTES,
+                                QueueOption.TTL_MS,
+                                QueueOption.ACK_TIMEOUT_MS)
+                        .anyMatch(limit -> after.get(limit) > 0);
+    }
+
+    /** Why the key may not send more of an existing queue's messages to the group's own dead-letter queue, or null. */
+    public static @Nullable String deniedPoison(
+            Principal key, String group, String queue, QueueOptions before, QueueOptions after) {
+        boolean sendsMore = differ(List.of(QueueOption.POISON, QueueOption.ACK_TIMEOUT_MS), before, after)
+                || failsSooner(before, after)
+                || differ(ROUTE, before, after);
+        boolean hasOwnRoute = !after.get(QueueOption.DEAD_LETTER_QUEUE).isEmpty()
+                || !after.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty();
+        return sendsMore && !hasOwnRoute
+                ? FlowAccess.deniedRead(key, group, queue, QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
+                : null;
+    }
+
+    private static boolean failsSooner(QueueOptions before, QueueOptions after) {
+        return after.get(QueueOption.MAX_DELIVERIES) < before.get(QueueOption.MAX_DELIVERIES);
+    }
+
+    private static boolean differ(List<QueueOption<?>> options, QueueOptions before, QueueOptions after) {
+        return options.stream().anyMatch(option -> !before.get(option).equals(after.get(option)));
     }
 
     private static @Nullable String throughExchange(

@@ -3,7 +3,6 @@ package io.sluice.tenantmanager.api;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.RoutingChange;
 import io.vertx.core.Future;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,22 @@ public interface RoutingDoor {
      *
      * @param send called before this method returns, unless the key lacks a permission
      */
-    Future<Answer> change(QueueAdmin.Caller caller, String group, RoutingChange change, Supplier<Future<Answer>> send);
+    Future<Answer> change(QueueAdmin.Caller caller, String group, RoutingChange change, Sender send);
+
+    /** Brings one change to its shard. */
+    @FunctionalInterface
+    interface Sender {
+        /** @param onlyRepeats whether the shard is to refuse it as {@code QUOTA_EXCEEDED} if it would make something */
+        Future<Answer> send(boolean onlyRepeats);
+
+        /** A key may repeat a route that it may not make. @param denial why it may not, or null */
+        default Future<Answer> sendUnless(@Nullable String denial) {
+            return send(denial != null)
+                    .map(answer -> denial != null && answer.refusal() == ErrorCode.QUOTA_EXCEEDED
+                            ? Answer.refused(ErrorCode.FORBIDDEN, denial)
+                            : answer);
+        }
+    }
 
     /**
      * What became of a change.

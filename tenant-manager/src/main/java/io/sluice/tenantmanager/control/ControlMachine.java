@@ -119,16 +119,16 @@ public final class ControlMachine {
 
     /** What the command would do now; changes nothing. */
     public ControlResult preview(ControlCommand command) {
-        return preview(command, null);
+        return preview(command, null, "");
     }
 
     /** The same, with the bounds that also count what clients have made. */
-    public ControlResult preview(ControlCommand command, @Nullable ClientMade clientMade) {
+    public ControlResult preview(ControlCommand command, @Nullable ClientMade clientMade, String who) {
         Refused newer = refuseNewer(command);
         if (newer != null) {
             return newer;
         }
-        ChangeSet pending = new ChangeSet(state, 0, state.counters().timeMs(), "");
+        ChangeSet pending = new ChangeSet(state, 0, state.counters().timeMs(), who);
         Refused refused = decide(pending, command, clientMade);
         return refused != null ? refused : pending.done();
     }
@@ -139,7 +139,7 @@ public final class ControlMachine {
             return LimitRuleChanges.decide(pending, limits);
         }
         Refused refused = decideTenant(pending, command);
-        if (refused == null && clientMade != null && pending.tenant != null) {
+        if (refused == null && clientMade != null && pending.tenant != null && !pending.passesQuotas(command)) {
             refused = clientMade.check(pending.state(), pending.tenant);
         }
         return refused != null ? refused : LimitRuleChanges.follow(pending, command);

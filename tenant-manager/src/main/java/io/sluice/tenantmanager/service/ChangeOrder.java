@@ -14,15 +14,24 @@ import org.jspecify.annotations.Nullable;
 /** A change that has yet to pass {@link ChangeRequests#perform}. Nothing else may call its functions. */
 public sealed interface ChangeOrder {
     static ChangeOrder of(ControlCommand command) {
-        return new Logged(command, null);
+        return new Logged(command, null, false);
+    }
+
+    /** Defines a local queue with the options that it has. That sets no route, and harms no other queue. */
+    static ChangeOrder restating(ControlCommand.PutQueue local) {
+        return new Logged(local, null, true);
     }
 
     /**
      * A change that the control log decides and records.
      *
      * @param atShards what follows once it is logged; null if the control shard's own tasks do all
+     * @param restates see {@link #restating}
      */
-    record Logged(ControlCommand command, @Nullable BiFunction<Done, Requester, Future<ControlResult>> atShards)
+    record Logged(
+            ControlCommand command,
+            @Nullable BiFunction<Done, Requester, Future<ControlResult>> atShards,
+            boolean restates)
             implements ChangeOrder {}
 
     /**

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.api.FlowAccess;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.RoutingAccess;
@@ -30,8 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which commands a tenant's key may log. A command that is not named here is for operators alone. Safe for any thread.
+ *
+ * @param force whether a definition may rename the local queue of its name
  */
-record ChangePermissions(ControlState state) {
+record ChangePermissions(ControlState state, boolean force) {
     private static final String ALL = "*";
 
     /** @param key null for an operator */
@@ -84,25 +87,29 @@ record ChangePermissions(ControlState state) {
                 && put.limits().equals(LimitPatch.NOTHING);
     }
 
-    private static @Nullable String ofGroup(Principal key, TenantRecord tenant, GroupSpec group) {
+    private @Nullable String ofGroup(Principal key, TenantRecord tenant, GroupSpec group) {
         String denied = manage(key, group.name(), ALL);
         return denied != null
                 ? denied
                 : first(group.queues().stream().map(queue -> ofQueue(key, tenant, group.name(), queue)));
     }
 
-    private static @Nullable String ofQueue(Principal key, TenantRecord tenant, String group, QueueSpec spec) {
+    private @Nullable String ofQueue(Principal key, TenantRecord tenant, String group, QueueSpec spec) {
         GroupRecord home = tenant.groups().get(group);
         QueueRecord before = home == null ? null : home.queues().get(spec.name());
-        String denied = manage(key, group, spec.name());
-        return denied != null
-                ? denied
-                : RoutingAccess.denied(
-                        key,
-                        group,
-                        spec.name(),
-                        before == null ? QueueOptions.DEFAULT : before.options(),
-                        spec.options());
+        QueueOptions options = before == null ? QueueOptions.DEFAULT : before.options();
+        QueueOptions after = options.with(spec.options());
+        return first(Stream.of(
+                manage(key, group, spec.name()),
+                RoutingAccess.denied(key, group, spec.options()),
+                RoutingAccess.deniedAnew(key, group, spec.name(), options, after),
+                before == null
+                        ? ofNamesake(key, group, spec.name())
+                        : RoutingAccess.deniedPoison(key, group, spec.name(), options, after)));
+    }
+
+    private @Nullable String ofNamesake(Principal key, String group, String name) {
+        return force ? FlowAccess.deniedRead(key, group, name, QueueSurvey.asideName(name)) : null;
     }
 
     private @Nullable Refused ofItems(
@@ -120,20 +127,22 @@ record ChangePermissions(ControlState state) {
     }
 
     /** Under another name, its messages and its routes come under other permissions. */
-    private static @Nullable String ofReturn(
+    private @Nullable String ofReturn(
             Principal key, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem to) {
         String group = tenant.present(item.home()).name();
-        String denied =
-                first(Stream.of(ofItem(key, tenant, item), manage(key, to.group(), item.isGroup() ? ALL : to.queue())));
+        String denied = first(Stream.of(
+                ofItem(key, tenant, item),
+                manage(key, to.group(), item.isGroup() ? ALL : to.queue()),
+                item.isGroup() ? null : ofNamesake(key, group, to.queue())));
         if (denied != null || group.equals(to.group()) && item.queue().equals(to.queue())) {
             return denied;
         } else if (item.isGroup()) {
             return FlowAccess.deniedGroupMove(key, group, to.group());
         }
-        Map<String, Object> options = item.queueIn(item.home()).options().toMap();
+        QueueOptions options = item.queueIn(item.home()).options();
         return first(Stream.of(
                 FlowAccess.deniedMove(key, group, item.queue(), to.queue()),
-                RoutingAccess.denied(key, group, to.queue(), QueueOptions.DEFAULT, options)));
+                RoutingAccess.deniedAnew(key, group, to.queue(), QueueOptions.DEFAULT, options)));
     }
 
     private @Nullable String ofLogins(Principal key, TenantRecord tenant, ControlCommand command) {

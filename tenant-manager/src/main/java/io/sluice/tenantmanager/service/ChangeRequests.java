@@ -34,7 +34,7 @@ public final class ChangeRequests {
     private static final Forecast NOT_ASKED = new Forecast(Consequences.NO_DEFINITION, List.of());
 
     private final ControlService control;
-    private final ChangePermissions permissions;
+    private final PolicyRoutes routes;
     private final DeclaredFilters filters;
     private final PartitionPolicies policies;
     private final ReturnQuotas returns;
@@ -45,7 +45,7 @@ public final class ChangeRequests {
     /** @param storedBytes of the tenant with that id, as last reported */
     public ChangeRequests(Vertx vertx, ControlService control, DataShards shards, LongUnaryOperator storedBytes) {
         this.control = control;
-        this.permissions = new ChangePermissions(control.state());
+        this.routes = new PolicyRoutes(control, shards);
         this.filters = new DeclaredFilters(control, shards);
         this.policies = new PartitionPolicies(control, shards);
         this.returns = new ReturnQuotas(vertx, control, shards, storedBytes);
@@ -99,8 +99,14 @@ public final class ChangeRequests {
             return Future.succeededFuture(Optional.ofNullable(denied != null ? denied : direct.invalid()));
         }
         ControlCommand command = ((ChangeOrder.Logged) order).command();
+        if (restates(order) && command instanceof ControlCommand.PutQueue put) {
+            return Future.succeededFuture(Optional.ofNullable(
+                    requester.refuse(put.group(), put.queue().name())));
+        }
+        ChangePermissions permissions = new ChangePermissions(control.state(), requester.force());
         List<Supplier<Future<Optional<Refused>>>> checks = List.of(
                 () -> Future.succeededFuture(Optional.ofNullable(permissions.refuse(command, requester.key()))),
+                () -> routes.check(command, requester),
                 () -> filters.check(command, requester),
                 () -> policies.check(command, requester),
                 () -> returns.check(command, requester));
@@ -119,7 +125,7 @@ public final class ChangeRequests {
         }
         ControlCommand command = ((ChangeOrder.Logged) order).command();
         // Only a definition drops messages that its request does not name.
-        boolean wanted = terms.counts() || NamedQueues.of(command).findAny().isPresent();
+        boolean wanted = terms.counts() || NamedQueues.of(command).findAny().isPresent() && !restates(order);
         return terms.dryRun() || wanted && consequences.mayDrop(command)
                 ? step(command, () -> consequences.of(command, requester))
                 : Future.succeededFuture(NOT_ASKED);
@@ -134,23 +140,24 @@ public final class ChangeRequests {
             return Future.succeededFuture(Outcome.unmade(refusal.get(), List.of()));
         } else if (terms.dryRun()) {
             return Future.succeededFuture(Outcome.unmade(forecast.result(), forecast.consequences()));
-        } else if (isPurge(order) && forecast.countedNothing()) {
-            // In the log it would displace an audit record.
-            return Future.succeededFuture(new Outcome(forecast.result(), forecast.consequences(), true, List.of(), 0));
         }
         return order instanceof ChangeOrder.Direct direct
                 ? make(direct, requester, forecast.consequences())
-                : log((ChangeOrder.Logged) order, requester, terms, forecast.consequences());
+                : log((ChangeOrder.Logged) order, requester, terms, forecast);
     }
 
-    private static boolean isPurge(ChangeOrder order) {
-        return order instanceof ChangeOrder.Logged logged
-                && (logged.command() instanceof ControlCommand.PurgeQueue
-                        || logged.command() instanceof ControlCommand.DropSubscription drop && !drop.delete());
+    private static boolean restates(ChangeOrder order) {
+        return order instanceof ChangeOrder.Logged logged && logged.restates();
+    }
+
+    private static boolean isPurge(ControlCommand command) {
+        return command instanceof ControlCommand.PurgeQueue
+                || command instanceof ControlCommand.DropSubscription drop && !drop.delete();
     }
 
     private static boolean onlyMakes(ChangeOrder order) {
         return order instanceof ChangeOrder.Logged logged
+                && !logged.restates()
                 && logged.command() instanceof ControlCommand.PutQueue put
                 && put.mode() == ControlCommand.PutQueue.Mode.CREATE;
     }
@@ -168,20 +175,24 @@ public final class ChangeRequests {
         });
     }
 
-    private Future<Outcome> log(
-            ChangeOrder.Logged order, Requester requester, ChangeTerms terms, List<Consequence> told) {
+    private Future<Outcome> log(ChangeOrder.Logged order, Requester requester, ChangeTerms terms, Forecast forecast) {
         ControlCommand command = order.command();
+        List<Consequence> told = forecast.consequences();
         BiFunction<Done, Requester, Future<ControlResult>> atShards = order.atShards();
-        return inShards.before(command)
-                .compose(ready -> step(command, () -> control.propose(command, requester.who(), requester.from())))
-                .compose(result -> {
-                    if (!(result instanceof Done done) || isPlacing(command) || terms.waitMs() == 0) {
-                        return Future.succeededFuture(Outcome.unmade(result, told));
-                    }
-                    return atShards != null
-                            ? atShards.apply(done, requester).map(last -> new Outcome(last, told, true, List.of(), 0))
-                            : inForce(done, told, terms.waitMs());
-                });
+        // A purge is logged only for its audit record. One that finds nothing must displace none.
+        Future<ControlResult> decided = isPurge(command) && forecast.countedNothing()
+                ? Future.succeededFuture(forecast.result())
+                : inShards.before(command)
+                        .compose(ready ->
+                                step(command, () -> control.propose(command, requester.who(), requester.from())));
+        return decided.compose(result -> {
+            if (!(result instanceof Done done) || isPlacing(command) || terms.waitMs() == 0) {
+                return Future.succeededFuture(Outcome.unmade(result, told));
+            }
+            return atShards != null
+                    ? atShards.apply(done, requester).map(last -> new Outcome(last, told, true, List.of(), 0))
+                    : inForce(done, told, terms.waitMs());
+        });
     }
 
     private Future<Outcome> inForce(Done done, List<Consequence> told, long waitMs) {

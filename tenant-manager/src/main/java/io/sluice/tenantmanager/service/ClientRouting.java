@@ -2,22 +2,20 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.frame.FrameType.Sender;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.function.Supplier;
 
 /** Takes the exchanges and bindings of clients through {@link ChangeRequests}. Safe for any thread. */
 public record ClientRouting(ChangeRequests changes) implements RoutingDoor {
     @Override
-    public Future<Answer> change(
-            QueueAdmin.Caller caller, String group, RoutingChange change, Supplier<Future<Answer>> send) {
+    public Future<Answer> change(QueueAdmin.Caller caller, String group, RoutingChange change, Sender send) {
         Promise<Answer> ofShard = Promise.promise();
-        ChangeOrder order = changes.inShards()
-                .routing()
-                .ofClient(caller.key().tenant(), group, change, () -> send.get().andThen(ofShard));
+        ChangeOrder order =
+                changes.inShards().routing().ofClient(caller.key().tenant(), group, change, send, ofShard::complete);
         return changes.perform(order, new Requester(caller.key(), caller.from()), ChangeTerms.UNTOLD)
                 .compose(outcome -> outcome.result() instanceof ControlResult.Refused denied
                         ? Future.succeededFuture(Answer.refused(ErrorCode.FORBIDDEN, denied.message()))

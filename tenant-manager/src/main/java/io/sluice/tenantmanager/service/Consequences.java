@@ -59,7 +59,7 @@ final class Consequences {
 
     /** What the command would do now. */
     Future<Forecast> of(ControlCommand command, Requester requester) {
-        ControlResult result = control.preview(command);
+        ControlResult result = control.preview(command, requester.who());
         if (command instanceof OffboardingCommand.PurgeTenant purge) {
             return Future.succeededFuture(new Forecast(result, List.of(DeletionQuestions.purgedTenant(purge))));
         }

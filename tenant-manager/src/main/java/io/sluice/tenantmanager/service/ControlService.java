@@ -189,8 +189,13 @@ public final class ControlService implements AutoCloseable {
 
     /** What the command would do now; changes nothing. */
     public ControlResult preview(ControlCommand command) {
+        return preview(command, "");
+    }
+
+    /** The same for that author. */
+    ControlResult preview(ControlCommand command, String who) {
         ControlResult.Refused full = heap.growth(command).refused();
-        return full != null ? full : machine.preview(command, ClientMade.of(command, state, shards));
+        return full != null ? full : machine.preview(command, ClientMade.of(command, state, shards), who);
     }
 
     /** {@link #propose} for what the nodes decide by themselves. A request passes {@link ChangeRequests} instead. */

@@ -39,8 +39,8 @@ public record Forecast(ControlResult result, List<Consequence> consequences) {
                 .findFirst()
                 .map(each -> Refused.conflict(
                         LOCAL_NAMESAKE,
-                        "a local queue has this name, and making the queue would harm it (" + each.what()
-                                + "): take another name, or delete the local queue first"));
+                        "a local queue has this name, and would lose messages, options or clients:"
+                                + " take another name, or delete the local queue first"));
     }
 
     private static Refused refusal(Consequence cause, boolean toKeepMessages) {

@@ -184,7 +184,7 @@ record OptionQuestions(Surveys surveys) {
                     : "a definition keeps them from format 4 on, if it has the same form, keySyntax and orderBy";
             if (local.messages() > 0 && surveys.state().has(FormatFeature.GUARDED_CHANGES)) {
                 return List.of(Consequence.risk(subject + "renames the local queue of that name, with "
-                        + several(local.messages(), "message") + ", to amq.replaced." + local.name()
+                        + several(local.messages(), "message") + ", to " + QueueSurvey.asideName(local.name())
                         + ", where they stay for 7 days; its bindings and consumers end; " + remedy));
             }
             return List.of(Consequence.loss(subject + "deletes " + held + "; " + remedy, local.messages())

@@ -6,8 +6,8 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.RoutingChange;
-import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
+import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.RoutingAccess;
 import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.control.command.ControlCommand.Note;
@@ -19,9 +19,8 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.ChangeOrder.Direct;
 import io.sluice.tenantmanager.service.ChangeOrder.Made;
 import io.sluice.tenantmanager.spi.DataShards;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the orders that change exchanges, bindings and policies. Safe for any thread. */
@@ -40,27 +39,49 @@ public final class RoutingChanges {
     public ChangeOrder of(TenantRecord tenant, GroupRecord group, RoutingChange change) {
         String invalid = invalid(group, change);
         return new Direct(
-                note(tenant.name(), group.name(), change),
+                // An invalid policy has no view.
+                invalid == null
+                        ? note(tenant.name(), group.name(), change)
+                        : new Note(action(change), tenant.name(), ""),
                 key -> RoutingAccess.denied(key, group.name(), change),
                 invalid == null ? null : Refused.invalid("", invalid),
                 requester -> consequences.ofRouting(group, change, requester),
-                ShardChanges.answered(group, () -> {
-                    ShardCommand command = new ChangeRoutingCommand(change).forGroup(tenant.id(), group.id());
-                    return PartitionCalls.inTime(group, shards.changeRouting(group.shard(), command))
-                            .map(RoutingChanges::made);
-                }));
+                requester -> {
+                    RoutingDoor.Sender sender = onlyRepeats -> PartitionCalls.inTime(
+                            group,
+                            shards.changeRouting(
+                                    group.shard(),
+                                    ChangeRoutingCommand.of(change, onlyRepeats).forGroup(tenant.id(), group.id())));
+                    String denial = deniedAnew(requester, group.name(), change);
+                    return sender.sendUnless(denial)
+                            .map(answer -> denial != null && denial.equals(answer.message())
+                                    ? Made.of(new Refused(Reason.FORBIDDEN, "", denial))
+                                    : made(answer))
+                            .otherwise(failure -> Made.of(requester.unanswered(group, failure)));
+                });
     }
 
-    /** For a client, whose gateway sends the command and tells it the shard's answer. */
-    ChangeOrder ofClient(String tenant, String group, RoutingChange change, Supplier<Future<RoutingDoor.Answer>> send) {
+    /** For a client, whose gateway sends the command. @param told gets the shard's answer */
+    ChangeOrder ofClient(
+            String tenant,
+            String group,
+            RoutingChange change,
+            RoutingDoor.Sender sender,
+            Consumer<RoutingDoor.Answer> told) {
         return new Direct(
                 note(tenant, group, change),
                 key -> RoutingAccess.denied(key, group, change),
                 null,
                 null,
-                requester -> send.get()
+                requester -> sender.sendUnless(deniedAnew(requester, group, change))
+                        .onSuccess(told::accept)
                         .map(answer ->
                                 answer.changed() && lasts(tenant, group, change) ? Made.CHANGED : Made.UNRECORDED));
+    }
+
+    private static @Nullable String deniedAnew(Requester requester, String group, RoutingChange change) {
+        Principal key = requester.key();
+        return key == null ? null : RoutingAccess.deniedAnew(key, group, change);
     }
 
     /**

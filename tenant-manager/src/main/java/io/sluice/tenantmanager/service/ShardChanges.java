@@ -133,18 +133,23 @@ public final class ShardChanges {
             String group,
             String queue,
             BiFunction<Done, QueuePart, Future<ControlResult>> atShard) {
-        return new ChangeOrder.Logged(command, (done, requester) -> {
-            List<QueuePart> parts = Objects.requireNonNull(done.tenant()).parts(group, queue);
-            Function<QueuePart, Future<ControlResult>> call = part -> atShard.apply(done, part);
-            // Partition 0 comes first: it forwards messages, and tells new consumers which subscriptions exist.
-            return PartitionCalls.each(parts.subList(0, 1), call)
-                    .compose(first -> PartitionCalls.each(parts.subList(1, parts.size()), call)
-                            .map(others -> others.stream()
-                                    .filter(Done.class::isInstance)
-                                    .findAny()
-                                    .orElse(first.get(0))))
-                    .otherwise(failure -> requester.unanswered(parts.get(0).group(), failure));
-        });
+        return new ChangeOrder.Logged(
+                command,
+                (done, requester) -> {
+                    List<QueuePart> parts =
+                            Objects.requireNonNull(done.tenant()).parts(group, queue);
+                    Function<QueuePart, Future<ControlResult>> call = part -> atShard.apply(done, part);
+                    // Partition 0 comes first: it forwards messages, and tells new consumers which subscriptions exist.
+                    return PartitionCalls.each(parts.subList(0, 1), call)
+                            .compose(first -> PartitionCalls.each(parts.subList(1, parts.size()), call)
+                                    .map(others -> others.stream()
+                                            .filter(Done.class::isInstance)
+                                            .findAny()
+                                            .orElse(first.get(0))))
+                            .otherwise(
+                                    failure -> requester.unanswered(parts.get(0).group(), failure));
+                },
+                false);
     }
 
     /** Pauses or resumes a subscription. @param parts all partitions of its queue, or one */

@@ -37,21 +37,20 @@ class FlowAccessTest {
         "publish:g/a, publish:g/b, publish:g/b",
         "consume:g/* publish:g/a, publish:g/b, -",
         // It could first route its own messages from c to a.
-        "consume:g/a publish:g/c, publish:g/b, publish:g/b",
+        "consume:g/a publish:g/c, publish:g/b, -",
         "consume:h/* publish:h/*, -, -"
     })
     void aKeyGainsNothingBySendingMessagesFromAToB(String permissions, String forMove, String forRoute) {
         Principal key = key(permissions);
         assertThat(needed(FlowAccess.deniedMove(key, "g", "a", "b"))).isEqualTo(forMove);
-        assertThat(needed(RoutingAccess.denied(key, "g", "a", QueueOptions.DEFAULT, Map.of("deadLetterQueue", "b"))))
+        assertThat(change(key, Map.of(), Map.of("deadLetterQueue", "b"))).isEqualTo(forRoute);
+        assertThat(change(key, Map.of(), Map.of("deadLetterExchange", ExchangeSpec.DEFAULT_NAME, "deadLetterKey", "b")))
                 .isEqualTo(forRoute);
-        assertThat(needed(RoutingAccess.denied(
-                        key,
-                        "g",
-                        "a",
-                        QueueOptions.DEFAULT,
-                        Map.of("deadLetterExchange", ExchangeSpec.DEFAULT_NAME, "deadLetterKey", "b"))))
-                .isEqualTo(forRoute);
+    }
+
+    private static String change(Principal key, Map<String, ?> had, Map<String, ?> named) {
+        QueueOptions before = QueueOptions.DEFAULT.with(had);
+        return needed(RoutingAccess.deniedAnew(key, "g", "a", before, before.with(named)));
     }
 
     @ParameterizedTest
@@ -59,8 +58,8 @@ class FlowAccessTest {
         "manage:keys, -",
         "consume:*/* publish:*/*, -",
         "consume:g/*, -",
-        "consume:h/*, consume:g/* and consume:h/*",
-        "consume:g/* consume:h/mine, consume:g/* and consume:h/*",
+        "consume:h/*, consume:g/*",
+        "consume:g/* consume:h/mine, consume:h/*",
         "publish:g/mine, publish:h/*"
     })
     void norByRenamingAGroup(String permissions, String needed) {
@@ -71,12 +70,12 @@ class FlowAccessTest {
     @Test
     void anExchangeMayLeadToAnyQueueThatTheKeyReads() {
         Principal key = key("consume:g/mine");
-        assertThat(needed(RoutingAccess.denied(key, "g", "a", QueueOptions.DEFAULT, Map.of("deadLetterExchange", "x"))))
-                .isEqualTo("consume:g/a");
+        assertThat(change(key, Map.of(), Map.of("deadLetterExchange", "x"))).isEqualTo("consume:g/a");
         ExchangeSpec alternate = new ExchangeSpec("a", ExchangeType.DIRECT, true, false, false, "x", Map.of());
-        assertThat(needed(RoutingAccess.denied(key, "g", new RoutingChange.DeclareExchange(alternate))))
+        assertThat(needed(RoutingAccess.deniedAnew(key, "g", new RoutingChange.DeclareExchange(alternate))))
                 .isEqualTo("consume:g/a");
-        for (String what : List.of("dead-letter-exchange", "dead-letter-routing-key", "alternate-exchange")) {
+        for (String what :
+                List.of("dead-letter-exchange", "dead-letter-routing-key", "alternate-exchange", "message-ttl")) {
             RoutingChange policy = new RoutingChange.PutPolicy(PolicySpec.of("p", "", "all", 0, Map.of(what, "mine")));
             assertThat(needed(RoutingAccess.denied(key, "g", policy))).isEqualTo("consume:g/*");
             assertThat(RoutingAccess.denied(key("consume:g/*"), "g", policy)).isNull();
@@ -86,20 +85,24 @@ class FlowAccessTest {
     @Test
     void aPublisherBindsOnlyQueuesThatItMayWriteOrConsumes() {
         RoutingChange bind = new RoutingChange.Bind(BindingSpec.of("x", "b", ""));
-        assertThat(needed(RoutingAccess.denied(key("publish:g/x consume:g/x"), "g", bind)))
+        assertThat(needed(RoutingAccess.deniedAnew(key("publish:g/x consume:g/x"), "g", bind)))
                 .isEqualTo("publish:g/b");
-        assertThat(RoutingAccess.denied(key("publish:g/x consume:g/*"), "g", bind))
+        assertThat(RoutingAccess.deniedAnew(key("publish:g/x consume:g/*"), "g", bind))
                 .isNull();
     }
 
     @Test
     void aReaderOfDeadLettersKeepsTheirRouteButPushesNothingIntoIt() {
         Principal key = key("consume:g/b");
-        QueueOptions routed = QueueOptions.DEFAULT.with(Map.of("deadLetterQueue", "b"));
-        assertThat(RoutingAccess.denied(key, "g", "a", routed, Map.of("deadLetterQueue", "b", "maxMessages", 9L)))
-                .isNull();
-        assertThat(needed(RoutingAccess.denied(key, "g", "a", routed, Map.of("overflow", "dead-letter"))))
-                .isEqualTo("consume:g/a");
+        Map<String, ?> routed = Map.of("deadLetterQueue", "b", "maxMessages", 9L);
+        assertThat(change(key, routed, Map.of("deadLetterQueue", "b", "maxMessages", 5L, "paused", true)))
+                .isEqualTo("-");
+        assertThat(List.of(
+                        change(key, routed, Map.of("overflow", "dead-letter")),
+                        change(key, routed, Map.of("ackTimeoutMs", 1L)),
+                        change(key, routed, Map.of("maxDeliveries", 1L)),
+                        change(key, Map.of("deadLetterExchange", "x", "ttlMs", 9L), Map.of("paused", true))))
+                .containsOnly("consume:g/a");
     }
 
     @Test

@@ -117,6 +117,13 @@ class ChangeGuardsIT {
                         "/definition",
                         "{'groups':[{'name':'kafka','queues':[{'name':'secret','deadLetterQueue':'mine'}]}]}"),
                 call(key, "PUT", "/api/policies/" + account.name() + "%2Fkafka/p", policy)));
+        assertThat(call(account.key(), "POST", "/groups/kafka/policies", "{'name':'p'," + policy.substring(1)))
+                .startsWith("200");
+        answers.add(call(key, "PATCH", QUEUES + "secret", "{'ttlMs':1}"));
+        assertThat(call(key, "PUT", QUEUES + "plain", "{'ttlMs':1}")).startsWith("201");
+        String reader = account.newKey("reader", "manage:*/*", "consume:kafka/amq.*");
+        answers.add(call(reader, "PUT", QUEUES + "local?force=true", "{'form':'stream'}"));
+        answers.add(call(reader, "PATCH", QUEUES + "secret", "{'poison':'dead-letter'}"));
         assertThat(call(key, "DELETE", QUEUES + "secret", "")).startsWith("200");
         answers.add(call(key, "POST", QUEUES + "secret/undelete?as=mine-too", ""));
         assertThat(call(key, "POST", QUEUES + "secret/undelete", "")).startsWith("200");
@@ -125,6 +132,37 @@ class ChangeGuardsIT {
 
         assertThat(answers)
                 .allSatisfy(answer -> assertThat(answer).startsWith("403").contains("could then read"));
+    }
+
+    @Test
+    void aKeyRepeatsAndDeletesRoutesThatItMayNotMake() throws Exception {
+        Map<String, Object> arguments = Map.of("x-expires", 600_000, "x-dead-letter-exchange", "amq.fanout");
+        rabbit.queueDeclare("work", true, false, false, arguments);
+        rabbit.queueBind("secret", "amq.topic", "old");
+        fill("work", 2, 1);
+        String key = account.newKey("narrow", "manage:kafka/*", "consume:kafka/amq.topic", "publish:kafka/amq.topic");
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setUri(account.url("amqp") + "/" + account.name() + "%2Fkafka");
+        factory.setPassword(key);
+        try (Connection narrow = factory.newConnection()) {
+            assertThat(narrow.createChannel()
+                            .queueDeclare("work", true, false, false, arguments)
+                            .getMessageCount())
+                    .isEqualTo(2);
+            narrow.createChannel().queueBind("secret", "amq.topic", "old");
+            assertThatThrownBy(() -> narrow.createChannel().queueDeclare("new", true, false, false, arguments))
+                    .rootCause()
+                    .hasMessageContaining("could then read");
+            assertThatThrownBy(() -> narrow.createChannel().queueBind("secret", "amq.topic", "new"))
+                    .rootCause()
+                    .hasMessageContaining("could then write");
+        }
+        assertThat(call(key, "POST", "/groups/kafka/bindings", "{'source':'amq.topic','destination':'secret'}"))
+                .startsWith("403");
+
+        assertThat(call(key, "DELETE", "/groups/kafka/local-queues/work", "")).startsWith("200");
+        assertThat(call(key, "POST", QUEUES + "work/undelete", "")).startsWith("200");
+        assertThat(rabbit.queueDeclarePassive("work").getMessageCount()).isEqualTo(2);
     }
 
     @Test
@@ -151,7 +189,7 @@ class ChangeGuardsIT {
     }
 
     @Test
-    void theLocalQueuesOfAGroupMustFitTheQuotaAgain() throws Exception {
+    void onlyAnOperatorUndeletesBeyondTheQuotaOfQueues() throws Exception {
         for (int i = 0; i < 3; i++) {
             rabbit.queueDeclare("local-" + i, true, false, false, Map.of("x-expires", 600_000));
         }
@@ -163,6 +201,14 @@ class ChangeGuardsIT {
 
         account.admin("PATCH", "", "{\"limits\":{\"queues\":5}}");
         assertThat(call(account.key(), "POST", "/groups/kafka/undelete", "")).startsWith("200");
+
+        account.admin("DELETE", QUEUES + "mine", "");
+        account.admin("PATCH", "", "{\"limits\":{\"queues\":1}}");
+        for (String query : List.of("?dryRun=true", "")) {
+            assertThat(call(account.key(), "POST", QUEUES + "mine/undelete" + query, ""))
+                    .startsWith("409");
+        }
+        account.admin("POST", QUEUES + "mine/undelete", "");
     }
 
     @Test
@@ -200,5 +246,12 @@ class ChangeGuardsIT {
                         call(account.key(), "POST", "/groups/kafka/policies", "{'name':'p'," + policy),
                         call(account.key(), "PUT", "/api/policies/" + account.name() + "%2Fkafka/p", "{" + policy)))
                 .allSatisfy(answer -> assertThat(answer).startsWith("400").contains("could drop messages"));
+        assertThat(call(
+                        account.key(),
+                        "POST",
+                        "/groups/kafka/policies",
+                        "{'name':'p','pattern':'','definition':{'max-lenght':5}}"))
+                .startsWith("400")
+                .contains("max-lenght");
     }
 }

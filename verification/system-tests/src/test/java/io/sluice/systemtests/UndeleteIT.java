@@ -149,11 +149,16 @@ class UndeleteIT {
                     .handle((done, refusal) -> refusal == null)
                     .get();
             Eventually.holds(() -> !stores.call(), () -> "the quota does not hold");
-            String id = admin("DELETE", QUEUE, "").getJsonObject("kept").getString("id");
+            admin("DELETE", QUEUE, "");
             shop.createQueue("g/q");
             Eventually.holds(stores, () -> "the kept bytes still count");
-            assertThat(run("queue undelete g/q --as former")).contains("quota 'queues'");
-            assertThat(run("deleted erase " + id + " --yes")).contains("erased g/q");
+            assertThat(run("queue undelete g/q --as former"))
+                    .as("no quota stops an operator")
+                    .contains("undeleted");
+            String id = admin("DELETE", "/groups/g/queues/former", "")
+                    .getJsonObject("kept")
+                    .getString("id");
+            assertThat(run("deleted erase " + id + " --yes")).contains("erased g/former");
         }
         admin("DELETE", "/groups/g?keepMs=1", "");
         Eventually.holds(

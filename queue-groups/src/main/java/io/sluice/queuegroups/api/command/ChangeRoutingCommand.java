@@ -2,6 +2,7 @@ package io.sluice.queuegroups.api.command;
 
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
 
 /**
  * Changes the exchanges, bindings or policies of a group. The answer is {@code RoutingApplied} or {@code Failed}.
@@ -9,7 +10,16 @@ import io.sluice.queuegroups.api.CommandType;
  * <p>Layout 3: {@code u16 length, change}. With {@link io.sluice.queuegroups.api.ShardCommand#OVER_LIMIT}, it makes
  * nothing new. Layout 4 adds policies and the exchange types of plug-ins.
  */
-public record ChangeRoutingCommand(RoutingChange change) implements Payload {
+public record ChangeRoutingCommand(RoutingChange change, int flags) implements Payload {
+    public ChangeRoutingCommand(RoutingChange change) {
+        this(change, 0);
+    }
+
+    /** @param onlyRepeats whether it is refused as {@code QUOTA_EXCEEDED} if it would make something */
+    public static ChangeRoutingCommand of(RoutingChange change, boolean onlyRepeats) {
+        return new ChangeRoutingCommand(change, onlyRepeats ? ShardCommand.OVER_LIMIT : 0);
+    }
+
     @Override
     public CommandType type() {
         return CommandType.CHANGE_ROUTING;

@@ -33,7 +33,6 @@ import java.util.Objects;
  */
 record QueueKeeper(
         GroupContext context, Queues queues, Consumers consumers, LocalQueues locals, PendingReleases releases) {
-    private static final String ASIDE_PREFIX = "amq.replaced.";
 
     /** As long as a deleted queue is kept. */
     private static final long ASIDE_IDLE_MS = 7 * 86_400_000L;
@@ -197,9 +196,9 @@ record QueueKeeper(
     }
 
     private String freeName(String name) {
-        String free = MappedNames.queue(ASIDE_PREFIX + name);
+        String free = QueueSurvey.asideName(name);
         for (int number = 2; queues.named(free) != null; number++) {
-            free = MappedNames.queue(ASIDE_PREFIX + name + "." + number);
+            free = QueueSurvey.asideName(name + "." + number);
         }
         return free;
     }

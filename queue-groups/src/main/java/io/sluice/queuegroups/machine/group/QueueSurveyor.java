@@ -1,11 +1,13 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.DelayHeader;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -108,13 +110,25 @@ public final class QueueSurveyor {
                 held + outside + arriving.results() + (losesDeadLetters ? deadLetters : 0),
                 outside
                         + deadLetters
-                        + (retains ? held : Math.max(held - stats.unacked(), stats.ready() + stats.delayed())),
+                        + (retains
+                                ? held
+                                : Math.max(
+                                        held - stats.unacked(),
+                                        stats.ready() + stats.delayed() + retained(queue, stats))),
                 queues.partitions().waitingCount(now),
                 QueueSums.storedBytes(queue),
                 queue.heap().totalBytes() + queues.exchanges().heapBytesOf(now.queueId()),
                 proposed.changes() || query.policyChange().hasRemaining()
                         ? excess(queue, proposed.changes() ? proposed.decoded() : own, held, arriving)
                         : QueueSurvey.Excess.NONE);
+    }
+
+    private static long retained(Queue queue, QueueStats stats) {
+        return queue.definition().form() != GroupForm.TOPIC
+                ? 0
+                : queue.describe(new QueueDetails(stats, List.of(), null))
+                        .figures()
+                        .getOrDefault("retained", 0L);
     }
 
     private QueueSurvey.Excess excess(Queue queue, QueueOptions own, long held, QueueSurvey.Arriving arriving) {

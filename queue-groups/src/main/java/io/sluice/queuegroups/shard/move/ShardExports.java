@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.move;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
+import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.move.GroupCapture;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
@@ -30,6 +31,7 @@ public final class ShardExports {
     private final Context context;
     private final ShardStateMachine machine;
     private final CopyPace pace;
+    private final TenantLookup tenants;
     private final Map<Long, OpenExport> exports = new HashMap<>();
 
     private static final class OpenExport {
@@ -45,8 +47,9 @@ public final class ShardExports {
     }
 
     /** @param bytesPerSecond of all exports together */
-    public ShardExports(GroupMover.Here here, ShardStateMachine machine, long bytesPerSecond) {
+    public ShardExports(GroupMover.Here here, ShardStateMachine machine, TenantLookup tenants, long bytesPerSecond) {
         this.here = here;
+        this.tenants = tenants;
         this.context = here.context();
         this.machine = machine;
         this.pace = new CopyPace(bytesPerSecond, here.steadyMs());
@@ -116,7 +119,7 @@ public final class ShardExports {
         return new CapturedGroups(captures, new MovingBodies(here.reader().get(), ask.tenantId()), here.pieceBytes());
     }
 
-    private static void requireExportable(ShardMachine now, long tenantId, List<Long> groupIds) {
+    private void requireExportable(ShardMachine now, long tenantId, List<Long> groupIds) {
         for (long groupId : groupIds) {
             if (now.tenantOf(groupId) != tenantId) {
                 throw refusal("a group was moved or deleted");
@@ -125,7 +128,10 @@ public final class ShardExports {
                 throw refusal("group " + now.queueAddress(groupId, 0) + " is quarantined");
             }
         }
-        if (now.outboxes().stream().anyMatch(id -> id.tenantId() == tenantId && !groupIds.contains(id.groupId()))) {
+        // Results for a deleted target would wait for its whole grace period, and the export leaves that target out.
+        if (now.outboxes().stream()
+                .filter(id -> !tenants.isKept(id.toGroupId(), id.toQueueId()))
+                .anyMatch(id -> id.tenantId() == tenantId && !groupIds.contains(id.groupId()))) {
             throw refusal("a deleted group still forwards messages");
         }
     }

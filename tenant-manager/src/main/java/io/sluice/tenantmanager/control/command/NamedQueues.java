@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.control.command;
 
+import io.sluice.tenantmanager.control.command.ControlCommand.GroupSpec;
 import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The queues that a command makes or changes. */
@@ -8,12 +10,18 @@ public final class NamedQueues {
     private NamedQueues() {}
 
     public static Stream<QueueSpec> of(ControlCommand command) {
+        return byGroup(command).flatMap(group -> group.queues().stream());
+    }
+
+    public static Stream<GroupSpec> byGroup(ControlCommand command) {
         if (command instanceof ControlCommand.PutTenant put) {
-            return put.groups().stream().flatMap(group -> group.queues().stream());
+            return put.groups().stream();
         }
         if (command instanceof ControlCommand.PutGroup put) {
-            return put.group().queues().stream();
+            return Stream.of(put.group());
         }
-        return command instanceof ControlCommand.PutQueue put ? Stream.of(put.queue()) : Stream.empty();
+        return command instanceof ControlCommand.PutQueue put
+                ? Stream.of(new GroupSpec(put.group(), null, List.of(put.queue())))
+                : Stream.empty();
     }
 }

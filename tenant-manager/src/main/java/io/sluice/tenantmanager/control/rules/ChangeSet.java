@@ -1,10 +1,13 @@
 package io.sluice.tenantmanager.control.rules;
 
 import io.sluice.config.ShardNumbers;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.identity.Identities;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.placement.Placements;
@@ -39,6 +42,9 @@ public final class ChangeSet {
     private int ordinal;
     private int placed;
     boolean created;
+
+    /** Whether only the bounds of every tenant hold, and not its quotas. */
+    boolean beyondQuotas;
 
     public @Nullable TenantRecord tenant;
 
@@ -107,6 +113,13 @@ public final class ChangeSet {
     /** Name of the tenant's key that the change was asked for with; empty for the operator. */
     String key() {
         return who.startsWith(AuditRecord.KEY) ? who.substring(AuditRecord.KEY.length()) : "";
+    }
+
+    /** Whether an operator undeletes, which no quota refuses. */
+    public boolean passesQuotas(ControlCommand command) {
+        return command instanceof KeepingCommand.UndeleteItem
+                && key().isEmpty()
+                && state.has(FormatFeature.GUARDED_CHANGES);
     }
 
     /** An id that nothing ever had: the command's index and a number within the command. */

@@ -224,7 +224,7 @@ public final class GroupRules {
             ChangeSet pending, TenantRecord tenant, LimitName limit, int used, int added, String field) {
         int bound = limit == LimitName.GROUPS ? Bounds.GROUPS_PER_TENANT : Bounds.QUEUES_PER_TENANT;
         long set = pending.state().effectiveLimits(tenant).quota(limit);
-        long most = set < 0 ? bound : Math.min(set, bound);
+        long most = set < 0 || pending.beyondQuotas ? bound : Math.min(set, bound);
         if (used + added <= most) {
             return null;
         }

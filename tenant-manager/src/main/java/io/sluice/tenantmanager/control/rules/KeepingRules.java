@@ -31,6 +31,7 @@ public final class KeepingRules {
         }
         if (command instanceof KeepingCommand.UndeleteItem undelete) {
             DeletedItem item = itemsOf(pending, tenant).get(undelete.id());
+            pending.beyondQuotas = pending.passesQuotas(command);
             return item == null ? notKept() : ItemReturn.undelete(pending, tenant, item, undelete);
         }
         return retire(pending, tenant, (KeepingCommand.RetireItem) command);

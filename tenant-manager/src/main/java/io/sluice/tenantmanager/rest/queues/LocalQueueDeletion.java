@@ -108,8 +108,8 @@ public record LocalQueueDeletion(
     }
 
     private Future<Optional<String>> obstacle(
-            Request request, TenantRecord tenant, ControlCommand define, KeptContents contents) {
-        return changes.perform(request, ChangeOrder.of(define), ChangeTerms.DRY_RUN)
+            Request request, TenantRecord tenant, ControlCommand.PutQueue define, KeptContents contents) {
+        return changes.perform(request, ChangeOrder.restating(define), ChangeTerms.DRY_RUN)
                 .compose(tried -> tried.result() instanceof ControlResult.Refused refused
                         ? Future.succeededFuture(Optional.of(refused.message()))
                         : control.eraser()
@@ -119,20 +119,21 @@ public record LocalQueueDeletion(
     }
 
     /** The deletion must not overtake the definition on its way to the shard. */
-    private void defineAndRetire(Request request, ControlCommand define, ControlCommand retire) {
-        changes.perform(request, ChangeOrder.of(define), ChangeTerms.UNTOLD).onComplete(defined -> {
-            if (defined.succeeded() && defined.result().result() instanceof ControlResult.Refused refused) {
-                request.refuse(Problem.of(refused));
-            } else if (defined.succeeded() && defined.result().inForce()) {
-                changes.run(
-                        request,
-                        retire,
-                        done -> JsonObject.of(
-                                "queue", request.path("group") + "/" + request.path("queue"), "deleted", true));
-            } else {
-                request.refuse(Problem.unavailable(
-                        "the queue is not deleted yet, and may be a" + " defined one now: run `sluice queue delete`"));
-            }
-        });
+    private void defineAndRetire(Request request, ControlCommand.PutQueue define, ControlCommand retire) {
+        changes.perform(request, ChangeOrder.restating(define), ChangeTerms.UNTOLD)
+                .onComplete(defined -> {
+                    if (defined.succeeded() && defined.result().result() instanceof ControlResult.Refused refused) {
+                        request.refuse(Problem.of(refused));
+                    } else if (defined.succeeded() && defined.result().inForce()) {
+                        changes.run(
+                                request,
+                                retire,
+                                done -> JsonObject.of(
+                                        "queue", request.path("group") + "/" + request.path("queue"), "deleted", true));
+                    } else {
+                        request.refuse(Problem.unavailable("the queue is not deleted yet, and may be a"
+                                + " defined one now: run `sluice queue delete`"));
+                    }
+                });
     }
 }

@@ -2,8 +2,8 @@ package io.sluice.tenantmanager.rest.request;
 
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.ControlCommand.GroupSpec;
 import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
+import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.queues.FormRules;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -11,7 +11,6 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells a caller that gives a stream a {@code maxAgeMs} that its default {@code maxMessages} still holds. */
@@ -25,7 +24,7 @@ final class RetentionWarning {
         if (after == null) {
             return Optional.empty();
         }
-        List<String> streams = groups(command)
+        List<String> streams = NamedQueues.byGroup(command)
                 .flatMap(group -> group.queues().stream()
                         .filter(queue -> keepsDefault(after.groups().get(group.name()), queue))
                         .map(queue -> group.name() + "/" + queue.name()))
@@ -41,18 +40,6 @@ final class RetentionWarning {
                         + " set maxMessages to 0 to lift that bound",
                 names,
                 FormRules.STREAM_MESSAGES));
-    }
-
-    private static Stream<GroupSpec> groups(ControlCommand command) {
-        if (command instanceof ControlCommand.PutTenant put) {
-            return put.groups().stream();
-        }
-        if (command instanceof ControlCommand.PutGroup put) {
-            return Stream.of(put.group());
-        }
-        return command instanceof ControlCommand.PutQueue put
-                ? Stream.of(new GroupSpec(put.group(), null, List.of(put.queue())))
-                : Stream.empty();
     }
 
     /** A change of form counts, since it turns {@code ttlMs} into {@code maxAgeMs}. */

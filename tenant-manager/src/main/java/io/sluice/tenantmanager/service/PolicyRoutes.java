@@ -1,0 +1,79 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.NamePattern;
+import io.sluice.protocol.PolicyKey;
+import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.tenantmanager.api.FlowAccess;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.RoutingAccess;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlCommand.GroupSpec;
+import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.NamedQueues;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Refuses a key that would push the messages of a queue into the dead-letter exchange of a policy, and read them
+ * beyond its permissions. Only the shard knows the policies. Safe for any thread.
+ */
+record PolicyRoutes(ControlService control, DataShards shards) {
+    Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
+        Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
+        Principal key = requester.key();
+        TenantRecord tenant = key == null ? null : control.state().tenant(key.tenant());
+        if (key == null || tenant == null || !control.state().has(FormatFeature.POLICIES)) {
+            return found;
+        }
+        for (GroupSpec spec : NamedQueues.byGroup(command).toList()) {
+            GroupRecord group = tenant.groups().get(spec.name());
+            List<Pushed> pushed = group == null || !group.ready() ? List.of() : pushed(key, group, spec);
+            if (group != null && !pushed.isEmpty()) {
+                found = found.compose(earlier -> earlier.isPresent()
+                        ? Future.succeededFuture(earlier)
+                        : PartitionPolicies.all(shards, group)
+                                .map(policies -> refusal(pushed, policies))
+                                .otherwise(failure -> Optional.of(requester.unanswered(group, failure))));
+            }
+        }
+        return found;
+    }
+
+    /** @param name the one that policies match */
+    private record Pushed(String name, String denial) {}
+
+    private static List<Pushed> pushed(Principal key, GroupRecord group, GroupSpec wanted) {
+        List<Pushed> pushed = new ArrayList<>();
+        for (QueueSpec spec : wanted.queues()) {
+            String denial = FlowAccess.deniedPush(key, group.name(), spec.name());
+            QueueRecord queue = group.queues().get(spec.name());
+            QueueOptions before = queue == null ? QueueOptions.DEFAULT : queue.options();
+            if (denial != null && RoutingAccess.presses(before, before.with(spec.options()))) {
+                String alias = before.with(spec.options()).get(QueueOption.ALIAS);
+                pushed.add(new Pushed(alias.isEmpty() ? spec.name() : alias, denial));
+            }
+        }
+        return pushed;
+    }
+
+    /** Comparing many queues with many patterns would take too long, so then any such policy counts as matching. */
+    private static Optional<Refused> refusal(List<Pushed> pushed, List<PolicySpec> policies) {
+        return policies.stream()
+                .filter(policy -> policy.definition().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.label()))
+                .filter(policy -> pushed.size() > 1
+                        || NamePattern.compile(policy.pattern()).isFoundIn(pushed.get(0).name))
+                .findFirst()
+                .map(policy -> Refused.forbidden(
+                        "policy '" + policy.name() + "' sets a dead-letter exchange, and " + pushed.get(0).denial));
+    }
+}
