@@ -8,6 +8,9 @@ import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** A stored message as JSON, with the names that the WebSocket protocol has for the fields of a message. */
 final class MessageView {
@@ -57,14 +60,25 @@ final class MessageView {
         json.put("headers", headers);
         byte[] body = new byte[content.limit() - MessageFormat.bodyPosition(content, 0)];
         content.get(MessageFormat.bodyPosition(content, 0), body);
-        if (body.length < MessageReader.bodyBytes(content, 0)) {
+        boolean cut = body.length < MessageReader.bodyBytes(content, 0);
+        if (cut) {
             json.put("bodyBytes", MessageReader.bodyBytes(content, 0)).put("cut", true);
         }
         if ((flags & MessageFormat.COMPRESSED_LZ4) != 0) {
             json.put("compression", "lz4").put("uncompressedBytes", MessageFormat.uncompressedBytes(content, 0));
             JsonBody.writeBytes(body, json::put);
         } else {
-            JsonBody.writeReadable(body, json::put);
+            JsonBody.writeReadable(cut ? withoutSplitCharacter(body) : body, json::put);
         }
+    }
+
+    /** A cut inside a character would make text look like bytes. */
+    private static byte[] withoutSplitCharacter(byte[] body) {
+        ByteBuffer rest = ByteBuffer.wrap(body);
+        boolean isText = StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(rest, CharBuffer.allocate(body.length), false)
+                .isUnderflow();
+        return isText ? Arrays.copyOf(body, rest.position()) : body;
     }
 }
