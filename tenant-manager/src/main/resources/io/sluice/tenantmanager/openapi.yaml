@@ -5278,6 +5278,10 @@ components:
         gaps:
           type: integer
           description: Of a stream, the offsets between these two that have no message. Absent if none.
+        unretained:
+          type: integer
+          description: Of a stream, at most so many messages have no retained offset, but still wait or are unacked.
+            Absent if none.
         uncompacted:
           type: integer
           description: Of a compacted stream, the messages that compaction has yet to look at.

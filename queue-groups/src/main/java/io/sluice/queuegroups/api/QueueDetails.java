@@ -26,6 +26,14 @@ public record QueueDetails(
         return new QueueDetails(stats, lanes, redrive, Collections.unmodifiableSortedMap(more));
     }
 
+    /** The messages of one partition of a stream: those that it retains, and those that only subscriptions wait for. */
+    public long streamMessages() {
+        return figures.getOrDefault("nextOffset", 0L)
+                - figures.getOrDefault("firstOffset", 0L)
+                - figures.getOrDefault("gaps", 0L)
+                + figures.getOrDefault("unretained", 0L);
+    }
+
     /** The figures so much later, if nothing happened. */
     public QueueDetails after(long ms) {
         List<Lane> older = lanes.stream()

@@ -113,6 +113,23 @@ class QueueSurveyTest {
                 .isEqualTo(5);
     }
 
+    @ParameterizedTest
+    @CsvSource({"WORK,0,10", "TOPIC,0,10", "STREAM,0,10", "STREAM,8,10", "STREAM,2,6"})
+    void countsEachUnackedMessageOfAStreamOnceAlsoIfItIsNotRetained(GroupForm before, long retention, long count) {
+        QueueOptions stream =
+                fill(before).with(Map.of("form", "stream", "maxMessages", retention, "maxBytes", 1 << 20));
+        assertThat(group.home().ids(group.shards.apply(group.home().subscribe(77, QUEUE, 4))))
+                .hasSize(4);
+        group.shards.queue(GROUP, QUEUE, stream);
+        group.pass(1_000);
+        var all = new QueueSurvey.Query(GROUP, 0, List.of(), ByteBuffer.allocate(0), 0);
+
+        assertThat(group.home().machine.survey(all, 0).queues())
+                .filteredOn(row -> row.queueId() == QUEUE)
+                .extracting(QueueSurvey.Surveyed::messages)
+                .containsExactly(count);
+    }
+
     @Test
     void aKeptQueueAnswersOnlyToItsId() {
         fill(GroupForm.WORK);

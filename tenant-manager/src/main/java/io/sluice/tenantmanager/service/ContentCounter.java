@@ -92,11 +92,8 @@ public final class ContentCounter {
 
     static long messages(QueueDetails queue) {
         QueueStats stats = queue.stats();
-        Long streamEnd = queue.figures().get("nextOffset");
-        return streamEnd != null
-                ? streamEnd
-                        - queue.figures().getOrDefault("firstOffset", 0L)
-                        - queue.figures().getOrDefault("gaps", 0L)
+        return queue.figures().containsKey("nextOffset")
+                ? queue.streamMessages()
                 : stats.ready()
                         + stats.delayed()
                         + stats.unacked()

@@ -93,9 +93,7 @@ public final class QueueSurveyor {
         QueueOptions own = queues.policies().own(now).options();
         QueueStats stats = queue.stats();
         boolean retains = now.isStream() || now.isState();
-        long held = now.isStream()
-                ? Overflows.lines(queue).mapToLong(MessageLoad::messages).sum()
-                : queue.heldMessages();
+        long held = now.isStream() ? described(queue, stats).streamMessages() : queue.heldMessages();
         long outside = queues.partitions().waitingCount(now)
                 + queues.outboxes().waitingCount(now.queueId())
                 + queues.outboxes().waitingCount(now.queueId() | OutboxId.WILLS);
@@ -126,9 +124,11 @@ public final class QueueSurveyor {
     private static long retained(Queue queue, QueueStats stats) {
         return queue.definition().form() != GroupForm.TOPIC
                 ? 0
-                : queue.describe(new QueueDetails(stats, List.of(), null))
-                        .figures()
-                        .getOrDefault("retained", 0L);
+                : described(queue, stats).figures().getOrDefault("retained", 0L);
+    }
+
+    private static QueueDetails described(Queue queue, QueueStats stats) {
+        return queue.describe(new QueueDetails(stats, List.of(), null));
     }
 
     private QueueSurvey.Excess excess(Queue queue, QueueOptions own, long held, QueueSurvey.Arriving arriving) {

@@ -463,7 +463,9 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             return details.with("retained", retainedMessages.table().keyCount());
         }
-        return definition().isStream() ? subscriptions.wholeLine().describe(details) : details;
+        return definition().isStream()
+                ? subscriptions.wholeLine().describe(details, lines.heldMessages(), shared)
+                : details;
     }
 
     @Override

@@ -42,6 +42,13 @@ public final class SharedRuns implements Storage {
         return messages;
     }
 
+    /** Of those, the ones below a position. */
+    public long messagesBefore(long position) {
+        return shares.headMap(position).values().stream()
+                .mapToLong(share -> Math.min(position, share.run.endPosition()) - share.run.position())
+                .sum();
+    }
+
     public int runs() {
         return shares.size();
     }

@@ -378,11 +378,21 @@ public final class TopicLine {
         return ready.front();
     }
 
-    /** Adds the figures of a stream. */
-    public QueueDetails describe(QueueDetails details) {
+    /**
+     * Adds the figures of a stream.
+     *
+     * @param inLines the messages of all its lines
+     * @param unsettled what its subscriptions have got and not acked
+     */
+    public QueueDetails describe(QueueDetails details, long inLines, SharedRuns unsettled) {
         long gaps = ready.end() - ready.front() - ready.messages();
         QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
         all = gaps == 0 ? all : all.with("gaps", gaps);
+        long older = unsettled.messagesBefore(ready.front());
+        // Without compaction, a gap is a message that an earlier form gave out ahead of its turn.
+        long inGaps = compaction == null ? Math.min(gaps, unsettled.messages() - older) : 0;
+        long unretained = inLines - ready.messages() + older + inGaps;
+        all = unretained == 0 ? all : all.with("unretained", unretained);
         return compaction == null ? all : compaction.describe(all);
     }
 
