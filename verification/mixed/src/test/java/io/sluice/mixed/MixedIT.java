@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -96,17 +97,22 @@ final class MixedIT {
             return Optional.empty();
         }
         Finding finding = failure.finding();
-        Optional<String> known = new WaitingFaults().describe(finding);
+        WaitingFaults waiting = new WaitingFaults();
+        Optional<String> known = waiting.describe(finding);
         if (known.isPresent()) {
             LOG.warn("{} ends at a known fault: {}", name, known.get());
             return Optional.empty();
         }
-        if (!finding.certain() && runner.run(failure.operations(), () -> true).isEmpty()) {
+        Predicate<Runner.Failure> isNew =
+                again -> waiting.describe(again.finding()).isEmpty();
+        if (!finding.certain()
+                && runner.run(failure.operations(), () -> true).filter(isNew).isEmpty()) {
             LOG.warn("{} ends at a suspicion that its replay does not confirm: {}", name, finding.getMessage());
             return Optional.empty();
         }
         BooleanSupplier shrinking = during(Long.getLong("sluice.mixed.shrinkSeconds", 30));
-        Runner.Failure shortest = Shrinker.shrink(failure, shorter -> runner.run(shorter, shrinking), shrinking);
+        Runner.Failure shortest = Shrinker.shrink(
+                failure, shorter -> runner.run(shorter, shrinking).filter(isNew), shrinking);
         String report = "%s%nafter %d operations: %s%nshortened to %d: %s%n%s"
                 .formatted(
                         name,

@@ -25,6 +25,10 @@ record Census(JsonObject view, Map<Target, QueueState> queues) {
                 : Long.MAX_VALUE;
     }
 
+    boolean expiresSoon() {
+        return queues.values().stream().anyMatch(QueueState::expiresSoon);
+    }
+
     boolean inMemory(String group) {
         return inMemory(view, group);
     }

@@ -100,6 +100,10 @@ final class CensusTaker {
             }
             return new QueueState(row, inMemory, temporary, messages, unlisted);
         }
+        if (row.getString("form").equals("stream")) {
+            // The list of queues has no offsets of partitions.
+            row.mergeIn(read(queue.path()));
+        }
         for (String state : List.of("delayed", "ready", "unacked")) {
             if (row.getLong(state, 0L) > 0) {
                 peek(queue, state, messages);

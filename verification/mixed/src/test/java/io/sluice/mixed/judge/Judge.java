@@ -98,6 +98,14 @@ public final class Judge {
         if (outdated && effect != Effect.TRAFFIC) {
             conclude(operation.node());
         }
+        if (effect == Effect.CHANGE && last.expiresSoon()) {
+            // A deletion takes the queue's counters with it, so an expiry just before it would have no witness.
+            Patience.await(IN_MOTION, () -> {
+                Census former = last;
+                conclude(operation.node());
+                return last.equals(former) || !last.expiresSoon();
+            });
+        }
     }
 
     public void after(Operation operation, Effect effect, Result result) {

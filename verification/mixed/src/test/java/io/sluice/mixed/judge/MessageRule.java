@@ -128,13 +128,17 @@ final class MessageRule {
         return census.queues().values().stream()
                 .anyMatch(queue -> !queue.inMemory()
                         && queue.temporary().isEmpty()
+                        && !queue.hasLetGo(message.id)
                         && queue.messages().stream()
                                 .anyMatch(stored -> stored.id().equals(message.id)));
     }
 
     /** The first exception: a group in memory empties at a restart, which includes that of its shard's leadership. */
     private List<Ledger.Entry> missing(Census before, Census now) {
-        List<Ledger.Entry> missing = ledger.missing(now);
+        // These were counted when their queue removed them, although a consumer still had them.
+        List<Ledger.Entry> missing = ledger.missing(now).stream()
+                .filter(message -> before.queues().values().stream().noneMatch(queue -> queue.hasLetGo(message.id)))
+                .toList();
         Predicate<Ledger.Entry> inMemory = message -> message.places.stream()
                 .anyMatch(place -> before.inMemory(place.group()) || now.inMemory(place.group()));
         return missing.stream().anyMatch(inMemory) && (restarted || leaderChanged())
@@ -154,9 +158,12 @@ final class MessageRule {
         for (Map.Entry<Target, QueueState> each : now.queues().entrySet()) {
             QueueState queue = each.getValue();
             QueueState earlier = before.queues().get(each.getKey());
+            long dropped = 0;
             for (String reason : queue.dropReasons()) {
-                count += reasons.test(reason) ? growth(earlier, queue, state -> state.dropped(reason)) : 0;
+                dropped += reasons.test(reason) ? growth(earlier, queue, state -> state.dropped(reason)) : 0;
             }
+            boolean trims = reasons.test(queue.figure("maxAgeMs") > 0 ? "expired" : "overflow");
+            count += Math.max(dropped, trims ? growth(earlier, queue, QueueState::trimmed) : 0);
             if (queue.hasForm("state")) {
                 // Each arrival that adds no key has replaced a value.
                 long keys = queue.figure("ready") - (earlier == null ? 0 : earlier.figure("ready"));

@@ -1,8 +1,10 @@
 package io.sluice.mixed.judge;
 
+import io.sluice.mixed.run.Reply;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A queue at one census.
@@ -13,6 +15,7 @@ import java.util.Set;
  */
 record QueueState(JsonObject figures, boolean inMemory, Set<String> temporary, List<Stored> messages, long unlisted) {
     static final String ITSELF = "";
+    private static final long SOON_MS = 1_000;
 
     record Stored(String id, String key, int partition, boolean unacked) {}
 
@@ -24,12 +27,37 @@ record QueueState(JsonObject figures, boolean inMemory, Set<String> temporary, L
         return figures.getJsonObject("dropped", new JsonObject()).getLong(reason, 0L);
     }
 
+    /** The offsets that have left a stream at its start. Its counters of drops have only the unread ones. */
+    long trimmed() {
+        List<JsonObject> partitions = Reply.rows(figures, "partitionFigures");
+        return (partitions.isEmpty() ? List.of(figures) : partitions)
+                .stream().mapToLong(row -> row.getLong("firstOffset", 1L) - 1).sum();
+    }
+
     Set<String> dropReasons() {
         return figures.getJsonObject("dropped", new JsonObject()).fieldNames();
     }
 
     long count() {
         return messages.size() + unlisted;
+    }
+
+    /** Whether a newer value or the retention has removed the message, which only its consumer still has. */
+    boolean hasLetGo(String id) {
+        List<Stored> copies =
+                messages.stream().filter(stored -> stored.id().equals(id)).toList();
+        return (hasForm("state") || hasForm("stream"))
+                && !copies.isEmpty()
+                && copies.stream().allMatch(Stored::unacked);
+    }
+
+    /** Whether a message is about to expire. One that is long overdue is on hold. */
+    boolean expiresSoon() {
+        return figure("ready") > 0
+                && figure("oldestAgeMs") < 2 * SOON_MS
+                && Stream.of(figures, figures.getJsonObject("policyOptions", new JsonObject()))
+                        .flatMap(options -> Stream.of(options.getLong("ttlMs", 0L), options.getLong("maxAgeMs", 0L)))
+                        .anyMatch(lifeMs -> lifeMs > 0 && lifeMs < SOON_MS);
     }
 
     boolean hasForm(String form) {
