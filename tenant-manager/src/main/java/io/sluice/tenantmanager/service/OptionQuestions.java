@@ -181,7 +181,10 @@ record OptionQuestions(Surveys surveys) {
                 || !QueueSurvey.canTakeOver(own, defined)) {
             String remedy = undeletes
                     ? "--as keeps both"
-                    : "a definition keeps them from format 4 on, if it has the same form, keySyntax and orderBy";
+                    : "a definition takes it over only with the same form, keySyntax and orderBy"
+                            + (surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
+                                    ? ""
+                                    : ", and from format 4 on");
             if (local.messages() > 0 && surveys.state().has(FormatFeature.GUARDED_CHANGES)) {
                 return List.of(Consequence.risk(subject + "renames the local queue of that name, with "
                         + several(local.messages(), "message") + ", to " + QueueSurvey.asideName(local.name())

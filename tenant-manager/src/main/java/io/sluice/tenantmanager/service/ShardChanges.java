@@ -236,7 +236,7 @@ public final class ShardChanges {
                                         tenant.id(),
                                         group.id(),
                                         new TruncateCommand(part.queue().id(), offset))
-                                .map(first -> new Made(null, isDue.test(note), first))));
+                                .map(first -> new Made(null, first > 0 && isDue.test(note), first))));
     }
 
     public ChangeOrder endPresence(TenantRecord tenant, GroupRecord group, long presenceId) {
