@@ -110,9 +110,17 @@ final class CensusTaker {
             }
         }
         if (!row.getString("form").equals("work")) {
-            Reply.rows(read(queue.path() + "/subscriptions"), "subscriptions").stream()
-                    .filter(subscription -> !subscription.getBoolean("durable"))
-                    .forEach(subscription -> temporary.add(subscription.getString("name")));
+            long unnamedCount = row.getString("form").equals("topic") ? row.getLong("consumers", 0L) : 0;
+            for (JsonObject subscription : Reply.rows(read(queue.path() + "/subscriptions"), "subscriptions")) {
+                unnamedCount -= subscription.getLong("consumers", 0L);
+                if (!subscription.getBoolean("durable")) {
+                    temporary.add(subscription.getString("name"));
+                }
+            }
+            // No list has the subscriptions of consumers that name none.
+            for (long i = 0; i < unnamedCount; i++) {
+                temporary.add("unnamed " + i);
+            }
         }
         return new QueueState(row, inMemory, temporary, messages, unlisted);
     }

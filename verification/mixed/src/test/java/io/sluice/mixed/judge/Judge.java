@@ -69,6 +69,7 @@ public final class Judge {
     public Holder subscribed(Operation operation, String subscription) {
         Holder holder = new Holder(operation.target(), subscription, "a consumer of " + operation.text("protocol"));
         order.add(holder);
+        messages.subscribed(holder.queue);
         return holder;
     }
 
@@ -121,7 +122,7 @@ public final class Judge {
             messages.restarted();
             order.doubtAll();
         } else if (effect == Effect.CHANGE && result.outcome() != Result.Outcome.REFUSED) {
-            messages.answered(result, last);
+            messages.answered(operation, result, last);
             permissions.learn(result.answer());
             order.doubtAll();
         }

@@ -1,6 +1,7 @@
 package io.sluice.mixed.judge;
 
 import io.sluice.mixed.run.Nodes;
+import io.sluice.mixed.run.Operation;
 import io.sluice.mixed.run.Reply;
 import io.sluice.mixed.run.Result;
 import io.sluice.mixed.run.Target;
@@ -8,6 +9,7 @@ import io.sluice.mixed.run.Tenant;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +30,9 @@ final class MessageRule {
     private final Ledger ledger;
     /** The messages that each deletion in its grace period must bring back. */
     private final Map<String, List<Ledger.Entry>> kept = new HashMap<>();
+    /** The queues that got a consumer since the last census. */
+    private final Set<Target> joined = new HashSet<>();
+
     /** Drops that were named, and that cannot be told from the unlisted messages yet. */
     private long namedCount;
 
@@ -50,12 +55,16 @@ final class MessageRule {
         outboxesUsed |= throughOutbox;
     }
 
+    void subscribed(Target queue) {
+        joined.add(queue);
+    }
+
     void restarted() {
         restarted = true;
         compactedCount = 0;
     }
 
-    void answered(Result result, Census before) {
+    void answered(Operation operation, Result result, Census before) {
         JsonObject answer = result.answer();
         if (result.outcome() == Result.Outcome.UNKNOWN) {
             namedCount += ALL;
@@ -70,7 +79,10 @@ final class MessageRule {
             namedCount += before.queues().get(result.emptied()).count() + inOutboxes();
         }
         deletion = idOf(answer.getJsonObject("kept", new JsonObject()));
-        List<Ledger.Entry> back = kept.remove(idOf(answer.getJsonObject("undeleted", answer)));
+        // Other answers name the account too, and an import takes that of a purged tenant.
+        List<Ledger.Entry> back = operation.name().startsWith("undelete")
+                ? kept.remove(idOf(answer.getJsonObject("undeleted", answer)))
+                : null;
         if (back != null) {
             back.forEach(message -> message.writtenOff = false);
         }
@@ -118,6 +130,7 @@ final class MessageRule {
         gone.forEach(message -> message.writtenOff = !someUnlisted || !missing.contains(message));
         outboxesUsed &= someUnlisted;
         sentCount = 0;
+        joined.clear();
         restarted = false;
         deletion = "";
         since = Instant.now();
@@ -173,10 +186,14 @@ final class MessageRule {
         for (Map.Entry<Target, QueueState> each : before.queues().entrySet()) {
             QueueState later = now.queues().get(each.getKey());
             Set<String> temporary = each.getValue().temporary();
+            // A subscription without a name cannot be told from its successor.
+            boolean renewed = each.getValue().hasForm("topic")
+                    && !temporary.isEmpty()
+                    && (restarted || joined.contains(each.getKey()));
             // The client has asked for a queue or subscription that ends with it.
             if (later == null
                     ? temporary.contains(QueueState.ITSELF)
-                    : !later.temporary().containsAll(temporary)) {
+                    : renewed || !later.temporary().containsAll(temporary)) {
                 count += each.getValue().count() + sentCount;
             }
         }
