@@ -107,7 +107,8 @@ final class MessageRule {
     /** For a change that promises to drop nothing: the messages that a bound or a purge has taken all the same. */
     long droppedByChange(Census before, Census now) {
         long byOthers = counted(before, now, reason -> !reason.equals("overflow") && !reason.equals("purged"));
-        return missing(before, now).size() - namedCount - byOthers - now.unlisted() - inOutboxes();
+        long rest = missing(before, now).size() - namedCount - byOthers - now.unlisted() - inOutboxes();
+        return rest > 0 ? rest - Math.max(0, compacted() - compactedCount) : rest;
     }
 
     /** Ends the time between two censuses, which has no {@link #deficit}. */
