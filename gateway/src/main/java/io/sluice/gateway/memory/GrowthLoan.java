@@ -3,10 +3,10 @@ package io.sluice.gateway.memory;
 import io.sluice.gateway.memory.MemoryBudget.Tenant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets accounts grow beyond a {@link MemoryBudget}, so that a message of any size gets through whatever the others
@@ -21,8 +21,8 @@ final class GrowthLoan {
     private final Map<Tenant, Set<MemoryAccount>> line = new LinkedHashMap<>();
     private final Map<Tenant, Loan> loans = new ConcurrentHashMap<>();
 
-    /** The first in the line whose tenant has no loan. */
-    private volatile @Nullable MemoryAccount next;
+    /** The first account of each of the first tenants in the line that have no loan. */
+    private volatile List<MemoryAccount> next = List.of();
 
     private volatile boolean hasLine;
     private volatile long lentBytes;
@@ -44,13 +44,18 @@ final class GrowthLoan {
 
     /** Whether a tenant waits because other tenants have all loans. */
     boolean isAwaited() {
-        return next != null && loans.size() >= MOST_LOANS;
+        return !next.isEmpty() && loans.size() >= MOST_LOANS;
     }
 
+    /** Each free loan is offered to another tenant, so one that is slow to take its turn holds up no other. */
     boolean isOfferedTo(MemoryAccount account) {
-        MemoryAccount first = next;
-        return (first == null || first.equals(account))
-                && loans.size() < MOST_LOANS
+        List<MemoryAccount> first = next;
+        int place = 0;
+        while (place < first.size() && !first.get(place).tenant().equals(account.tenant())) {
+            place++;
+        }
+        return place < MOST_LOANS - loans.size()
+                && (place == first.size() || first.get(place).equals(account))
                 && !loans.containsKey(account.tenant());
     }
 
@@ -98,12 +103,10 @@ final class GrowthLoan {
 
     private void findNext() {
         hasLine = !line.isEmpty();
-        for (Map.Entry<Tenant, Set<MemoryAccount>> each : line.entrySet()) {
-            if (!loans.containsKey(each.getKey())) {
-                next = each.getValue().iterator().next();
-                return;
-            }
-        }
-        next = null;
+        next = line.entrySet().stream()
+                .filter(each -> !loans.containsKey(each.getKey()))
+                .limit(MOST_LOANS)
+                .map(each -> each.getValue().iterator().next())
+                .toList();
     }
 }

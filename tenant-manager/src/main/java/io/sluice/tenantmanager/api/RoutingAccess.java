@@ -148,7 +148,7 @@ public final class RoutingAccess {
     }
 
     /** Whether the change can make a queue give up messages that wait, or that consumers hold. */
-    public static boolean presses(QueueOptions before, QueueOptions after) {
+    private static boolean presses(QueueOptions before, QueueOptions after) {
         return differ(PRESSURE, before, after)
                 && Stream.of(
                                 QueueOption.MAX_MESSAGES,
@@ -169,6 +169,11 @@ public final class RoutingAccess {
         return sendsMore && !hasOwnRoute
                 ? FlowAccess.deniedRead(key, group, queue, QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
                 : null;
+    }
+
+    /** Whether the change can send more messages to a dead-letter exchange that the queue has from a policy. */
+    public static boolean sendsMore(QueueOptions before, QueueOptions after) {
+        return presses(before, after) || failsSooner(before, after) || differ(ROUTE, before, after);
     }
 
     private static boolean failsSooner(QueueOptions before, QueueOptions after) {

@@ -58,7 +58,7 @@ record PolicyRoutes(ControlService control, DataShards shards) {
             String denial = FlowAccess.deniedPush(key, group.name(), spec.name());
             QueueRecord queue = group.queues().get(spec.name());
             QueueOptions before = queue == null ? QueueOptions.DEFAULT : queue.options();
-            if (denial != null && RoutingAccess.presses(before, before.with(spec.options()))) {
+            if (denial != null && RoutingAccess.sendsMore(before, before.with(spec.options()))) {
                 String alias = before.with(spec.options()).get(QueueOption.ALIAS);
                 pushed.add(new Pushed(alias.isEmpty() ? spec.name() : alias, denial));
             }

@@ -120,6 +120,7 @@ class ChangeGuardsIT {
         assertThat(call(account.key(), "POST", "/groups/kafka/policies", "{'name':'p'," + policy.substring(1)))
                 .startsWith("200");
         answers.add(call(key, "PATCH", QUEUES + "secret", "{'ttlMs':1}"));
+        answers.add(call(key, "PATCH", QUEUES + "secret", "{'maxDeliveries':1}"));
         assertThat(call(key, "PUT", QUEUES + "plain", "{'ttlMs':1}")).startsWith("201");
         String reader = account.newKey("reader", "manage:*/*", "consume:kafka/amq.*");
         answers.add(call(reader, "PUT", QUEUES + "local?force=true", "{'form':'stream'}"));

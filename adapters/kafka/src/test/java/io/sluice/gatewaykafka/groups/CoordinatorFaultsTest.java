@@ -248,6 +248,27 @@ class CoordinatorFaultsTest {
         assertThat(heap.usedBytes()).isEqualTo(before);
     }
 
+    @Test
+    void chargesTheCopiesOfOffsetsForReadsThatWaitTogether() {
+        for (String topic : List.of("x", "y", "z")) {
+            rig.node.admin.makeQueue("kafka/" + topic, Map.of("form", "stream"));
+            a.link.send(a.commitRequest(topic, 1, 5, "m".repeat(4_000)));
+            assertThat(a.committed()).isEqualTo(Errors.NONE);
+        }
+        HeapAccount heap = rig.node.tenants.heap;
+        long before = heap.usedBytes();
+        heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
+        rig.node.shards.hold();
+
+        a.link.send(a.fetchRequest("").setTopics(null));
+        assertThat(b.fetchAll().errorCode()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+        assertThat(heap.usedBytes() - before).isGreaterThan(24_000);
+
+        rig.node.release();
+        assertThat(a.link.answer(OffsetFetchResponseData.class).topics()).hasSize(3);
+        assertThat(heap.usedBytes()).isEqualTo(before);
+    }
+
     /** The former coordinator knows no offset. It would say so, or else delete the group when it unloads it. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

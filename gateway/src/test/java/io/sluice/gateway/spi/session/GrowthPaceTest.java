@@ -75,6 +75,20 @@ final class GrowthPaceTest implements Timers {
     }
 
     @Test
+    void aPausedTenantAtTheHeadOfTheLineLeavesTheOtherLoanToItsNeighbour() {
+        Client holder = new Client(1, 0, 0);
+        Reservation loan = Reservation.forOutput(holder.wire, 30 << 20, null);
+        Client waiting = new Client(1, 1, 30 << 20);
+        waiting.run();
+        time.pass(20);
+        loan.close();
+
+        assertThat(served).isEmpty();
+        assertThat(Reservation.forOutput(new Client(2, 0, 0).wire, 30 << 20, null))
+                .isNotNull();
+    }
+
+    @Test
     void itPausesWhileALightTenantWaitsForTheLoop() {
         heavy.contention().requested(2);
         new Client(1, 3, 4 << 20).run();

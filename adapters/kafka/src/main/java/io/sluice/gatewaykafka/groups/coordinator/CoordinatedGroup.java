@@ -118,8 +118,14 @@ public final class CoordinatedGroup {
     /** Void ones are among them. @param names of their entries; null for all */
     public Future<List<CommittedOffset>> offsets(@Nullable Set<String> names) {
         Map<String, String> entries = presence.entries();
-        return presence.barrier()
-                .map(done -> names == null
+        long storedBytes = names == null
+                ? presence.offsetBytes()
+                : names.stream()
+                        .mapToLong(name -> entries.getOrDefault(name, "").length())
+                        .sum();
+        return presence.read(
+                storedBytes,
+                () -> names == null
                         ? ConsumerGroupEntries.offsets(entries)
                         : names.stream()
                                 .filter(entries::containsKey)

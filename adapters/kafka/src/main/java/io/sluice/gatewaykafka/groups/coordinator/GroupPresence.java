@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,7 @@ final class GroupPresence implements AdapterClient {
 
     private static final int PATIENCE_MS = 10_000;
     private static final int ENTRY_HEAP_BYTES = 112;
+    private static final int SMALL_READ_BYTES = 16 * 1024;
 
     private final ConsumerGroupKey key;
     private final LoopServices services;
@@ -64,6 +66,7 @@ final class GroupPresence implements AdapterClient {
     private boolean asking = true;
     private long waitedMs;
     private long offsetBytes;
+    private int readCount;
 
     /** As much of a write as fits one change. */
     private record Piece(Map<String, String> entries, int bytes, Promise<Void> done) {}
@@ -127,6 +130,23 @@ final class GroupPresence implements AdapterClient {
     /** Completes after all earlier writes, and only if no other coordinator had the group at this call. */
     Future<Void> barrier() {
         return write(Map.of());
+    }
+
+    /**
+     * Copies entries after a {@link #barrier}. Reads that wait together get their copies at once, so each is charged first.
+     * One read always gets through, and so do small ones.
+     */
+    <T> Future<T> read(long storedBytes, Supplier<T> copy) {
+        long bytes = 2 * storedBytes;
+        if (readCount > 0 && bytes > SMALL_READ_BYTES && heap().refusal(bytes) != null) {
+            return GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
+        }
+        readCount++;
+        heap().add(bytes);
+        return barrier().map(done -> copy.get()).andThen(ended -> {
+            readCount--;
+            heap().add(-bytes);
+        });
     }
 
     /** Sets the entries in their order; an empty value removes one. A write that fails may be done in part. */
