@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a {@link Census} through the admin API, with a key of its own that may look at all messages. */
@@ -90,6 +91,9 @@ final class CensusTaker {
         long unlisted = row.getLong("forwarding", 0L) + row.getLong("refilling", 0L);
         Set<String> temporary = new HashSet<>();
         List<QueueState.Stored> messages = new ArrayList<>();
+        if (row.getLong("ready", 0L) > 0) {
+            row.put(QueueState.POLICY_TTL, policyTtlMs(queue));
+        }
         if (row.getBoolean("local", false)) {
             unlisted += row.getLong("depth") + row.getLong("unacked");
             for (JsonObject local : Reply.rows(read("/groups/" + queue.group() + "/local-queues"), "queues")) {
@@ -123,6 +127,17 @@ final class CensusTaker {
             }
         }
         return new QueueState(row, inMemory, temporary, messages, unlisted);
+    }
+
+    /** The list of queues does not show what policies set. Returns 0 for no time to live. */
+    private long policyTtlMs(Target queue) throws Unavailable {
+        return Reply.rows(read("/groups/" + queue.group() + "/policies"), "policies").stream()
+                .filter(policy -> Pattern.compile(policy.getString("pattern"))
+                        .matcher(queue.queue())
+                        .find())
+                .mapToLong(policy -> policy.getJsonObject("definition").getLong("message-ttl", 0L))
+                .max()
+                .orElse(0);
     }
 
     private void peek(Target queue, String state, List<QueueState.Stored> into) throws Unavailable {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  */
 record QueueState(JsonObject figures, boolean inMemory, Set<String> temporary, List<Stored> messages, long unlisted) {
     static final String ITSELF = "";
+    static final String POLICY_TTL = "policyTtlMs";
     private static final long SOON_MS = 1_000;
 
     record Stored(String id, String key, int partition, boolean unacked) {}
@@ -55,8 +56,8 @@ record QueueState(JsonObject figures, boolean inMemory, Set<String> temporary, L
     boolean expiresSoon() {
         return figure("ready") > 0
                 && figure("oldestAgeMs") < 2 * SOON_MS
-                && Stream.of(figures, figures.getJsonObject("policyOptions", new JsonObject()))
-                        .flatMap(options -> Stream.of(options.getLong("ttlMs", 0L), options.getLong("maxAgeMs", 0L)))
+                && Stream.of("ttlMs", "maxAgeMs", POLICY_TTL)
+                        .map(this::figure)
                         .anyMatch(lifeMs -> lifeMs > 0 && lifeMs < SOON_MS);
     }
 
