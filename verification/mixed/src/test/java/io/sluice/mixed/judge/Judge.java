@@ -46,7 +46,7 @@ public final class Judge {
     public Judge(Nodes nodes, Tenant tenant) {
         taker = new CensusTaker(nodes, tenant);
         ledger = new Ledger(tenant.name());
-        messages = new MessageRule(nodes, tenant, ledger);
+        messages = new MessageRule(nodes, ledger);
         order = new OrderRule(ledger);
         quotas = new QuotaRule(nodes, tenant);
     }

@@ -5,7 +5,6 @@ import io.sluice.mixed.run.Operation;
 import io.sluice.mixed.run.Reply;
 import io.sluice.mixed.run.Result;
 import io.sluice.mixed.run.Target;
-import io.sluice.mixed.run.Tenant;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.HashMap;
@@ -26,7 +25,6 @@ final class MessageRule {
     private static final long ALL = Integer.MAX_VALUE;
 
     private final Nodes nodes;
-    private final Tenant tenant;
     private final Ledger ledger;
     /** The messages that each deletion in its grace period must bring back. */
     private final Map<String, List<Ledger.Entry>> kept = new HashMap<>();
@@ -37,15 +35,13 @@ final class MessageRule {
     private long namedCount;
 
     private long sentCount;
-    private long compactedCount;
     private boolean restarted;
     private boolean outboxesUsed;
     private Instant since = Instant.now();
     private String deletion = "";
 
-    MessageRule(Nodes nodes, Tenant tenant, Ledger ledger) {
+    MessageRule(Nodes nodes, Ledger ledger) {
         this.nodes = nodes;
-        this.tenant = tenant;
         this.ledger = ledger;
     }
 
@@ -61,7 +57,6 @@ final class MessageRule {
 
     void restarted() {
         restarted = true;
-        compactedCount = 0;
     }
 
     void answered(Operation operation, Result result, Census before) {
@@ -96,8 +91,7 @@ final class MessageRule {
     String deficit(Census before, Census now) {
         List<Ledger.Entry> missing = missing(before, now);
         long named = namedCount + counted(before, now, reason -> true);
-        if (missing.size() <= named + now.unlisted()
-                || missing.size() <= named + now.unlisted() + inOutboxes() + compacted() - compactedCount) {
+        if (missing.size() <= named + now.unlisted() || missing.size() <= named + now.unlisted() + inOutboxes()) {
             return "";
         }
         return "%d confirmed messages are gone, but counters and answers name %d, and %d are unlisted: %s"
@@ -107,8 +101,7 @@ final class MessageRule {
     /** For a change that promises to drop nothing: the messages that a bound or a purge has taken all the same. */
     long droppedByChange(Census before, Census now) {
         long byOthers = counted(before, now, reason -> !reason.equals("overflow") && !reason.equals("purged"));
-        long rest = missing(before, now).size() - namedCount - byOthers - now.unlisted() - inOutboxes();
-        return rest > 0 ? rest - Math.max(0, compacted() - compactedCount) : rest;
+        return missing(before, now).size() - namedCount - byOthers - now.unlisted() - inOutboxes();
     }
 
     /** Ends the time between two censuses, which has no {@link #deficit}. */
@@ -122,11 +115,6 @@ final class MessageRule {
         List<Ledger.Entry> missing = missing(before, now);
         boolean someUnlisted = !missing.isEmpty() && now.unlisted() + inOutboxes() > 0;
         long named = namedCount + counted(before, now, reason -> true);
-        if (missing.size() > named + now.unlisted()) {
-            long compacted = compacted();
-            named += Math.max(0, compacted - compactedCount);
-            compactedCount = compacted;
-        }
         namedCount = someUnlisted ? Math.min(named, missing.size()) : 0;
         gone.forEach(message -> message.writtenOff = !someUnlisted || !missing.contains(message));
         outboxesUsed &= someUnlisted;
@@ -176,7 +164,7 @@ final class MessageRule {
             for (String reason : queue.dropReasons()) {
                 dropped += reasons.test(reason) ? growth(earlier, queue, state -> state.dropped(reason)) : 0;
             }
-            boolean trims = reasons.test(queue.figure("maxAgeMs") > 0 ? "expired" : "overflow");
+            boolean trims = queue.compacts() || reasons.test(queue.figure("maxAgeMs") > 0 ? "expired" : "overflow");
             count += Math.max(dropped, trims ? growth(earlier, queue, QueueState::trimmed) : 0);
             if (queue.hasForm("state")) {
                 // Each arrival that adds no key has replaced a value.
@@ -209,9 +197,5 @@ final class MessageRule {
 
     private long inOutboxes() {
         return outboxesUsed ? nodes.metric("sluice_shard_outbox_messages", "") : 0;
-    }
-
-    private long compacted() {
-        return nodes.metric("sluice_compacted_total", '"' + tenant.name() + '"');
     }
 }

@@ -28,11 +28,19 @@ record QueueState(JsonObject figures, boolean inMemory, Set<String> temporary, L
         return figures.getJsonObject("dropped", new JsonObject()).getLong(reason, 0L);
     }
 
-    /** The offsets that have left a stream at its start. Its counters of drops have only the unread ones. */
+    /** The offsets that a stream has removed by retention or compaction. Its drops count only the unread ones. */
     long trimmed() {
         List<JsonObject> partitions = Reply.rows(figures, "partitionFigures");
-        return (partitions.isEmpty() ? List.of(figures) : partitions)
-                .stream().mapToLong(row -> row.getLong("firstOffset", 1L) - 1).sum();
+        long compacted = compacts() ? figure("gaps") : 0;
+        return compacted
+                + (partitions.isEmpty() ? List.of(figures) : partitions)
+                        .stream()
+                                .mapToLong(row -> row.getLong("firstOffset", 1L) - 1)
+                                .sum();
+    }
+
+    boolean compacts() {
+        return figures.getBoolean("compact", false);
     }
 
     Set<String> dropReasons() {
