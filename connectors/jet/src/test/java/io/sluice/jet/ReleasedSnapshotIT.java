@@ -40,6 +40,8 @@ final class ReleasedSnapshotIT {
     private static final Path RELEASES = Path.of("src/test/resources/releases");
 
     private final TestOutbox outbox = new TestOutbox(new int[] {10}, 10);
+    private final TestProcessorContext context =
+            new TestProcessorContext().setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE);
     private SluiceClient client;
     private ReadingProcessor source;
     private PublishingProcessor sink;
@@ -61,17 +63,19 @@ final class ReleasedSnapshotIT {
         client = tenant.connect();
         publish("g/in", Message.of("published"));
         publish("g/in", Message.of("saved").withKey("k").withHeader("h", "v"));
-        source = new ReadingProcessor(
-                new MemberClient(tenant::options), "g/in", "earliest", EventTimePolicy.noEventTime());
         sink = new PublishingProcessor(new MemberClient(tenant::options), "g/out", "g/positions");
-        TestProcessorContext context =
-                new TestProcessorContext().setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE);
-        source.init(outbox, context);
+        openSource(tenant);
         sink.init(outbox, context);
         SluiceJet stages = SluiceJet.of(tenant.url());
         names = List.of(
                 stages.stream("g/in", StartPosition.EARLIEST).name(),
                 stages.sink("g/out").name());
+    }
+
+    private void openSource(Tenant tenant) throws Exception {
+        source = new ReadingProcessor(
+                new MemberClient(tenant::options), "g/in", "earliest", EventTimePolicy.noEventTime());
+        source.init(outbox, context);
     }
 
     @AfterEach
@@ -112,11 +116,16 @@ final class ReleasedSnapshotIT {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void publishTheSavedRecordOnceAndReadOnBehindIt(Path release) throws Exception {
+    void publishTheSavedRecordOnceAndReadOnBehindIt(Path release, Tenant tenant) throws Exception {
+        read();
+        long savedMs = read().timestampMs();
+        source.close();
+        openSource(tenant);
         try (ObjectInputStream in = new ObjectInputStream(Files.newInputStream(release))) {
             assertThat(names).isEqualTo(in.readObject());
             publish("g/positions", Message.of((byte[]) in.readObject()).withKey((String) in.readObject()));
-            source.restoreFromSnapshot(BroadcastKey.broadcastKey("g/in"), in.readObject());
+            source.restoreFromSnapshot(
+                    BroadcastKey.broadcastKey("g/in"), publishedAt(savedMs, (long[]) in.readObject()));
             sink.restoreFromSnapshot(in.readObject(), in.readObject());
         }
         publish("g/in", Message.of("today"));
@@ -125,6 +134,17 @@ final class ReleasedSnapshotIT {
         assertThat(client.receiver("g/out").receive(10, 60_000))
                 .map(message -> message.key() + message.headers() + new String(message.body(), UTF_8))
                 .containsExactly("k{h=v}saved");
+    }
+
+    /**
+     * From format 4 on, a position knows its message by time and checksum. This stream has the recorded message at
+     * another time.
+     */
+    private static long[] publishedAt(long timestampMs, long[] position) {
+        if (position.length > 2) {
+            position[2] = (timestampMs << Integer.SIZE | position[2] & 0xFFFF_FFFFL) & Long.MAX_VALUE;
+        }
+        return position;
     }
 
     private void publish(String queue, Message message) {
