@@ -34,6 +34,7 @@ final class ChangeDoorTest {
             "export",
             "localize",
             "locals",
+            "outboxes",
             "peek",
             "policies",
             "policiesOf",

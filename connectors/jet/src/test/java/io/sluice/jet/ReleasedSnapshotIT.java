@@ -42,6 +42,7 @@ final class ReleasedSnapshotIT {
     private final TestOutbox outbox = new TestOutbox(new int[] {10}, 10);
     private final TestProcessorContext context =
             new TestProcessorContext().setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE);
+    private Tenant tenant;
     private SluiceClient client;
     private ReadingProcessor source;
     private PublishingProcessor sink;
@@ -56,7 +57,8 @@ final class ReleasedSnapshotIT {
     }
 
     @BeforeEach
-    void prepare(Tenant tenant) throws Exception {
+    void prepare(Tenant fresh) throws Exception {
+        tenant = fresh;
         tenant.createQueue("g/in", "{\"form\": \"stream\"}");
         tenant.createQueue("g/positions", "{\"form\": \"state\"}");
         tenant.createQueue("g/out");
@@ -64,7 +66,7 @@ final class ReleasedSnapshotIT {
         publish("g/in", Message.of("published"));
         publish("g/in", Message.of("saved").withKey("k").withHeader("h", "v"));
         sink = new PublishingProcessor(new MemberClient(tenant::options), "g/out", "g/positions");
-        openSource(tenant);
+        openSource();
         sink.init(outbox, context);
         SluiceJet stages = SluiceJet.of(tenant.url());
         names = List.of(
@@ -72,7 +74,7 @@ final class ReleasedSnapshotIT {
                 stages.sink("g/out").name());
     }
 
-    private void openSource(Tenant tenant) throws Exception {
+    private void openSource() throws Exception {
         source = new ReadingProcessor(
                 new MemberClient(tenant::options), "g/in", "earliest", EventTimePolicy.noEventTime());
         source.init(outbox, context);
@@ -116,11 +118,11 @@ final class ReleasedSnapshotIT {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void publishTheSavedRecordOnceAndReadOnBehindIt(Path release, Tenant tenant) throws Exception {
+    void publishTheSavedRecordOnceAndReadOnBehindIt(Path release) throws Exception {
         read();
         long savedMs = read().timestampMs();
         source.close();
-        openSource(tenant);
+        openSource();
         try (ObjectInputStream in = new ObjectInputStream(Files.newInputStream(release))) {
             assertThat(names).isEqualTo(in.readObject());
             publish("g/positions", Message.of((byte[]) in.readObject()).withKey((String) in.readObject()));
