@@ -7,6 +7,7 @@ import io.sluice.local.LocalNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -175,9 +176,14 @@ public final class Account implements AutoCloseable {
 
     /** Asks for a minute, until the answer is neither null, nor false, nor an exception. */
     public static <T> T eventually(Callable<T> question) {
+        return eventually(Duration.ofNanos(PATIENCE_NS), question);
+    }
+
+    /** The same with another patience. */
+    public static <T> T eventually(Duration patience, Callable<T> question) {
         long startNs = System.nanoTime();
         Exception last = null;
-        while (System.nanoTime() - startNs < PATIENCE_NS
+        while (System.nanoTime() - startNs < patience.toNanos()
                 && !Thread.currentThread().isInterrupted()) {
             try {
                 T answer = question.call();

@@ -9,6 +9,7 @@ import io.sluice.protocols.SharedNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +116,8 @@ final class SameAsKafkaIT {
 
     /** Side by side, so that their timeouts pass together. A script that fails does not stop the others. */
     private void runAll(ThrowingConsumer<BrokerScript> part) throws InterruptedException {
-        theirs.awaitCoordinator();
-        ours.awaitCoordinator();
+        theirs.awaitCoordinator(Duration.ofMinutes(4));
+        ours.awaitCoordinator(Duration.ofMinutes(1));
         threads.invokeAll(runs.stream()
                 .filter(run -> run.failures.isEmpty())
                 .map(run -> Executors.callable(() -> {

@@ -38,8 +38,10 @@ record ScriptedBroker(int port, String token, Properties settings, Admin admin) 
         return new ScriptedBroker(kafka.port, "", settings, Admin.create(settings));
     }
 
-    void awaitCoordinator() {
-        Account.eventually(() -> admin.listConsumerGroupOffsets("none").all().get());
+    /** @param patience Kafka needs over a minute to start while the system tests fill the cores */
+    void awaitCoordinator(Duration patience) {
+        Account.eventually(
+                patience, () -> admin.listConsumerGroupOffsets("none").all().get());
     }
 
     /** Kafka answers before the partitions serve, so this waits for them. Records stay whatever their time. */
