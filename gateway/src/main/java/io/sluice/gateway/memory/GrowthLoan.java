@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * Lets accounts grow beyond a {@link MemoryBudget}, so that a message of any size gets through whatever the others
  * hold. Tenants take turns, and so do the accounts of a tenant.
  *
- * <p><em>Invariants:</em> a tenant has one loan at most, and there are two, so no tenant alone can hold up another. What
- * is lent does not shrink the room of other tenants. Safe for any thread.
+ * <p><em>Invariants:</em> a tenant has one loan at most, and there are two, so no tenant alone can hold up another.
+ * What is lent does not shrink the room of other tenants. Safe for any thread.
  */
 final class GrowthLoan {
     private static final int MOST_LOANS = 2;

@@ -204,7 +204,9 @@ final class StreamPoll {
         }
     }
 
-    /** The tenant's other reads go on meanwhile. Without room in time the answer is empty, and the client asks again. */
+    /**
+     * The tenant's other reads go on meanwhile. Without room in time the answer is empty, and the client asks again.
+     */
     private void awaitRoom() {
         endTurn();
         if (!awaitedRoom) {

@@ -65,8 +65,8 @@ public interface StreamReader {
         void expect(int bytes);
 
         /**
-         * Asked, perhaps more than once, before the first message of a poll, which is at position 0. After false, {@code retry} runs when the
-         * sink has memory for it.
+         * Asked, perhaps more than once, before the first message of a poll, which is at position 0. After false,
+         * {@code retry} runs when the sink has memory for it.
          */
         default boolean hasRoomFor(ByteBuffer messages, Runnable retry) {
             return true;

@@ -105,7 +105,8 @@ public record QueueSurvey(
     /**
      * The messages that would leave a queue by the change.
      *
-     * @param overflowing those beyond its new bounds, also once its outboxes are forwarded; for a bound of bytes by their average size
+     * @param overflowing those beyond its new bounds, also once its outboxes are forwarded; for a bound of bytes by
+     *     their average size
      * @param expiring those beyond {@code lifeMs}
      * @param counted false if {@code expiring} is only an upper bound
      * @param idleMs the shorter time after which a local queue would end unused, or 0

@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The permissions that exchanges and dead letters need. A permission names an exchange as it names a queue, by its mapped name. */
+/**
+ * The permissions that exchanges and dead letters need. A permission names an exchange as it names a queue, by its
+ * mapped name.
+ */
 public final class RoutingAccess {
     private static final String ANY = FlowAccess.ANY;
 
@@ -128,8 +131,8 @@ public final class RoutingAccess {
     }
 
     /**
-     * Why the key may not change the options of a queue so, or null. A route that somebody else has set is not this key's
-     * doing, unless the key pushes messages into it.
+     * Why the key may not change the options of a queue so, or null. A route that somebody else has set is not this
+     * key's doing, unless the key pushes messages into it.
      */
     public static @Nullable String deniedAnew(
             Principal key, String group, String queue, QueueOptions before, QueueOptions after) {

@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gathers the pages of a {@link QueueSurvey}, with the {@link Arrivals} of its queues. Before format version 4 it estimates them from the figures of the queues,
- * and errs towards a loss. Safe for any thread.
+ * Gathers the pages of a {@link QueueSurvey}, with the {@link Arrivals} of its queues. Before format version 4 it
+ * estimates them from the figures of the queues, and errs towards a loss. Safe for any thread.
  */
 public record Surveys(ControlState state, DataShards shards) {
     private static final int QUEUES_A_QUESTION = 100;

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Java, Node.js and Python clients of the newest release and of the formats 1 and 3, against a node of this build. */
+/**
+ * The Java, Node.js and Python clients of the newest release and of the formats 1 and 3, against a node of this build.
+ */
 @Tag("long")
 @Timeout(180)
 class OldClientsIT {

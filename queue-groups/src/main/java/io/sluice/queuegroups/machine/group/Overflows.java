@@ -27,7 +27,9 @@ final class Overflows {
         this.queues = queues;
     }
 
-    /** Under these bounds, once more have arrived. It includes what its overflow pushes out of its dead-letter queue. */
+    /**
+     * Under these bounds, once more have arrived. It includes what its overflow pushes out of its dead-letter queue.
+     */
     long dropped(Queue queue, QueueDefinition bounds, MessageLoad arriving) {
         if (bounds.overflow() != OverflowPolicy.DEAD_LETTER || bounds.isStream()) {
             return overflowing(queue, bounds, arriving);

@@ -172,8 +172,8 @@ record QueueKeeper(
     }
 
     /**
-     * Saves the messages of a local queue whose name a definition has taken. The admin API looks for such a queue first,
-     * but a client can declare one just after that.
+     * Saves the messages of a local queue whose name a definition has taken. The admin API looks for such a queue
+     * first, but a client can declare one just after that.
      */
     private void setAsideNamesake(long definedId) {
         Queue defined = queues.find(definedId);

@@ -133,8 +133,8 @@ final class GroupPresence implements AdapterClient {
     }
 
     /**
-     * Copies entries after a {@link #barrier}. Reads that wait together get their copies at once, so each is charged first.
-     * One read always gets through, and so do small ones.
+     * Copies entries after a {@link #barrier}. Reads that wait together get their copies at once, so each is charged
+     * first. One read always gets through, and so do small ones.
      */
     <T> Future<T> read(long storedBytes, Supplier<T> copy) {
         long bytes = 2 * storedBytes;
