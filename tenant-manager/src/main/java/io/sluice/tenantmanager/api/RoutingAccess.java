@@ -6,8 +6,6 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.OverflowPolicy;
-import io.sluice.protocol.PolicyKey;
-import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Routing;
@@ -41,15 +39,6 @@ public final class RoutingAccess {
             QueueOption.ACK_TIMEOUT_MS,
             QueueOption.PAUSED);
 
-    /** The same in a policy. */
-    private static final List<PolicyKey> POLICY_PRESSURE = List.of(
-            PolicyKey.OVERFLOW,
-            PolicyKey.MAX_LENGTH,
-            PolicyKey.MAX_LENGTH_BYTES,
-            PolicyKey.MESSAGE_TTL,
-            PolicyKey.CONSUMER_TIMEOUT,
-            PolicyKey.DELIVERY_LIMIT);
-
     private RoutingAccess() {}
 
     /** Why the key may not make this change, for people, or null. */
@@ -58,7 +47,7 @@ public final class RoutingAccess {
             if (!key.permissions().mayManage(group, ANY)) {
                 return needs(key, "manage", group, ANY);
             }
-            return change instanceof RoutingChange.PutPolicy put ? ofPolicy(key, group, put.policy()) : null;
+            return change instanceof RoutingChange.PutPolicy put ? PolicyAccess.denied(key, group, put.policy()) : null;
         }
         if (change instanceof RoutingChange.DeclareExchange declare) {
             String alternate = declare.exchange().alternate();
@@ -97,22 +86,6 @@ public final class RoutingAccess {
                     binding.toExchange());
         }
         return null;
-    }
-
-    /** A policy may come to hold for any queue or exchange. A dead-letter key alone may meet the default exchange. */
-    private static @Nullable String ofPolicy(Principal key, String group, PolicySpec policy) {
-        String exchange = policy.definition().get(PolicyKey.DEAD_LETTER_EXCHANGE.label());
-        String routingKey = policy.definition().get(PolicyKey.DEAD_LETTER_ROUTING_KEY.label());
-        String denied = exchange == null && routingKey == null
-                ? null
-                : throughExchange(key, group, ANY, Objects.toString(exchange, ""), Objects.toString(routingKey, ""));
-        if (denied == null
-                && POLICY_PRESSURE.stream().anyMatch(each -> policy.definition().containsKey(each.label()))) {
-            denied = FlowAccess.deniedPush(key, group, ANY);
-        }
-        return denied != null || policy.alternate().isEmpty()
-                ? denied
-                : throughExchange(key, group, ANY, policy.alternate(), "");
     }
 
     /**
@@ -187,7 +160,7 @@ public final class RoutingAccess {
         return options.stream().anyMatch(option -> !before.get(option).equals(after.get(option)));
     }
 
-    private static @Nullable String throughExchange(
+    static @Nullable String throughExchange(
             Principal key, String group, String from, String exchange, String routingKey) {
         return FlowAccess.deniedRoute(
                 key, group, from, target(exchange, routingKey), !ExchangeSpec.isDefault(exchange));

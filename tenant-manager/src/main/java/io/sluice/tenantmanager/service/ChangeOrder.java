@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.vertx.core.Future;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +40,14 @@ public sealed interface ChangeOrder {
      *
      * @param note its audit record
      * @param denial why a key may not ask for it, or null
-     * @param invalid why nobody may ask for it, or null
+     * @param obstacle finds why else it must not be made; null if nothing can be in its way
      * @param forecast what it would drop; null if it drops nothing
      * @param act makes it, and answers a silent shard with a refusal
      */
     record Direct(
             Note note,
             Function<Principal, @Nullable String> denial,
-            @Nullable Refused invalid,
+            @Nullable Function<Requester, Future<Optional<Refused>>> obstacle,
             @Nullable Function<Requester, Future<Forecast>> forecast,
             Function<Requester, Future<Made>> act)
             implements ChangeOrder {}

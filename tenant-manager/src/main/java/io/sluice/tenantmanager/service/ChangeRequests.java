@@ -84,115 +84,163 @@ public final class ChangeRequests {
      * <p>Fails as {@link ControlService#propose} does.
      */
     public Future<Outcome> perform(ChangeOrder order, Requester requester, ChangeTerms terms) {
-        return obstacle(order, requester)
+        Steps steps = order instanceof ChangeOrder.Direct direct
+                ? new DirectSteps(direct, requester, terms)
+                : new LoggedSteps((ChangeOrder.Logged) order, requester, terms);
+        return steps.obstacle()
                 .compose(obstacle -> obstacle.isPresent()
                         ? Future.succeededFuture(Outcome.unmade(obstacle.get(), List.of()))
-                        : forecast(order, requester, terms)
-                                .compose(forecast -> decide(order, requester, terms, forecast)));
+                        : steps.forecast().compose(forecast -> decide(steps, requester, terms, forecast)));
     }
 
-    private Future<Optional<Refused>> obstacle(ChangeOrder order, Requester requester) {
-        if (order instanceof ChangeOrder.Direct direct) {
-            Principal key = requester.key();
-            Refused denied =
-                    key == null ? null : Refused.forbidden(direct.denial().apply(key));
-            return Future.succeededFuture(Optional.ofNullable(denied != null ? denied : direct.invalid()));
-        }
-        ControlCommand command = ((ChangeOrder.Logged) order).command();
-        if (restates(order) && command instanceof ControlCommand.PutQueue put) {
-            return Future.succeededFuture(Optional.ofNullable(
-                    requester.refuse(put.group(), put.queue().name())));
-        }
-        ChangePermissions permissions = new ChangePermissions(control.state(), requester.force());
-        List<Supplier<Future<Optional<Refused>>>> checks = List.of(
-                () -> Future.succeededFuture(Optional.ofNullable(permissions.refuse(command, requester.key()))),
-                () -> routes.check(command, requester),
-                () -> filters.check(command, requester),
-                () -> policies.check(command, requester),
-                () -> returns.check(command, requester));
-        Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
-        for (Supplier<Future<Optional<Refused>>> check : checks) {
-            found = found.compose(
-                    earlier -> earlier.isPresent() ? Future.succeededFuture(earlier) : step(command, check));
-        }
-        return found;
-    }
-
-    private Future<Forecast> forecast(ChangeOrder order, Requester requester, ChangeTerms terms) {
-        if (order instanceof ChangeOrder.Direct direct) {
-            Function<Requester, Future<Forecast>> forecast = terms.counts() ? direct.forecast() : null;
-            return forecast == null ? Future.succeededFuture(NOT_ASKED) : forecast.apply(requester);
-        }
-        ControlCommand command = ((ChangeOrder.Logged) order).command();
-        // Only a definition drops messages that its request does not name.
-        boolean wanted = terms.counts() || NamedQueues.of(command).findAny().isPresent() && !restates(order);
-        return terms.dryRun() || wanted && consequences.mayDrop(command)
-                ? step(command, () -> consequences.of(command, requester))
-                : Future.succeededFuture(NOT_ASKED);
-    }
-
-    private Future<Outcome> decide(ChangeOrder order, Requester requester, ChangeTerms terms, Forecast forecast) {
-        Optional<Refused> refusal = onlyMakes(order) ? forecast.refusalOfNewQueue() : Optional.empty();
+    private static Future<Outcome> decide(Steps steps, Requester requester, ChangeTerms terms, Forecast forecast) {
+        Optional<Refused> refusal = steps.onlyMakes() ? forecast.refusalOfNewQueue() : Optional.empty();
         if (!terms.dryRun()) {
             refusal = refusal.or(() -> forecast.refusal(requester.force(), terms.keepMessages()));
         }
         if (refusal.isPresent()) {
             return Future.succeededFuture(Outcome.unmade(refusal.get(), List.of()));
-        } else if (terms.dryRun()) {
-            return Future.succeededFuture(Outcome.unmade(forecast.result(), forecast.consequences()));
         }
-        return order instanceof ChangeOrder.Direct direct
-                ? make(direct, requester, forecast.consequences())
-                : log((ChangeOrder.Logged) order, requester, terms, forecast);
+        return terms.dryRun()
+                ? Future.succeededFuture(Outcome.unmade(forecast.result(), forecast.consequences()))
+                : steps.make(forecast);
     }
 
-    private static boolean restates(ChangeOrder order) {
-        return order instanceof ChangeOrder.Logged logged && logged.restates();
+    /** What differs between the kinds of orders. */
+    private interface Steps {
+        Future<Optional<Refused>> obstacle();
+
+        Future<Forecast> forecast();
+
+        /** Whether the request only makes a queue, and so names no loss. */
+        boolean onlyMakes();
+
+        Future<Outcome> make(Forecast forecast);
+    }
+
+    private final class DirectSteps implements Steps {
+        private final ChangeOrder.Direct order;
+        private final Requester requester;
+        private final ChangeTerms terms;
+
+        DirectSteps(ChangeOrder.Direct order, Requester requester, ChangeTerms terms) {
+            this.order = order;
+            this.requester = requester;
+            this.terms = terms;
+        }
+
+        @Override
+        public Future<Optional<Refused>> obstacle() {
+            Principal key = requester.key();
+            Refused denied =
+                    key == null ? null : Refused.forbidden(order.denial().apply(key));
+            Function<Requester, Future<Optional<Refused>>> other = order.obstacle();
+            return denied != null || other == null
+                    ? Future.succeededFuture(Optional.ofNullable(denied))
+                    : other.apply(requester);
+        }
+
+        @Override
+        public Future<Forecast> forecast() {
+            Function<Requester, Future<Forecast>> forecast = terms.counts() ? order.forecast() : null;
+            return forecast == null ? Future.succeededFuture(NOT_ASKED) : forecast.apply(requester);
+        }
+
+        @Override
+        public boolean onlyMakes() {
+            return false;
+        }
+
+        @Override
+        public Future<Outcome> make(Forecast forecast) {
+            return order.act().apply(requester).compose(made -> {
+                Refused refused = made.refused();
+                if (refused != null) {
+                    return Future.succeededFuture(Outcome.unmade(refused, List.of()));
+                }
+                Outcome outcome =
+                        new Outcome(Consequences.NO_DEFINITION, forecast.consequences(), true, List.of(), made.count());
+                return made.recorded()
+                        ? notes.write(order.note(), requester).map(outcome)
+                        : Future.succeededFuture(outcome);
+            });
+        }
+    }
+
+    private final class LoggedSteps implements Steps {
+        private final ChangeOrder.Logged order;
+        private final ControlCommand command;
+        private final Requester requester;
+        private final ChangeTerms terms;
+
+        LoggedSteps(ChangeOrder.Logged order, Requester requester, ChangeTerms terms) {
+            this.order = order;
+            this.command = order.command();
+            this.requester = requester;
+            this.terms = terms;
+        }
+
+        @Override
+        public Future<Optional<Refused>> obstacle() {
+            if (order.restates() && command instanceof ControlCommand.PutQueue put) {
+                return Future.succeededFuture(Optional.ofNullable(
+                        requester.refuse(put.group(), put.queue().name())));
+            }
+            ChangePermissions permissions = new ChangePermissions(control.state(), requester.force());
+            List<Supplier<Future<Optional<Refused>>>> checks = List.of(
+                    () -> Future.succeededFuture(Optional.ofNullable(permissions.refuse(command, requester.key()))),
+                    () -> routes.check(command, requester),
+                    () -> filters.check(command, requester),
+                    () -> policies.check(command, requester),
+                    () -> returns.check(command, requester));
+            Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
+            for (Supplier<Future<Optional<Refused>>> check : checks) {
+                found = found.compose(
+                        earlier -> earlier.isPresent() ? Future.succeededFuture(earlier) : step(command, check));
+            }
+            return found;
+        }
+
+        @Override
+        public Future<Forecast> forecast() {
+            // Only a definition drops messages that its request does not name.
+            boolean wanted = terms.counts() || NamedQueues.of(command).findAny().isPresent() && !order.restates();
+            return terms.dryRun() || wanted && consequences.mayDrop(command)
+                    ? step(command, () -> consequences.of(command, requester))
+                    : Future.succeededFuture(NOT_ASKED);
+        }
+
+        @Override
+        public boolean onlyMakes() {
+            return !order.restates()
+                    && command instanceof ControlCommand.PutQueue put
+                    && put.mode() == ControlCommand.PutQueue.Mode.CREATE;
+        }
+
+        @Override
+        public Future<Outcome> make(Forecast forecast) {
+            List<Consequence> told = forecast.consequences();
+            BiFunction<Done, Requester, Future<ControlResult>> atShards = order.atShards();
+            // A purge is logged only for its audit record. One that finds nothing must displace none.
+            Future<ControlResult> decided = isPurge(command) && forecast.countedNothing()
+                    ? Future.succeededFuture(forecast.result())
+                    : inShards.before(command)
+                            .compose(ready ->
+                                    step(command, () -> control.propose(command, requester.who(), requester.from())));
+            return decided.compose(result -> {
+                if (!(result instanceof Done done) || isPlacing(command) || terms.waitMs() == 0) {
+                    return Future.succeededFuture(Outcome.unmade(result, told));
+                }
+                return atShards != null
+                        ? atShards.apply(done, requester).map(last -> new Outcome(last, told, true, List.of(), 0))
+                        : inForce(done, told, terms.waitMs());
+            });
+        }
     }
 
     private static boolean isPurge(ControlCommand command) {
         return command instanceof ControlCommand.PurgeQueue
                 || command instanceof ControlCommand.DropSubscription drop && !drop.delete();
-    }
-
-    private static boolean onlyMakes(ChangeOrder order) {
-        return order instanceof ChangeOrder.Logged logged
-                && !logged.restates()
-                && logged.command() instanceof ControlCommand.PutQueue put
-                && put.mode() == ControlCommand.PutQueue.Mode.CREATE;
-    }
-
-    private Future<Outcome> make(ChangeOrder.Direct order, Requester requester, List<Consequence> told) {
-        return order.act().apply(requester).compose(made -> {
-            Refused refused = made.refused();
-            if (refused != null) {
-                return Future.succeededFuture(Outcome.unmade(refused, List.of()));
-            }
-            Outcome outcome = new Outcome(Consequences.NO_DEFINITION, told, true, List.of(), made.count());
-            return made.recorded()
-                    ? notes.write(order.note(), requester).map(outcome)
-                    : Future.succeededFuture(outcome);
-        });
-    }
-
-    private Future<Outcome> log(ChangeOrder.Logged order, Requester requester, ChangeTerms terms, Forecast forecast) {
-        ControlCommand command = order.command();
-        List<Consequence> told = forecast.consequences();
-        BiFunction<Done, Requester, Future<ControlResult>> atShards = order.atShards();
-        // A purge is logged only for its audit record. One that finds nothing must displace none.
-        Future<ControlResult> decided = isPurge(command) && forecast.countedNothing()
-                ? Future.succeededFuture(forecast.result())
-                : inShards.before(command)
-                        .compose(ready ->
-                                step(command, () -> control.propose(command, requester.who(), requester.from())));
-        return decided.compose(result -> {
-            if (!(result instanceof Done done) || isPlacing(command) || terms.waitMs() == 0) {
-                return Future.succeededFuture(Outcome.unmade(result, told));
-            }
-            return atShards != null
-                    ? atShards.apply(done, requester).map(last -> new Outcome(last, told, true, List.of(), 0))
-                    : inForce(done, told, terms.waitMs());
-        });
     }
 
     private Future<Outcome> inForce(Done done, List<Consequence> told, long waitMs) {

@@ -6,7 +6,9 @@ import io.sluice.protocol.PolicyKey;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.tenantmanager.api.FlowAccess;
+import io.sluice.tenantmanager.api.PolicyAccess;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.RoutingAccess;
 import io.sluice.tenantmanager.control.command.ControlCommand;
@@ -24,10 +26,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Refuses a key that would push the messages of a queue into the dead-letter exchange of a policy, and read them
- * beyond its permissions. Only the shard knows the policies. Safe for any thread.
+ * Refuses a key that would send messages along the route of somebody else's policy, and gain by it. Only the shard
+ * knows the policies. Safe for any thread.
  */
 record PolicyRoutes(ControlService control, DataShards shards) {
+    /** For a change of one policy, which decides whether others hold. */
+    static Future<Optional<Refused>> check(
+            DataShards shards, GroupRecord group, RoutingChange change, Requester requester) {
+        Principal key = requester.key();
+        return key == null || !group.ready() || change.feature() != FormatFeature.POLICIES
+                ? Future.succeededFuture(Optional.empty())
+                : PartitionPolicies.all(shards, group)
+                        .map(policies -> Optional.ofNullable(
+                                Refused.forbidden(PolicyAccess.deniedAmong(key, group.name(), change, policies))))
+                        .otherwise(failure -> Optional.of(requester.unanswered(group, failure)));
+    }
+
+    /** For options that push the messages of a queue into a policy's dead-letter exchange. */
     Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
         Principal key = requester.key();

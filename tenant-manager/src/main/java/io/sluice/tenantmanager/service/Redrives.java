@@ -18,6 +18,7 @@ import io.sluice.tenantmanager.service.ChangeOrder.Made;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -236,6 +237,11 @@ public record Redrives(DataShards shards) {
             Function<Principal, @Nullable String> denial,
             @Nullable Refused invalid,
             Supplier<Future<Made>> act) {
-        return new ChangeOrder.Direct(note, denial, invalid, null, ShardChanges.answered(from.group(), act));
+        return new ChangeOrder.Direct(
+                note,
+                denial,
+                requester -> Future.succeededFuture(Optional.ofNullable(invalid)),
+                null,
+                ShardChanges.answered(from.group(), act));
     }
 }

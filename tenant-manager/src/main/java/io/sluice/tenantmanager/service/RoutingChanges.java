@@ -19,7 +19,9 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.ChangeOrder.Direct;
 import io.sluice.tenantmanager.service.ChangeOrder.Made;
 import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,9 @@ public final class RoutingChanges {
                         ? note(tenant.name(), group.name(), change)
                         : new Note(action(change), tenant.name(), ""),
                 key -> RoutingAccess.denied(key, group.name(), change),
-                invalid == null ? null : Refused.invalid("", invalid),
+                requester -> invalid == null
+                        ? PolicyRoutes.check(shards, group, change, requester)
+                        : Future.succeededFuture(Optional.of(Refused.invalid("", invalid))),
                 requester -> consequences.ofRouting(group, change, requester),
                 requester -> {
                     RoutingDoor.Sender sender = onlyRepeats -> PartitionCalls.inTime(

@@ -136,6 +136,34 @@ class ChangeGuardsIT {
     }
 
     @Test
+    void aKeyCannotChooseWhichPolicyOfOthersHolds() throws Exception {
+        String key = account.newKey("narrow", "manage:kafka/*", "consume:kafka/mine");
+        String policies = "/groups/kafka/policies";
+        for (String policy : List.of(
+                "{'name':'weak','pattern':'.','definition':{'dead-letter-exchange':'amq.fanout','message-ttl':1}}",
+                "{'name':'spare','pattern':'secret','priority':5,'definition':{'expires':600000}}",
+                "{'name':'keep','pattern':'other','priority':7,'definition':{'overflow':'reject-publish'}}")) {
+            assertThat(call(account.key(), "POST", policies, policy)).startsWith("200");
+        }
+        String plain = "'pattern':'x','definition':{'expires':600000}}";
+
+        assertThat(List.of(
+                        call(key, "POST", policies + "/delete", "{'name':'spare'}"),
+                        call(key, "DELETE", "/api/policies/" + account.name() + "%2Fkafka/spare", ""),
+                        call(key, "POST", policies, "{'name':'spare','priority':5," + plain)))
+                .allSatisfy(answer -> assertThat(answer).startsWith("403").contains("'weak' may then hold"));
+        assertThat(call(key, "POST", policies, "{'name':'new','priority':9," + plain))
+                .startsWith("403")
+                .contains("'keep' may then no longer");
+        assertThat(List.of(
+                        call(key, "POST", policies, "{'name':'new','priority':6," + plain),
+                        call(key, "POST", policies + "/delete", "{'name':'weak'}"),
+                        call(key, "POST", policies + "/delete", "{'name':'spare'}")))
+                .allSatisfy(answer -> assertThat(answer).startsWith("200"));
+        assertThat(call(key, "POST", policies + "/delete", "{'name':'keep'}")).startsWith("403");
+    }
+
+    @Test
     void aKeyRepeatsAndDeletesRoutesThatItMayNotMake() throws Exception {
         Map<String, Object> arguments = Map.of("x-expires", 600_000, "x-dead-letter-exchange", "amq.fanout");
         rabbit.queueDeclare("work", true, false, false, arguments);

@@ -1,0 +1,89 @@
+package io.sluice.tenantmanager.api;
+
+import static io.sluice.tenantmanager.api.FlowAccess.ANY;
+
+import io.sluice.protocol.PolicyKey;
+import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.RoutingChange;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link FlowAccess} to policies. Patterns are not compared: a policy may come to hold for any queue or
+ * exchange of its group. Each method returns the reason of a refusal, for people, or null.
+ */
+public final class PolicyAccess {
+    /** What makes dead letters of messages that no consumer has failed. */
+    private static final List<PolicyKey> PRESSURE = List.of(
+            PolicyKey.OVERFLOW,
+            PolicyKey.MAX_LENGTH,
+            PolicyKey.MAX_LENGTH_BYTES,
+            PolicyKey.MESSAGE_TTL,
+            PolicyKey.CONSUMER_TIMEOUT,
+            PolicyKey.DELIVERY_LIMIT);
+
+    /** What can keep messages in a queue that would give them up by its own options. */
+    private static final List<PolicyKey> RELIEF = List.of(PolicyKey.OVERFLOW, PolicyKey.DELIVERY_LIMIT);
+
+    private PolicyAccess() {}
+
+    /** For making this policy. A dead-letter key alone may meet the default exchange. */
+    static @Nullable String denied(Principal key, String group, PolicySpec policy) {
+        String exchange = policy.definition().get(PolicyKey.DEAD_LETTER_EXCHANGE.label());
+        String routingKey = policy.definition().get(PolicyKey.DEAD_LETTER_ROUTING_KEY.label());
+        String denied = exchange == null && routingKey == null
+                ? null
+                : RoutingAccess.throughExchange(
+                        key, group, ANY, Objects.toString(exchange, ""), Objects.toString(routingKey, ""));
+        if (denied == null && sets(policy, PRESSURE)) {
+            denied = FlowAccess.deniedPush(key, group, ANY);
+        }
+        return denied != null || policy.alternate().isEmpty()
+                ? denied
+                : RoutingAccess.throughExchange(key, group, ANY, policy.alternate(), "");
+    }
+
+    /**
+     * For what a change of one policy does to the others. Only the strongest one holds, so a policy that goes or
+     * changes uncovers weaker ones, and one that comes covers them.
+     *
+     * @param policies all that the group has
+     */
+    public static @Nullable String deniedAmong(
+            Principal key, String group, RoutingChange change, List<PolicySpec> policies) {
+        PolicySpec after = change instanceof RoutingChange.PutPolicy put ? put.policy() : null;
+        String name = after == null ? ((RoutingChange.DeletePolicy) change).name() : after.name();
+        PolicySpec before = policies.stream()
+                .filter(each -> each.name().equals(name))
+                .findAny()
+                .orElse(null);
+        if (Objects.equals(before, after)) {
+            return null;
+        }
+        for (PolicySpec other : policies) {
+            boolean isChanged = other.name().equals(name);
+            String uncovered = !isChanged && outranks(before, other) ? denied(key, group, other) : null;
+            String covered = (isChanged || outranks(after, other)) && sets(other, RELIEF)
+                    ? FlowAccess.deniedPush(key, group, ANY)
+                    : null;
+            if (uncovered != null) {
+                return "policy '" + other.name() + "' may then hold, and " + uncovered;
+            } else if (covered != null) {
+                return "policy '" + other.name() + "' may then no longer keep messages in their queues, and " + covered;
+            }
+        }
+        return null;
+    }
+
+    private static boolean outranks(@Nullable PolicySpec one, PolicySpec other) {
+        return one != null
+                && (one.priority() == other.priority()
+                        ? one.name().compareTo(other.name()) < 0
+                        : one.priority() > other.priority());
+    }
+
+    private static boolean sets(PolicySpec policy, List<PolicyKey> keys) {
+        return keys.stream().anyMatch(each -> policy.definition().containsKey(each.label()));
+    }
+}
