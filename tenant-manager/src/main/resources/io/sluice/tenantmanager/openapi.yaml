@@ -1478,6 +1478,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DryRun"
       requestBody:
         required: true
         content:
@@ -1556,6 +1557,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DryRun"
       requestBody:
         required: true
         content:

@@ -106,7 +106,7 @@ final class ApplyPlanner {
             steps.addAll(new PrunePlanner(requests, name).plan(before, wanted, byKey));
         }
         // Last, since a group that a placement moves cannot be deleted.
-        steps.addAll(new TenantPartsPlanner(requests, name, before).plan(wanted, prune));
+        steps.addAll(new TenantPartsPlanner(requests, name, before, byKey).plan(wanted, prune));
     }
 
     private void deleteTenant(String name) {

@@ -22,10 +22,12 @@ final class TenantPartsPlanner {
     private final DroppingRequests requests;
     private final String tenant;
     private final JsonNode before;
+    private final boolean byKey;
     private final List<Step> steps = new ArrayList<>();
 
     /** @param before its full definition; missing if it is new */
-    TenantPartsPlanner(DroppingRequests requests, String tenant, JsonNode before) {
+    TenantPartsPlanner(DroppingRequests requests, String tenant, JsonNode before, boolean byKey) {
+        this.byKey = byKey;
         this.api = requests.api();
         this.requests = requests;
         this.tenant = tenant;
@@ -110,7 +112,7 @@ final class TenantPartsPlanner {
             String what = "exchange " + group + "/" + name;
             GroupRouting.Exchange known = now.exchanges().get(name);
             if (known == null) {
-                post(group, "exchanges", what, GroupRouting.withoutDefaults(exchange));
+                create(group, "exchanges", what, GroupRouting.withoutDefaults(exchange));
             } else if (!known.equals(exchange)) {
                 throw new CliException(what + " exists as " + GroupRouting.withoutDefaults(known)
                         + " and cannot change: delete it first, or take another name");
@@ -118,7 +120,7 @@ final class TenantPartsPlanner {
         });
         wanted.bindings().stream()
                 .filter(each -> !now.bindings().contains(each))
-                .forEach(each -> post(group, "bindings", each.describe(group), each));
+                .forEach(each -> create(group, "bindings", each.describe(group), each));
         policies(group, wanted.policies(), now.policies(), prune && document.has("policies"));
         if (prune) {
             pruneRouting(document, wanted, now);
@@ -136,12 +138,12 @@ final class TenantPartsPlanner {
         if (document.has("bindings")) {
             now.bindings().stream()
                     .filter(each -> !wanted.bindings().contains(each) && !spared.contains(each))
-                    .forEach(each -> post(group, "bindings/delete", each.describe(group), each));
+                    .forEach(each -> delete(group, "bindings", each.describe(group), each));
         }
         if (document.has("exchanges")) {
             now.exchanges().keySet().stream()
                     .filter(name -> !wanted.exchanges().containsKey(name) && !sources.contains(name))
-                    .forEach(name -> delete(group, "exchanges", "exchange", name));
+                    .forEach(name -> deleteNamed(group, "exchanges", "exchange", name));
         }
     }
 
@@ -167,7 +169,7 @@ final class TenantPartsPlanner {
     private void policies(
             String group, Map<String, DeclaredPolicy> wanted, Map<String, DeclaredPolicy> now, boolean prune) {
         String path = AdminApi.path("tenants", tenant, "groups", group, "policies");
-        boolean exists = ApplyPlanner.byName(before.path("groups")).containsKey(group);
+        boolean exists = exists(group);
         wanted.values().stream()
                 .filter(each -> !each.equals(now.get(each.name())))
                 .sorted(DeclaredPolicy.STRONGEST_FIRST)
@@ -180,7 +182,7 @@ final class TenantPartsPlanner {
         now.values().stream()
                 .filter(each -> prune && !wanted.containsKey(each.name()))
                 .sorted(DeclaredPolicy.STRONGEST_FIRST.reversed())
-                .forEach(each -> delete(group, "policies", "policy", each.name()));
+                .forEach(each -> deleteNamed(group, "policies", "policy", each.name()));
     }
 
     private static ObjectNode preview(String what, @Nullable DeclaredPolicy known, DeclaredPolicy wanted) {
@@ -193,16 +195,37 @@ final class TenantPartsPlanner {
         return preview;
     }
 
-    private void delete(String group, String list, String kind, String name) {
-        String path = AdminApi.path("tenants", tenant, "groups", group, list, "delete");
-        ObjectNode change = ApplyPlanner.change("delete", kind + " " + group + "/" + name);
-        steps.add(requests.post(
-                tenant, change, path, AdminApi.JSON.createObjectNode().put("name", name), true));
+    private boolean exists(String group) {
+        return ApplyPlanner.byName(before.path("groups")).containsKey(group);
     }
 
-    private void post(String group, String route, String what, Object body) {
-        String path = AdminApi.path("tenants", tenant, "groups", group) + "/" + route;
-        ObjectNode preview = ApplyPlanner.change(route.endsWith("/delete") ? "delete" : "create", what);
-        steps.add(new Step("tenant", tenant, preview, () -> api.post(path, AdminApi.JSON.valueToTree(body))));
+    private void deleteNamed(String group, String list, String kind, String name) {
+        delete(group, list, kind + " " + group + "/" + name, Map.of("name", name));
+    }
+
+    private void delete(String group, String list, String what, Object item) {
+        String path = AdminApi.path("tenants", tenant, "groups", group, list, "delete");
+        steps.add(requests.post(
+                tenant, ApplyPlanner.change("delete", what), path, AdminApi.JSON.valueToTree(item), true));
+    }
+
+    private void create(String group, String list, String what, Object item) {
+        String path = AdminApi.path("tenants", tenant, "groups", group, list);
+        JsonNode body = AdminApi.JSON.valueToTree(item);
+        if (byKey && exists(group)) {
+            checkPermission(what, path, body);
+        }
+        steps.add(new Step("tenant", tenant, ApplyPlanner.change("create", what), () -> api.post(path, body)));
+    }
+
+    private void checkPermission(String what, String path, JsonNode body) {
+        try {
+            api.post(path + "?dryRun=true", body);
+        } catch (CliException e) {
+            // A node of an earlier release has no dry run here.
+            if (!e.isInvalid()) {
+                throw new CliException(what + ": " + e.getMessage());
+            }
+        }
     }
 }

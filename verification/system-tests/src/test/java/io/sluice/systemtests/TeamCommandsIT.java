@@ -40,7 +40,12 @@ class TeamCommandsIT {
     }
 
     private String onboard(String tenant) throws Exception {
-        String keys = "keys: [{name: team, permissions: ['publish:*/*', 'consume:*/*', 'manage:*/*', 'manage:keys']}]";
+        return onboard(
+                tenant,
+                "keys: [{name: team, permissions: ['publish:*/*', 'consume:*/*', 'manage:*/*', 'manage:keys']}]");
+    }
+
+    private String onboard(String tenant, String keys) throws Exception {
         String key = new Cli(dir, node, tenant, "")
                 .call(apply(tenant, QUEUES + keys) + " --json")
                 .json()
@@ -79,6 +84,19 @@ class TeamCommandsIT {
         }
         assertThat(run(team, 1, apply("shop", "plan: unlimited"))).contains("only the operator");
         assertThat(run(team, 1, apply("other", ""))).contains("the key is that of tenant shop");
+    }
+
+    @Test
+    void aBindingThatTheKeyMayNotMakeStopsTheRunBeforeItsFirstChange() throws Exception {
+        String manager = "keys: [{name: manager, permissions: ['manage:*/*']}]";
+        Cli team = new Cli(dir, node, "narrow", onboard("narrow", manager)).withoutAdminToken();
+        String apply = apply(
+                "narrow",
+                "groups: [{name: g, queues: [{name: new}], bindings: [{source: amq.topic, destination: new}]}]");
+
+        assertThat(List.of(run(team, 1, apply + " --dry-run"), run(team, 1, apply)))
+                .allSatisfy(text -> assertThat(text).contains("consume:g/amq.topic", "nothing was changed"));
+        assertThat(run(team, 0, "queue list")).doesNotContain("new");
     }
 
     @Test
