@@ -18,6 +18,9 @@ public final class HeapAccount {
     /** Stands for a tenant, and holds the deleted queues and groups of all tenants while they are kept. */
     public static final long KEPT = -2;
 
+    /** Stands for the tenants that are being imported, and do not exist yet. */
+    public static final long IMPORTED = -3;
+
     private static final int USE_COUNT = HeapUse.values().length;
     /** What one tenant may hold of the capacity, as long as no more than that is used. */
     private static final double LARGEST_SHARE = 0.4;
@@ -34,6 +37,8 @@ public final class HeapAccount {
     private final AtomicLong usedBytes = new AtomicLong();
     /** Bytes by use, and their sum behind them. Only tenants that hold something. */
     private final Map<Long, AtomicLongArray> byTenant = new ConcurrentHashMap<>();
+
+    private final Map<HeapReservation.Kind, HeapReservation.Loan> loans = new ConcurrentHashMap<>();
 
     private volatile Map<Long, Set<HeapUse>> fullElsewhere = Map.of();
     private volatile ObjLongConsumer<HeapUse> onRefusal = (use, tenantId) -> {};
@@ -88,6 +93,10 @@ public final class HeapAccount {
         long allowanceBytes = Math.max(shareBytes / ALLOWANCES_IN_SHARE, Math.max(smallBytes, LEAST_ALLOWANCE_BYTES));
         long ofUseBytes = allowanceBytes * use.allowancePercent() / 100 - heldBytes(tenantId, use);
         return Math.max(shareBytes - heldBytes(tenantId), ofUseBytes) - moreBytes;
+    }
+
+    HeapReservation.Loan loan(HeapReservation.Kind kind) {
+        return loans.computeIfAbsent(kind, any -> new HeapReservation.Loan());
     }
 
     /** What one tenant may hold now, for all uses together. */

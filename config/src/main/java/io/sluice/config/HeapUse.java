@@ -18,7 +18,7 @@ public enum HeapUse {
     PRODUCERS(25, "producer memory", "close producers, or use their names again"),
     /** Connections, and what is open on them: channels, links, producers, consumers. */
     CLIENTS(100, "client memory", "close connections or consumers"),
-    /** Bytes on their way from and to clients. */
+    /** Bytes on their way from and to clients, and what a {@link HeapReservation} covers. */
     BUFFERS(100, "buffer memory", "send less at once, or read what was sent");
 
     private final int allowancePercent;

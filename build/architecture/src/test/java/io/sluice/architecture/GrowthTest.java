@@ -48,8 +48,9 @@ final class GrowthTest {
                         "PlainBodies",
                         // Behind RecordDecoder, see below.
                         "BatchInflation",
-                        // One bounded body at a time on each thread, dropped before the next.
+                        // Takes a HeapReservation.
                         "Examination",
+                        // Behind PageCharge.
                         "MessageSearch");
     }
 

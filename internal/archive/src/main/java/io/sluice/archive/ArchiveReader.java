@@ -21,8 +21,15 @@ public final class ArchiveReader {
     private final DataInputStream in;
     private final long timeMs;
     private final long maxRecordBytes;
+    private final RecordRoom room;
     private long recordStart;
     private long position;
+
+    /** Is asked before the bytes of a record are read. */
+    @FunctionalInterface
+    public interface RecordRoom {
+        void admitRecord(int bytes) throws IOException;
+    }
 
     /**
      * @param source stays open
@@ -34,6 +41,11 @@ public final class ArchiveReader {
 
     /** @param maxRecordBytes keeps a damaged length from filling the heap */
     public ArchiveReader(InputStream source, long maxRecordBytes) throws IOException {
+        this(source, maxRecordBytes, bytes -> {});
+    }
+
+    public ArchiveReader(InputStream source, long maxRecordBytes, RecordRoom room) throws IOException {
+        this.room = room;
         this.maxRecordBytes = Math.min(maxRecordBytes, Layout.MAX_RECORD_BYTES);
         in = new DataInputStream(new BufferedInputStream(source, 1 << 16));
         if (!new String(checked(Layout.MAGIC.length()), StandardCharsets.US_ASCII).equals(Layout.MAGIC)) {
@@ -67,6 +79,7 @@ public final class ArchiveReader {
         if (length < 0 || length > maxRecordBytes) {
             throw damaged("its length is " + length);
         }
+        room.admitRecord(length);
         byte[] payload = checked(length);
         verify();
         if (kind == Layout.END) {

@@ -126,7 +126,7 @@ final class ShardParts {
         this.compactor = new Compactor(context, machine, reads(name), figures, leader::propose, clock);
         this.versions = newVersionRaiser();
         this.leaveCensus = figures.census().add(shard, machine::counts);
-        this.requests = new ShardRequests(context, replica, node, leader, internalAnswers);
+        this.requests = new ShardRequests(context, replica, node, leader, internalAnswers, shardFigures);
         if (!ShardNumbers.isMemoryShard(shard)) {
             ShardMeters.watch(env.meters(), shard, machine);
             leader.sealWith(new EntrySealer(env.tenants()::encrypts, env.tenants()::storageKey));
@@ -265,6 +265,7 @@ final class ShardParts {
     /** Closes the log, then the verticles; blocks. Nothing is applied any more after it. */
     void close() {
         compactor.close();
+        requests.close();
         log.close();
         leaveCensus.run();
         verticles.undeployAll();

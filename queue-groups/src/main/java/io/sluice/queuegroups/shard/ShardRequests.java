@@ -36,6 +36,7 @@ import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
+import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.GroupMover;
 import io.sluice.queuegroups.shard.move.ShardExports;
@@ -77,7 +78,8 @@ final class ShardRequests {
             ShardReplica replica,
             NodeParts node,
             ShardLeader leader,
-            InternalAnswers internalAnswers) {
+            InternalAnswers internalAnswers,
+            ShardFigures figures) {
         this.replica = replica;
         this.node = node;
         this.leader = leader;
@@ -97,7 +99,16 @@ final class ShardRequests {
                 env.clocks().steadyMs());
         this.mover = new GroupMover(here, env.groups().moveBytesPerSecond());
         this.exports = new ShardExports(
-                here, replica.machine(), env.tenants(), env.groups().moveBytesPerSecond());
+                here,
+                replica.machine(),
+                env.tenants(),
+                figures::stateBytes,
+                env.groups().moveBytesPerSecond());
+    }
+
+    /** The shard stops, and its timers with it. Safe for any thread. */
+    void close() {
+        exports.releaseMemory();
     }
 
     void received(Message<Object> message) {

@@ -71,9 +71,14 @@ public final class HeapList {
                         .orElseThrow());
     }
 
-    /** The most that the tenant holds on one node. */
+    /** The most that the tenant holds on one node, without its buffers: those of its exports are among them. */
     public Future<Long> mostHeldBytes(long tenantId) {
-        return ofTenant(tenantId).map(row -> row.getLong(HELD));
+        return lists.ask(LIST, JsonObject.of(TENANT_ID, tenantId))
+                .map(answer -> answer.rows().stream()
+                        .mapToLong(row ->
+                                row.getLong(HELD) - row.getJsonObject("uses").getLong(HeapUse.BUFFERS.label()))
+                        .max()
+                        .orElseThrow());
     }
 
     private JsonObject tenantRow(long tenantId) {

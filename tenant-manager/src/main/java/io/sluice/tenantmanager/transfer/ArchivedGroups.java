@@ -98,6 +98,7 @@ final class ArchivedGroups {
         if (archive.next() != null) {
             throw archive.damaged("it follows the last group");
         }
+        room.release();
     }
 
     private GroupState sendState(

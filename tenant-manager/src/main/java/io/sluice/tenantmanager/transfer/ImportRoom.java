@@ -1,31 +1,44 @@
 package io.sluice.tenantmanager.transfer;
 
+import io.sluice.archive.ArchiveReader;
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapReservation;
 import io.sluice.tenantmanager.control.command.ControlResult;
+import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The heap that one import may take. At its peak, a node holds the decoded state and two copies of one group's image.
  * <em>Confined to:</em> one thread.
  */
-final class ImportRoom implements AutoCloseable {
+final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     /** Images up to this part of the heap fit whatever they decode to. */
     private static final int SAFE_SHARE = 32;
 
     private static final int USABLE_PERCENT = 70;
 
+    /** A record as it is gathered, joined, and decoded or sent on. */
+    private static final int RECORD_COPIES = 3;
+
+    /** Two copies of an image, and what it is likely to decode to. */
+    private static final int IMAGE_COPIES = 10;
+
     private final long maxBytes;
     private final long usedBytes;
-    private final Semaphore large;
-    private boolean isLarge;
+    private final long patienceMs;
+    private final HeapReservation reserved;
+    private long largestRecordBytes;
+    private long largestImageBytes;
     private long totalBytes;
 
-    /** @param usedBytes what other tenants hold @param large lets one import of the node go beyond the safe share */
-    ImportRoom(long maxBytes, long usedBytes, Semaphore large) {
+    /** @param patienceMs how long it waits for the loan, if the account has no room */
+    ImportRoom(long maxBytes, HeapAccount heap, long patienceMs) {
         this.maxBytes = maxBytes;
-        this.usedBytes = usedBytes;
-        this.large = large;
+        this.usedBytes = heap.usedBytes();
+        this.patienceMs = patienceMs;
+        this.reserved = new HeapReservation(heap, HeapAccount.IMPORTED, HeapReservation.Kind.IMPORT, new Object());
     }
 
     /** What an export says about a tenant that holds so much heap. An image is smaller than its decoded state. */
@@ -40,15 +53,37 @@ final class ImportRoom implements AutoCloseable {
         return (peakBytes * 100 / USABLE_PERCENT >> 20) + 1;
     }
 
+    @Override
+    public void admitRecord(int bytes) throws IOException {
+        largestRecordBytes = Math.max(largestRecordBytes, bytes);
+        reserve();
+    }
+
+    private void reserve() throws IOException {
+        long bytes = RECORD_COPIES * largestRecordBytes + IMAGE_COPIES * largestImageBytes;
+        await(() -> reserved.cover(bytes), "this node has no memory for another import: wait until one ends");
+    }
+
+    private void await(BooleanSupplier granted, String refusal) throws IOException {
+        Waits.retrying(patienceMs, () -> {
+            if (!granted.getAsBoolean()) {
+                throw TransferRefused.unavailable(refusal);
+            }
+            return reserved;
+        });
+    }
+
     /**
      * Admits the next part of an image.
      *
      * @param imageBytes of the image so far, with this part
      * @param stateBytes the heap that the tenant held at its source; null if the archive does not say
      */
-    void admit(int partBytes, long imageBytes, @Nullable Long stateBytes) throws TransferRefused {
+    void admit(int partBytes, long imageBytes, @Nullable Long stateBytes) throws IOException {
         totalBytes += partBytes;
         if (totalBytes <= maxBytes / SAFE_SHARE) {
+            largestImageBytes = Math.max(largestImageBytes, imageBytes);
+            reserve();
             return;
         }
         if (stateBytes == null) {
@@ -59,20 +94,22 @@ final class ImportRoom implements AutoCloseable {
             throw refusal("the tenant's state does not fit into a heap of " + (maxBytes >> 20)
                     + " MB: raise SLUICE_HEAP to " + heapMb(usedBytes + 3 * decodedBytes) + "m");
         }
-        isLarge = isLarge || large.tryAcquire();
-        if (!isLarge) {
-            throw TransferRefused.unavailable("this node imports another large tenant: wait until that ends");
-        }
+        await(reserved::borrow, "this node imports another large tenant: wait until that ends");
     }
 
     private static TransferRefused refusal(String why) {
         return new TransferRefused(new ControlResult.Refused(ControlResult.Reason.QUOTA_EXCEEDED, "", why));
     }
 
+    /** Gives back what it holds. The tenant's definitions may need that room in the account. */
+    void release() {
+        largestRecordBytes = 0;
+        largestImageBytes = 0;
+        reserved.close();
+    }
+
     @Override
     public void close() {
-        if (isLarge) {
-            large.release();
-        }
+        reserved.close();
     }
 }

@@ -2,6 +2,9 @@ package io.sluice.tenantmanager.transfer;
 
 import io.sluice.archive.ArchiveWriter;
 import io.sluice.archive.Item;
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapReservation;
+import io.sluice.config.HeapUse;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportAsk.Step;
@@ -27,20 +30,27 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Writes one moment of a tenant as an archive. <em>Confined to:</em> one thread, which it blocks. */
 final class TenantExport implements AutoCloseable {
     private static final long PATIENCE_MS = 10_000;
     private static final long KEEP_OPEN_NS = TimeUnit.SECONDS.toNanos(20);
 
+    /** Two copies of a piece of the default size. Of a larger piece, the rest is charged when it has arrived. */
+    private static final long PIECE_BYTES = 512 << 10;
+
+    private final HeapAccount heap;
     private final ControlState state;
     private final DataShards shards;
     private Map<Integer, List<GroupRecord>> byShard = Map.of();
+    private @Nullable HeapReservation reserved;
     private long exportId;
     private long tenantId;
     private long resumedNs;
 
-    TenantExport(ControlState state, DataShards shards) {
+    TenantExport(ControlState state, DataShards shards, HeapAccount heap) {
+        this.heap = heap;
         this.state = state;
         this.shards = shards;
     }
@@ -66,6 +76,10 @@ final class TenantExport implements AutoCloseable {
         requireSettled(tenant);
         exportId = ThreadLocalRandom.current().nextLong();
         tenantId = tenant.id();
+        reserved = new HeapReservation(heap, tenantId, HeapReservation.Kind.EXPORT, exportId);
+        if (!reserved.cover(PIECE_BYTES)) {
+            throw TransferRefused.unavailable("this node has no memory for another export: wait until one ends");
+        }
         List<GroupRecord> groups = TenantManifest.groupsOnDisk(tenant);
         byShard = groups.stream().collect(Collectors.groupingBy(GroupRecord::shard));
         askAll(Step.PAUSE);
@@ -122,18 +136,28 @@ final class TenantExport implements AutoCloseable {
                 List<Item.Range> ranges = part.ranges().stream()
                         .map(range -> new Item.Range(range.index(), range.firstOrdinal(), range.count()))
                         .toList();
-                archive.write(new Item.Bodies(ranges, part.bytes()));
+                writePiece(archive, new Item.Bodies(ranges, part.bytes()), part);
                 Item.Range last = ranges.get(ranges.size() - 1);
                 part = read(group, Step.MESSAGES, MessageRange.place(last.index(), last.firstOrdinal()) + last.count());
             }
             long offset = 0;
             do {
                 part = read(group, Step.IMAGE, offset);
-                archive.write(new Item.ImagePart(part.bytes()));
+                writePiece(archive, new Item.ImagePart(part.bytes()), part);
                 offset += part.bytes().remaining();
             } while (part.bytes().hasRemaining());
         }
         archive.finish();
+    }
+
+    private void writePiece(ArchiveWriter archive, Item item, ExportPart part) throws IOException {
+        long moreBytes = Math.max(0, 2L * part.bytes().remaining() - PIECE_BYTES);
+        heap.charge(tenantId, HeapUse.BUFFERS, moreBytes);
+        try {
+            archive.write(item);
+        } finally {
+            heap.charge(tenantId, HeapUse.BUFFERS, -moreBytes);
+        }
     }
 
     private ExportPart read(GroupRecord group, Step step, long position) throws IOException {
@@ -172,5 +196,8 @@ final class TenantExport implements AutoCloseable {
     public void close() {
         byShard.values().forEach(groups -> ask(groups, Step.CLOSE, 0));
         byShard = Map.of();
+        if (reserved != null) {
+            reserved.close();
+        }
     }
 }

@@ -32,6 +32,7 @@ import java.util.function.Function;
 public final class TenantTransfers implements AutoCloseable {
     private static final int MOST_AT_ONCE = 4;
     private static final int RECORD_HEAP_SHARE = 16;
+    private static final long ROOM_WAIT_MS = 30_000;
     private static final long SWEEP_MS = 10_000;
     private static final long LONGEST_IMPORT_MS = TimeUnit.HOURS.toMillis(24);
 
@@ -40,7 +41,6 @@ public final class TenantTransfers implements AutoCloseable {
     private final TenantManagerEnvironment parts;
     private final List<String> importing = new CopyOnWriteArrayList<>();
     private final Semaphore places = new Semaphore(MOST_AT_ONCE);
-    private final Semaphore largeImport = new Semaphore(1);
     private final HeapList heap;
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "sluice-transfer");
@@ -62,7 +62,7 @@ public final class TenantTransfers implements AutoCloseable {
     public Future<TransferSummary> export(String name, Requester by, Function<TransferSummary, OutputStream> target) {
         return start(() -> {
             Waits.done(step(new ControlCommand.Note("export tenant", name, ""), by));
-            try (TenantExport export = new TenantExport(control.state(), parts.shards())) {
+            try (TenantExport export = new TenantExport(control.state(), parts.shards(), parts.heap())) {
                 TenantManifest manifest = export.capture(name);
                 List<String> notes = List.of();
                 if (control.state().has(FormatFeature.SIZED_EXPORTS)) {
@@ -82,8 +82,8 @@ public final class TenantTransfers implements AutoCloseable {
     public Future<TransferSummary> importFrom(InputStream source, ImportOrder order, Requester by) {
         return start(() -> {
             long maxBytes = Runtime.getRuntime().maxMemory();
-            ArchiveReader archive = new ArchiveReader(source, maxBytes / RECORD_HEAP_SHARE);
-            try (ImportRoom room = new ImportRoom(maxBytes, parts.heap().usedBytes(), largeImport)) {
+            try (ImportRoom room = new ImportRoom(maxBytes, parts.heap(), ROOM_WAIT_MS)) {
+                ArchiveReader archive = new ArchiveReader(source, maxBytes / RECORD_HEAP_SHARE, room);
                 TenantImport work = new TenantImport(
                         control, parts.shards(), parts.cluster().self(), archive, order, room);
                 return order.dryRun() ? work.check() : run(work, by);

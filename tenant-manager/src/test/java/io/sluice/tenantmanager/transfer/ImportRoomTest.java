@@ -1,23 +1,33 @@
 package io.sluice.tenantmanager.transfer;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.concurrent.Semaphore;
+import io.sluice.archive.ArchiveReader;
+import io.sluice.archive.ArchiveWriter;
+import io.sluice.archive.Item;
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapUse;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 class ImportRoomTest {
     private static final long MB = 1 << 20;
 
-    private final Semaphore large = new Semaphore(1);
+    private final HeapAccount heap = new HeapAccount(260 * MB);
 
-    private ImportRoom admit(long heapMb, long usedMb, Long stateBytes) throws TransferRefused {
-        ImportRoom room = new ImportRoom(heapMb * MB, usedMb * MB, large);
+    private ImportRoom admit(long heapMb, long usedMb, Long stateBytes) throws IOException {
+        heap.charge(1, HeapUse.BACKLOG, usedMb * MB - heap.usedBytes());
+        ImportRoom room = new ImportRoom(heapMb * MB, heap, 0);
         room.admit(80 << 20, 80 * MB, stateBytes);
         return room;
     }
 
     @Test
-    void takesOneLargeTenantAtATime() throws TransferRefused {
+    void takesOneLargeTenantAtATime() throws IOException {
         ImportRoom first = admit(512, 0, 120 * MB);
         assertThatThrownBy(() -> admit(512, 0, 120 * MB)).hasMessageContaining("another large tenant");
         first.close();
@@ -25,7 +35,38 @@ class ImportRoomTest {
     }
 
     @Test
-    void namesAHeapThatIsEnough() throws TransferRefused {
+    void recordsAreChargedBeforeTheyAreReadAndImagesBeforeTheyAreDecoded() throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        ArchiveWriter writer = new ArchiveWriter(archive, 0);
+        writer.write(new Item.ImagePart(ByteBuffer.allocate(1 << 20)));
+        writer.finish();
+        try (ImportRoom room = new ImportRoom(512 * MB, heap, 0)) {
+            ArchiveReader cut =
+                    new ArchiveReader(new ByteArrayInputStream(archive.toByteArray(), 0, 100), 2 * MB, room);
+            assertThatThrownBy(cut::next).hasMessageContaining("ends early");
+            assertThat(heap.heldBytes(HeapAccount.IMPORTED)).isGreaterThanOrEqualTo(3 * MB);
+
+            room.admit(1 << 20, MB, null);
+            assertThat(heap.heldBytes(HeapAccount.IMPORTED)).isGreaterThanOrEqualTo(13 * MB);
+        }
+        assertThat(heap.usedBytes()).isZero();
+    }
+
+    @Test
+    void aFullNodeTakesTheLargestRecordAndImageOfOneImportAtATime() throws IOException {
+        heap.charge(1, HeapUse.BACKLOG, 300 * MB);
+        ImportRoom first = new ImportRoom(512 * MB, heap, 0);
+        first.admitRecord(32 << 20);
+        first.admit(16 << 20, 16 * MB, null);
+
+        ImportRoom second = new ImportRoom(512 * MB, heap, 0);
+        assertThatThrownBy(() -> second.admitRecord(1 << 20)).hasMessageContaining("no memory for another import");
+        first.close();
+        second.admitRecord(1 << 20);
+    }
+
+    @Test
+    void namesAHeapThatIsEnough() throws IOException {
         assertThatThrownBy(() -> admit(512, 200, 120 * MB)).hasMessageContaining("SLUICE_HEAP to 801m");
         admit(801, 200, 120 * MB).close();
         assertThatThrownBy(() -> admit(512, 0, null)).hasMessageContaining("1/32");

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.shard.dispatch;
 
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapReservation;
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
@@ -31,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 public final class Examination {
     private static final int FEWEST_MATCHES = 16;
 
+    /** The densest XML has two nodes in five bytes, and a node takes up to 100. */
+    private static final int TREE_BYTES_FOR_BODY_BYTE = 40;
+
+    private final HeapAccount heap;
     private final ScreenTask task;
     private final List<String> filter;
     private final Supplier<XmlMatcher> xml;
@@ -43,11 +49,15 @@ public final class Examination {
     private int undecidedCount;
 
     public Examination(ScreenTask task, Supplier<XmlMatcher> xml) {
-        this(task, xml, Long.MAX_VALUE);
+        this(task, xml, Long.MAX_VALUE, HeapAccount.unlimited());
     }
 
-    /** @param roomBytes heap that the machine may take for the matches */
-    public Examination(ScreenTask task, Supplier<XmlMatcher> xml, long roomBytes) {
+    /**
+     * @param roomBytes heap that the machine may take for the matches
+     * @param heap is charged for each body and its tree
+     */
+    public Examination(ScreenTask task, Supplier<XmlMatcher> xml, long roomBytes, HeapAccount heap) {
+        this.heap = heap;
         long fitting = Math.max(FEWEST_MATCHES, roomBytes / ScreenTask.MATCH_HEAP_BYTES);
         this.mostMatches = (int) Math.min(ScreenCommand.MOST_MATCHES, fitting);
         this.task = task;
@@ -111,21 +121,28 @@ public final class Examination {
         if (!passes || !task.selector().readsBody()) {
             return passes;
         }
-        byte[] body = plainBody(message);
-        XmlMatcher.Result result = body == null
-                ? XmlMatcher.Result.UNDECIDED
-                : xml.get().match(task.selector(), body, TextBodies.isText(message, body));
+        XmlMatcher.Result result = matchBody(message);
         undecidedCount += result == XmlMatcher.Result.UNDECIDED ? 1 : 0;
         return result == XmlMatcher.Result.MATCH;
     }
 
-    /** Null if it is too large, or cannot be decompressed. */
-    private static byte @Nullable [] plainBody(ByteBuffer message) {
+    private XmlMatcher.Result matchBody(ByteBuffer message) {
         boolean compressed = (MessageFormat.flags(message, 0) & MessageFormat.COMPRESSED_LZ4) != 0;
         int bytes = compressed ? MessageFormat.uncompressedBytes(message, 0) : MessageReader.bodyBytes(message, 0);
         if (bytes < 0 || bytes > XmlMatcher.MAX_BODY_BYTES) {
-            return null;
+            return XmlMatcher.Result.UNDECIDED;
         }
+        try (var room = new HeapReservation(heap, address().tenantId(), HeapReservation.Kind.XPATH, this)) {
+            room.awaitCover((long) TREE_BYTES_FOR_BODY_BYTE * bytes);
+            byte[] body = plainBody(message, compressed, bytes);
+            return body == null
+                    ? XmlMatcher.Result.UNDECIDED
+                    : xml.get().match(task.selector(), body, TextBodies.isText(message, body));
+        }
+    }
+
+    /** Null if it cannot be decompressed. */
+    private static byte @Nullable [] plainBody(ByteBuffer message, boolean compressed, int bytes) {
         byte[] stored = MessageReader.body(message, 0);
         try {
             return compressed ? LZ4Factory.safeInstance().safeDecompressor().decompress(stored, bytes) : stored;

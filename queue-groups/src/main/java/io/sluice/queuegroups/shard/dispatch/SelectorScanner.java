@@ -146,7 +146,7 @@ public final class SelectorScanner {
             if (current == null && !left.isEmpty()) {
                 ScreenTask task = machine.read(now -> now.screens().task(left.removeFirst()));
                 long roomBytes = figures.heap().roomBytes(tenantId, HeapUse.SUBSCRIPTIONS) / heapShares;
-                current = task == null ? null : new Examination(task, this::xml, roomBytes);
+                current = task == null ? null : new Examination(task, this::xml, roomBytes, figures.heap());
                 turnsLeft = turnsEach;
             }
             Examination examination = current;

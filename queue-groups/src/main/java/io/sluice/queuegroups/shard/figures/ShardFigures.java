@@ -256,6 +256,12 @@ public final class ShardFigures implements ChangeVisitor {
         node.heap().charge(HeapAccount.KEPT, HeapUse.BACKLOG, now.heapBytes() - before.heapBytes());
     }
 
+    /** The heap that the tenant's state took in this shard at the last count. Safe for any thread. */
+    public long stateBytes(long tenantId) {
+        TenantTotals totals = tenants.getOrDefault(tenantId, TenantTotals.NONE);
+        return totals.heap().totalBytes() + totals.producerBytes();
+    }
+
     private void charge(long tenantId, TenantTotals more) {
         more.chargeTo(node.heap(), tenantId, ShardNumbers.isMemoryShard(shard));
     }

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.move;
 
+import io.sluice.config.HeapReservation;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
@@ -11,10 +12,11 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,27 +29,45 @@ public final class ShardExports {
     private static final long LONGEST_PAUSE_MS = 10_000;
     private static final long LONGEST_IDLE_MS = 120_000;
 
+    /** The images of all groups, and of one group its joined image and its decoded state. */
+    private static final int STATE_COPIES = 3;
+
+    /** As it is read, and joined. */
+    private static final int PIECE_COPIES = 2;
+
     private final GroupMover.Here here;
     private final Context context;
     private final ShardStateMachine machine;
     private final CopyPace pace;
     private final TenantLookup tenants;
-    private final Map<Long, OpenExport> exports = new HashMap<>();
+    private final LongUnaryOperator stateBytes;
+    private final Map<Long, OpenExport> exports = new ConcurrentHashMap<>();
 
     private static final class OpenExport {
         final long term;
+        final HeapReservation reserved;
         long timer = -1;
 
         @Nullable
         Future<CapturedGroups> captured;
 
-        OpenExport(long term) {
+        OpenExport(long term, HeapReservation reserved) {
+            this.reserved = reserved;
             this.term = term;
         }
     }
 
-    /** @param bytesPerSecond of all exports together */
-    public ShardExports(GroupMover.Here here, ShardStateMachine machine, TenantLookup tenants, long bytesPerSecond) {
+    /**
+     * @param stateBytes the heap that a tenant's state takes in this shard
+     * @param bytesPerSecond of all exports together
+     */
+    public ShardExports(
+            GroupMover.Here here,
+            ShardStateMachine machine,
+            TenantLookup tenants,
+            LongUnaryOperator stateBytes,
+            long bytesPerSecond) {
+        this.stateBytes = stateBytes;
         this.here = here;
         this.tenants = tenants;
         this.context = here.context();
@@ -62,7 +82,12 @@ public final class ShardExports {
             if (exports.size() >= MOST_OPEN) {
                 return Future.failedFuture(refusal("it serves " + MOST_OPEN + " exports already"));
             }
-            OpenExport added = new OpenExport(machine.term());
+            var reserved = new HeapReservation(tenants.heap(), ask.tenantId(), HeapReservation.Kind.EXPORT, id);
+            long copyBytes = STATE_COPIES * stateBytes.applyAsLong(ask.tenantId());
+            if (!reserved.cover(copyBytes + (long) PIECE_COPIES * here.pieceBytes())) {
+                return Future.failedFuture(refusal("its leader has no memory for another export until one ends"));
+            }
+            OpenExport added = new OpenExport(machine.term(), reserved);
             exports.put(id, added);
             machine.exportHolds().pause(id, ask.tenantId());
             closeAfter(id, added, LONGEST_PAUSE_MS);
@@ -146,10 +171,17 @@ public final class ShardExports {
         if (export != null) {
             context.owner().cancelTimer(export.timer);
             machine.exportHolds().resume(id);
-            if (export.captured != null) {
-                export.captured.onComplete(ended -> machine.exportHolds().release(id));
-            }
+            Future<?> captured = export.captured == null ? Future.succeededFuture() : export.captured;
+            captured.onComplete(ended -> {
+                machine.exportHolds().release(id);
+                export.reserved.close();
+            });
         }
+    }
+
+    /** For a shard that has stopped. Safe for any thread. */
+    public void releaseMemory() {
+        exports.values().forEach(export -> export.reserved.close());
     }
 
     private static ReplyException refusal(String reason) {
