@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewayamqp091.codec.ContentProperties;
 import io.sluice.gatewayamqp091.codec.ContentProperties.Field;
 import io.sluice.gatewayamqp091.codec.FieldReader;
@@ -101,6 +102,21 @@ final class RabbitCodecTest {
     private static ByteBuffer stored(byte[] header) {
         return RabbitEncoder.encode(
                 new RabbitMessage("x", "k", properties(header), ByteBuffer.allocate(0)), MessageBounds.WIDE);
+    }
+
+    @Test
+    void aBodyThatStaysCompressedIsMarked() {
+        for (ByteBuffer stored : List.of(Reservations.damaged(), Reservations.compressed(17 << 20, 'x'))) {
+            assertThat(decoder.decode(stored, Reservations.ample())
+                            .properties()
+                            .headers()
+                            .toString())
+                    .contains("Sluice-Encoding=lz4");
+        }
+        assertThat(decoder.decode(Reservations.compressed(100, 'x'), Reservations.ample())
+                        .properties()
+                        .headers())
+                .isEmpty();
     }
 
     @Test

@@ -288,11 +288,15 @@ final class OutboundMessages {
                 new MqttFixedHeader(MqttMessageType.PUBLISH, duplicate, MqttQoS.valueOf(copy.qos()), retain, 0);
 
         MqttProperties properties = context.writer().isV5() ? properties(next, copy) : MqttProperties.NO_PROPERTIES;
+        PlainBodies.Body body = PlainBodies.body(next.messages(), next.at(), room);
+        if (body.isCompressed() && context.writer().isV5()) {
+            properties.add(new MqttProperties.UserProperty(PlainBodies.ENCODING_HEADER, PlainBodies.LZ4_ENCODING));
+        }
         return context.writer()
                 .encode(new MqttPublishMessage(
                         header,
                         new MqttPublishVariableHeader(message.topic, packetId, properties),
-                        Unpooled.wrappedBuffer(PlainBodies.body(next.messages(), next.at(), room))));
+                        Unpooled.wrappedBuffer(body.bytes())));
     }
 
     private MqttProperties properties(Delivery<DeliverySource> next, MessageCopy copy) {

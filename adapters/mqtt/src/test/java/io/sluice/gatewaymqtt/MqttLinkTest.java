@@ -51,6 +51,19 @@ final class MqttLinkTest {
     }
 
     @Test
+    void aBodyThatStaysCompressedIsMarked() {
+        logIn();
+        rig.publish(AdapterRig.JOBS, Reservations.damaged());
+        subscribe(JOBS);
+        rig.time.pass(100);
+
+        MqttPublishMessage message = (MqttPublishMessage) next(MqttMessageType.PUBLISH);
+        assertThat(message.variableHeader().properties().getProperties(MqttProperties.USER_PROPERTY))
+                .<Object>extracting(property -> property.value())
+                .contains(new MqttProperties.StringPair("Sluice-Encoding", "lz4"));
+    }
+
+    @Test
     void refusesAWrongKey() {
         connect("wrong");
         rig.time.pass(2_000);

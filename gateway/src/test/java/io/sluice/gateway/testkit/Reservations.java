@@ -18,6 +18,12 @@ public final class Reservations {
         return Objects.requireNonNull(Reservation.forOutput(new FakeWire(), 64 << 20, null));
     }
 
+    /** A message that is flagged as compressed, and whose body of three bytes is no LZ4. */
+    public static ByteBuffer damaged() {
+        return MessageWriter.toBuffer(
+                Message.of("").withHeader("a", "1").withCompressedBody(new byte[] {-1, -1, -1}, 100));
+    }
+
     /** A message whose body is so many times the byte, in a block of LZ4 that is 255 times smaller. */
     public static ByteBuffer compressed(int bytes, char filler) {
         byte[] plain = new byte[bytes];

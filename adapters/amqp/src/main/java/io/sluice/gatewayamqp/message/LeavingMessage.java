@@ -80,9 +80,9 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
 
     /** The sections as the sender encoded them, or converted from another protocol, in unpooled memory. */
     public ByteBuf encode(TypeCodec codec, long nowMs, Reservation room) {
-        ByteBuffer body = PlainBodies.body(buffer, at, room);
-        ByteBuffer origin = origin();
-        ByteBuf restored = origin == null ? null : restore(origin, body.duplicate(), nowMs);
+        PlainBodies.Body body = PlainBodies.body(buffer, at, room);
+        ByteBuffer origin = body.isCompressed() ? null : origin();
+        ByteBuf restored = origin == null ? null : restore(origin, body.bytes().duplicate(), nowMs);
         return restored == null ? convert(codec, body, nowMs) : restored;
     }
 
@@ -118,8 +118,9 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
         out.setByte(sizeAt, out.writerIndex() - sizeAt - 1);
     }
 
-    private ByteBuf convert(TypeCodec codec, ByteBuffer body, long nowMs) {
-        Map<String, String> headers = new LinkedHashMap<>(MessageReader.headers(buffer, at));
+    private ByteBuf convert(TypeCodec codec, PlainBodies.Body plain, long nowMs) {
+        ByteBuffer body = plain.bytes();
+        Map<String, String> headers = plain.headers(buffer, at);
         String key = MessageFormat.key(buffer, at);
         Properties properties = new Properties()
                 .setMessageId(headers.remove(Interchange.MESSAGE_ID))

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.gatewayamqp.wire.TypeCodec;
 import io.sluice.protocol.Message;
@@ -55,6 +56,14 @@ class ArrivedMessageTest {
     private byte[] deliver(ByteBuffer stored) {
         return ByteBufUtil.getBytes(
                 new LeavingMessage(stored, 0, NOW_MS, true, 0).encode(codec, NOW_MS + 1_000, Reservation.NONE));
+    }
+
+    @Test
+    void aBodyThatStaysCompressedIsMarked() {
+        LeavingMessage message = new LeavingMessage(Reservations.damaged(), 0, NOW_MS, true, 0);
+        ByteBuffer arrived = store(ByteBufUtil.getBytes(message.encode(codec, NOW_MS, Reservations.ample())));
+
+        assertThat(MessageReader.headers(arrived, 0)).isEqualTo(Map.of("Sluice-Encoding", "lz4", "a", "1"));
     }
 
     @Test

@@ -52,10 +52,12 @@ public final class RabbitDecoder {
     /** @param queue is the routing key of a message of another protocol that has no key */
     public RabbitMessage decode(ByteBuffer stored, int at, String queue, long publishedMs, Reservation room) {
         String key = MessageFormat.key(stored, at);
-        ByteBuffer body = PlainBodies.body(stored, at, room);
-        RabbitMessage message = asSent(MessageReader.origin(stored, at), key, body);
+        PlainBodies.Body plain = PlainBodies.body(stored, at, room);
+        ByteBuffer body = plain.bytes();
+        RabbitMessage message = plain.isCompressed() ? null : asSent(MessageReader.origin(stored, at), key, body);
         if (message == null) {
-            message = new RabbitMessage("", key.isEmpty() ? queue : key, converted(stored, at, publishedMs), body);
+            ContentProperties properties = converted(stored, at, plain.headers(stored, at), publishedMs);
+            message = new RabbitMessage("", key.isEmpty() ? queue : key, properties, body);
         } else if (message.properties().headers().containsKey(DelayHeader.NAME)) {
             message = afterDelay(message, MessageReader.headers(stored, at).getOrDefault(DelayHeader.NAME, ""));
         }
@@ -97,8 +99,7 @@ public final class RabbitDecoder {
         }
     }
 
-    private ContentProperties converted(ByteBuffer stored, int at, long publishedMs) {
-        Map<String, String> headers = new LinkedHashMap<>(MessageReader.headers(stored, at));
+    private ContentProperties converted(ByteBuffer stored, int at, Map<String, String> headers, long publishedMs) {
         headers.keySet().removeIf(name -> !isShort(name));
         headers.computeIfPresent(Interchange.REPLY_TO, (name, address) -> ReplyNames.toName(address));
         ContentProperties properties = ContentProperties.none().withOctet(Field.DELIVERY_MODE, PERSISTENT);

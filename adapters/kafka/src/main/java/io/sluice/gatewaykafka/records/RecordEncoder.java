@@ -1,12 +1,15 @@
 package io.sluice.gatewaykafka.records;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.MessageFormat;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,9 @@ public final class RecordEncoder {
 
     private static final int NONE = -1;
 
+    /** The header of a body that stays compressed, with the lengths of its fields and a longer count. */
+    private static final int MARK_BYTES = PlainBodies.ENCODING_HEADER.length() + PlainBodies.LZ4_ENCODING.length() + 3;
+
     private final CRC32C crc = new CRC32C();
     private ByteBuf out = Unpooled.EMPTY_BUFFER;
     private int batchAt = NONE;
@@ -34,7 +40,7 @@ public final class RecordEncoder {
     /** An upper bound of the message's size as a record. Any record may also begin a batch. */
     public static int maxBytes(ByteBuffer messages, int position) {
         int bytes = FRAMING_BYTES + MessageFormat.sizeBytes(messages, position) - MessageFormat.FIXED_BYTES;
-        return bytes + PlainBodies.grownBytes(messages, position);
+        return bytes + (isCompressed(messages, position) ? MARK_BYTES + PlainBodies.grownBytes(messages, position) : 0);
     }
 
     private static boolean isCompressed(ByteBuffer messages, int position) {
@@ -124,15 +130,17 @@ public final class RecordEncoder {
         ByteBuffer value = messages;
         int valueAt = MessageFormat.bodyPosition(messages, position);
         int valueBytes = position + MessageFormat.sizeBytes(messages, position) - valueAt;
+        ByteBuffer exact = checked(KafkaOrigin.exactHeaders(messages, position, metadata));
         if (KafkaOrigin.has(messages, metadata, KafkaOrigin.TOMBSTONE)) {
             valueBytes = NONE;
         } else if (isCompressed(messages, position)) {
-            value = PlainBodies.body(messages, position, room);
+            PlainBodies.Body body = PlainBodies.body(messages, position, room);
+            exact = body.isCompressed() ? encoded(body.headers(messages, position)) : exact;
+            value = body.bytes();
             valueAt = 0;
             valueBytes = value.limit();
         }
         int keyBytes = KafkaOrigin.keyBytes(messages, position, metadata);
-        ByteBuffer exact = checked(KafkaOrigin.exactHeaders(messages, position, metadata));
         int bytes = 1
                 + RecordFields.numberBytes(deltaMs)
                 + RecordFields.numberBytes(lastOffset - baseOffset)
@@ -150,6 +158,18 @@ public final class RecordEncoder {
         } else {
             out.writeBytes(exact);
         }
+    }
+
+    private static ByteBuffer encoded(Map<String, String> headers) {
+        ByteBuf list = Unpooled.buffer();
+        RecordFields.writeNumber(headers.size(), list);
+        headers.forEach((name, value) -> {
+            for (String text : List.of(name, value)) {
+                RecordFields.writeNumber(ByteBufUtil.utf8Bytes(text), list);
+                ByteBufUtil.writeUtf8(list, text);
+            }
+        });
+        return list.nioBuffer();
     }
 
     /** Null for malformed headers. Any client can publish those, and they would stop every consumer. */

@@ -101,6 +101,15 @@ class RecordEncoderTest {
     }
 
     @Test
+    void aBodyThatStaysCompressedIsMarked() {
+        Header[] headers = {
+            new RecordHeader("Sluice-Encoding", "lz4".getBytes(UTF_8)), new RecordHeader("a", new byte[] {'1'})
+        };
+        assertThat(fetched(Reservations.damaged()))
+                .containsExactly(new SimpleRecord(PUBLISHED_MS, null, new byte[] {-1, -1, -1}, headers));
+    }
+
+    @Test
     void aMalformedOriginSectionStopsNoConsumer() {
         Random random = new Random(1);
         for (int round = 0; round < 5_000; round++) {

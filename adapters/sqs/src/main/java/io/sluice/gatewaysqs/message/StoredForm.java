@@ -1,5 +1,6 @@
 package io.sluice.gatewaysqs.message;
 
+import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaysqs.message.Metadata.Typed;
 import io.sluice.gatewaysqs.wire.Text;
@@ -26,7 +27,7 @@ public final class StoredForm {
     public static final String DEDUPLICATION_HEADER = "AWS.DeduplicationId";
 
     /** Tells that a body is no text, and so in Base64. */
-    static final String ENCODING = "Sluice-Encoding";
+    static final String ENCODING = PlainBodies.ENCODING_HEADER;
 
     private static final String RESERVED = "AWS.";
     /** Ten of these, with their names, fit into what headers may have together. */

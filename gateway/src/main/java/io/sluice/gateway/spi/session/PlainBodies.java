@@ -3,6 +3,8 @@ package io.sluice.gateway.spi.session;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +14,27 @@ public final class PlainBodies {
     /** Larger bodies stay compressed, since a small message could otherwise fill the memory. */
     public static final int MAX_UNCOMPRESSED_BYTES = 16 << 20;
 
+    /** The header that a message gets whose body stays compressed. SQS has it too. */
+    public static final String ENCODING_HEADER = "Sluice-Encoding";
+
+    public static final String LZ4_ENCODING = "lz4";
+
     private static final LZ4Factory LZ4 = LZ4Factory.fastestJavaInstance();
 
     private PlainBodies() {}
+
+    /** @param isCompressed it is damaged or too large, and the client must be told by {@link #ENCODING_HEADER} */
+    public record Body(ByteBuffer bytes, boolean isCompressed) {
+        /** A copy of the message's headers, with that one first. */
+        public Map<String, String> headers(ByteBuffer buffer, int position) {
+            Map<String, String> headers = new LinkedHashMap<>();
+            if (isCompressed) {
+                headers.put(ENCODING_HEADER, LZ4_ENCODING);
+            }
+            MessageReader.headers(buffer, position).forEach(headers::putIfAbsent);
+            return headers;
+        }
+    }
 
     /** What {@link #body} needs reserved: 0 unless it decompresses. */
     public static int grownBytes(ByteBuffer buffer, int position) {
@@ -34,15 +54,16 @@ public final class PlainBodies {
      * The body for a client that knows no LZ4: a view of the buffer, or a decompressed copy. A compressed body that is
      * damaged or exceeds {@link #MAX_UNCOMPRESSED_BYTES} is returned as it is stored.
      */
-    public static ByteBuffer body(ByteBuffer buffer, int position, Reservation room) {
-        if ((MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) != 0) {
+    public static Body body(ByteBuffer buffer, int position, Reservation room) {
+        boolean compressed = (MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) != 0;
+        if (compressed) {
             byte[] plain = decompress(buffer, position, MAX_UNCOMPRESSED_BYTES, room);
             if (plain != null) {
-                return ByteBuffer.wrap(plain);
+                return new Body(ByteBuffer.wrap(plain), false);
             }
         }
         int from = MessageFormat.bodyPosition(buffer, position);
-        return buffer.slice(from, position + MessageFormat.sizeBytes(buffer, position) - from);
+        return new Body(buffer.slice(from, position + MessageFormat.sizeBytes(buffer, position) - from), compressed);
     }
 
     /** The plain body of a compressed message; null if it is damaged or longer than {@code mostBytes}. */

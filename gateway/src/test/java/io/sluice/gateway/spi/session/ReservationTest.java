@@ -123,7 +123,7 @@ final class ReservationTest {
         ByteBuffer message = Reservations.compressed(1_000, 'x');
 
         assertThatIllegalStateException().isThrownBy(() -> PlainBodies.body(message, 0, Reservation.NONE));
-        assertThat(PlainBodies.body(message, 0, Reservations.ample()).remaining())
+        assertThat(PlainBodies.body(message, 0, Reservations.ample()).bytes().remaining())
                 .isEqualTo(1_000);
     }
 
