@@ -171,7 +171,7 @@ final class Receiving {
         }
 
         private void answer(List<Received.Item> items, Reservation room) {
-            room.whenOverdue(reply::abort);
+            reply.watchBy(room);
             JsonArray messages = new JsonArray();
             items.forEach(item -> messages.add(show(item, room)));
             JsonObject result = messages.isEmpty() ? new JsonObject() : new JsonObject().put("Messages", messages);

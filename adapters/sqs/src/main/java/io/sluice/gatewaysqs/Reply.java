@@ -1,6 +1,7 @@
 package io.sluice.gatewaysqs;
 
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaysqs.wire.Action;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.WireProtocol;
@@ -18,6 +19,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +41,15 @@ final class Reply {
     private final WireProtocol protocol;
     private final LinkMeters meters;
     private final Runnable abort;
+    private final LongSupplier progress;
 
-    Reply(HttpServerResponse response, WireProtocol protocol, LinkMeters meters, Runnable abort) {
+    Reply(
+            HttpServerResponse response,
+            WireProtocol protocol,
+            LinkMeters meters,
+            Runnable abort,
+            LongSupplier progress) {
+        this.progress = progress;
         this.abort = abort;
         this.response = response;
         this.protocol = protocol;
@@ -118,9 +127,9 @@ final class Reply {
         }
     }
 
-    /** Ends the connection of a client that does not read its answer. */
-    void abort() {
-        abort.run();
+    /** Lets the reservation end the connection of a client that does not read its answer. */
+    void watchBy(Reservation room) {
+        room.whenOverdue(abort, progress);
     }
 
     boolean isOpen() {

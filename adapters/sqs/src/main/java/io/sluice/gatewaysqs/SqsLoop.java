@@ -67,7 +67,11 @@ final class SqsLoop implements LoopProtocol {
     public @Nullable RequestReceiver accept(HttpServerRequest request) {
         meters.framesIn().add(1);
         Reply reply = new Reply(
-                request.response(), WireProtocol.of(request.headers()), meters, () -> services.abort(request));
+                request.response(),
+                WireProtocol.of(request.headers()),
+                meters,
+                () -> services.abort(request),
+                () -> services.outputProgress(request));
         Checked<SignedHead> head = SignedHead.read(
                 request.method().name(), request.uri(), request.headers(), Instant.ofEpochMilli(nowMs.getAsLong()));
         Fault fault = head.fault() == null ? refuseKey(head.get()) : head.fault();

@@ -3,6 +3,7 @@ package io.sluice.gatewaysqs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaysqs.message.AttributeFilter;
 import io.sluice.gatewaysqs.message.ReceivedView;
@@ -11,6 +12,7 @@ import io.sluice.protocol.frame.Receive;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
 import io.vertx.core.http.HttpServerResponse;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -21,6 +23,9 @@ final class ReceivingTest {
     private final AdapterRig rig = new AdapterRig();
     private final KeySession session = new KeySession(rig.loop, "10.0.0.1");
     private final List<String> answers = new ArrayList<>();
+    private boolean reads = true;
+    private long progress;
+    private int abortCount;
 
     private HttpServerResponse response() {
         return (HttpServerResponse) Proxy.newProxyInstance(
@@ -30,7 +35,9 @@ final class ReceivingTest {
                     case "ended", "closed" -> false;
                     case "end" -> {
                         answers.add(arguments[0].toString());
-                        yield Future.succeededFuture();
+                        yield reads
+                                ? Future.succeededFuture()
+                                : Promise.promise().future();
                     }
                     default -> self;
                 });
@@ -38,11 +45,32 @@ final class ReceivingTest {
 
     private void receive() {
         WireProtocol xml = WireProtocol.of(MultiMap.caseInsensitiveMultiMap());
-        Reply reply = new Reply(response(), xml, rig.loop.meters("sqs"), () -> {});
+        Reply reply = new Reply(response(), xml, rig.loop.meters("sqs"), () -> abortCount++, () -> progress);
         SqsRequest request = new SqsRequest(null, null, reply, session, null, "", null, null, "", "", "");
         AttributeFilter none = new AttributeFilter(List.of());
         new Receiving.Poll(request, new ReceivedView(none, none), queue -> queue, false, false)
                 .start(id -> new Receive(id, 10, 0, 0, 30_000, AdapterRig.JOBS));
+    }
+
+    @Test
+    void aClientThatStopsReadingIsClosedForAnotherOfItsKey() {
+        session.open(new Credential.Key("acme", AdapterRig.KEY));
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(900_000, 'x'));
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(900_000, 'y'));
+        FakeWire neighbour = new FakeWire(rig.loop.openMemory(), rig.time::nowNs);
+        neighbour.memory().join(999, 1);
+        neighbour.memory().unsent().add(22 << 20);
+        reads = false;
+        receive();
+        rig.time.pass(20_000);
+        receive();
+        progress++;
+        rig.time.pass(29_000);
+        assertThat(answers.get(1)).contains("Throttled");
+        assertThat(abortCount).isZero();
+
+        rig.time.pass(3_000);
+        assertThat(abortCount).isOne();
     }
 
     @Test

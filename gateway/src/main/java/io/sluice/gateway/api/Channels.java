@@ -2,6 +2,7 @@ package io.sluice.gateway.api;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
@@ -15,6 +16,14 @@ public final class Channels {
         if (first != null) {
             var unused = first.close();
         }
+    }
+
+    /** A number that changes when the socket takes a part of the writes that wait. Only on the channel's event loop. */
+    public static long writeProgress(Channel channel) {
+        ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
+        return waiting == null
+                ? 0
+                : ((long) System.identityHashCode(waiting.current()) << 32) + waiting.currentProgress();
     }
 
     /** Writes and releases a message. Vert.x does not release those that it has queued when a connection closes. */

@@ -72,6 +72,11 @@ public final class HttpIntake extends ChannelDuplexHandler {
         Channels.abort(VertxSockets.channel(connection));
     }
 
+    /** See {@link Channels#writeProgress}. */
+    public static long writeProgress(HttpConnection connection) {
+        return Channels.writeProgress(VertxSockets.channel(connection));
+    }
+
     static void install(ChannelHandlerContext vertx, IntConsumer headBytes) {
         HttpIntake intake = new HttpIntake(vertx);
         String decoder = vertx.pipeline().context(HttpRequestDecoder.class).name();

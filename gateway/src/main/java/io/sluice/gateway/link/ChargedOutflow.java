@@ -32,6 +32,7 @@ public final class ChargedOutflow implements Outflow {
     private long waitingBytes;
     private @Nullable Runnable whenTaken;
     private long untilTakenBytes;
+    private long deliveredBytes;
     private boolean full;
     private boolean aborted;
 
@@ -63,6 +64,11 @@ public final class ChargedOutflow implements Outflow {
     @Override
     public boolean isBehind() {
         return waitingBytes > 0;
+    }
+
+    @Override
+    public long deliveredBytes() {
+        return deliveredBytes;
     }
 
     @Override
@@ -105,7 +111,10 @@ public final class ChargedOutflow implements Outflow {
         waitingAnswerBytes += answerCost;
         waitingBytes += bytes + overhead;
         // A failed write needs nothing here: the socket's close handler follows.
-        done.onComplete(result -> taken(answerCost, bytes + overhead));
+        done.onComplete(result -> {
+            deliveredBytes += bytes - answerBytes;
+            taken(answerCost, bytes + overhead);
+        });
         if (leavesTooMuchUnread()) {
             // What the wire still holds back is not the client's fault.
             flush.run();

@@ -128,6 +128,11 @@ public final class TcpWire implements Wire {
     }
 
     @Override
+    public long outputProgress() {
+        return outflow.deliveredBytes() + Channels.writeProgress(channel());
+    }
+
+    @Override
     public ByteBuf buffer(int bytes) {
         return PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
     }

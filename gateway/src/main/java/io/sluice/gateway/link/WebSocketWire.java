@@ -174,6 +174,11 @@ public final class WebSocketWire implements Wire {
     }
 
     @Override
+    public long outputProgress() {
+        return outflow.deliveredBytes() + Channels.writeProgress(channel());
+    }
+
+    @Override
     public List<X509Certificate> certificates() {
         return ClientCertificates.of(socket.sslSession(), socket.headers());
     }

@@ -157,6 +157,11 @@ public final class GrowthAccount {
         return loan.isAwaited();
     }
 
+    /** Whether its tenant was denied memory during its loan. @param isShared several clients use this account */
+    public boolean holdsUpTenant(boolean isShared) {
+        return loan.holdsUp(account.tenant(), isShared);
+    }
+
     public boolean isClosed() {
         return closed;
     }

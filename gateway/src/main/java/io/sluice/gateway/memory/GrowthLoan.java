@@ -27,7 +27,38 @@ final class GrowthLoan {
     private volatile boolean hasLine;
     private volatile long lentBytes;
 
-    private record Loan(MemoryAccount borrower, long bytes) {}
+    private static final class Loan {
+        final MemoryAccount borrower;
+        final long bytes;
+        volatile boolean refusedBorrower;
+        volatile boolean refusedAnother;
+
+        Loan(MemoryAccount borrower, long bytes) {
+            this.borrower = borrower;
+            this.bytes = bytes;
+        }
+    }
+
+    /** The account was denied memory. That counts against the loan that its tenant has now. */
+    void refused(MemoryAccount account) {
+        Loan loan = loans.get(account.tenant());
+        if (loan != null && loan.borrower.equals(account)) {
+            loan.refusedBorrower = true;
+        } else if (loan != null) {
+            loan.refusedAnother = true;
+        }
+    }
+
+    /** Whether the tenant was denied memory during its loan. @param alsoBorrower whether its own account counts */
+    boolean holdsUp(Tenant tenant, boolean alsoBorrower) {
+        Loan loan = loans.get(tenant);
+        return loan != null && (loan.refusedAnother || alsoBorrower && loan.refusedBorrower);
+    }
+
+    long lentBytes(Tenant tenant) {
+        Loan loan = loans.get(tenant);
+        return loan == null ? 0 : loan.bytes;
+    }
 
     long lentBytes() {
         return lentBytes;
@@ -98,7 +129,7 @@ final class GrowthLoan {
     }
 
     private void sumUp() {
-        lentBytes = loans.values().stream().mapToLong(Loan::bytes).sum();
+        lentBytes = loans.values().stream().mapToLong(loan -> loan.bytes).sum();
     }
 
     private void findNext() {

@@ -102,12 +102,17 @@ public final class MemoryAccount {
 
     /** As {@link #lacksHeapFor}, but false once it holds next to nothing: so a message of any size gets through. */
     public boolean mustDrainFor(long bytes) {
-        return usedBytes > DRAINED_BYTES && lacksHeapFor(bytes);
+        return !budget.told(this, bytes, usedBytes <= DRAINED_BYTES || !lacksHeapFor(bytes));
     }
 
     /** Whether the budget or the heap account keeps it from growing by so much. */
     public boolean mustWaitFor(long bytes) {
         return isShortOf(bytes) || mustDrainFor(bytes);
+    }
+
+    /** Whether its tenant has a loan, and would have room for so much more without it. */
+    public boolean fitsBesideLoan(long bytes) {
+        return budget.admitsBesideLoan(this, bytes);
     }
 
     /** Whether it uses anything while its tenant has more than its share. */

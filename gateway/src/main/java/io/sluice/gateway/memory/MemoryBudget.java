@@ -119,6 +119,26 @@ public final class MemoryBudget {
 
     /** Whether the account may have this much more, {@code bytes} in all. */
     boolean admits(MemoryAccount account, long more, long bytes) {
+        return told(account, more, fits(account, more, bytes));
+    }
+
+    /** Every denial passes here, so that a loan learns of those who wait behind it. */
+    boolean told(MemoryAccount account, long moreBytes, boolean admitted) {
+        if (!admitted && moreBytes > 0) {
+            loan.refused(account);
+        }
+        return admitted;
+    }
+
+    /** Whether the tenant has a loan, and could hold so much more if it had not. */
+    boolean admitsBesideLoan(MemoryAccount account, long bytes) {
+        Tenant tenant = account.tenant();
+        long lentBytes = loan.lentBytes(tenant);
+        long shareRoomBytes = FreeShare.limit(freeBytesFor(account), tenant.weight, 0) - tenant.usedBytes.get();
+        return lentBytes > 0 && bytes <= Math.min(shareRoomBytes, heapRoomBytes(tenant)) + lentBytes;
+    }
+
+    private boolean fits(MemoryAccount account, long more, long bytes) {
         long tenantBytes = account.tenant().usedBytes.get();
         long freeBytes = freeBytesFor(account);
         if (tenantBytes <= maxBytes / LITTLE_SHARE) {
@@ -129,6 +149,10 @@ public final class MemoryBudget {
 
     /** Stricter than {@link #admits}: the share counts after the growth, and at least as much stays free. */
     boolean admitsGrowth(MemoryAccount account, long bytes) {
+        return told(account, bytes, fitsGrowth(account, bytes));
+    }
+
+    private boolean fitsGrowth(MemoryAccount account, long bytes) {
         Tenant tenant = account.tenant();
         long tenantBytes = tenant.usedBytes.get();
         if (Math.max(tenantBytes, bytes) <= maxBytes / LITTLE_SHARE) {

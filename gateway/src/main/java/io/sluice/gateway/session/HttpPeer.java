@@ -19,6 +19,7 @@ final class HttpPeer implements Peer {
     private final ConnectionMemory memory;
     private final Inflow inflow;
     private final LongPredicate admits;
+    private final LongSupplier progress;
     private final Supplier<List<X509Certificate>> certificates;
 
     HttpPeer(
@@ -26,7 +27,9 @@ final class HttpPeer implements Peer {
             ConnectionMemory memory,
             LongSupplier nowNs,
             LongPredicate admits,
-            Supplier<List<X509Certificate>> certificates) {
+            Supplier<List<X509Certificate>> certificates,
+            LongSupplier progress) {
+        this.progress = progress;
         this.certificates = certificates;
         this.admits = admits;
         this.remoteHost = remoteHost;
@@ -58,6 +61,11 @@ final class HttpPeer implements Peer {
     @Override
     public Inflow inflow() {
         return inflow;
+    }
+
+    @Override
+    public long outputProgress() {
+        return progress.getAsLong();
     }
 
     @Override

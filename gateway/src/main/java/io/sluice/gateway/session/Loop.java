@@ -148,7 +148,7 @@ public final class Loop implements LoopServices {
 
     @Override
     public Peer peer(String remoteHost) {
-        return new HttpPeer(remoteHost, openMemory(), timers::nowNs, tenantId -> true, List::of);
+        return new HttpPeer(remoteHost, openMemory(), timers::nowNs, tenantId -> true, List::of, () -> 0);
     }
 
     @Override
@@ -158,7 +158,13 @@ public final class Loop implements LoopServices {
                 openMemory(),
                 timers::nowNs,
                 tenantId -> proven(request, tenantId),
-                () -> ClientCertificates.of(request.sslSession(), request.headers()));
+                () -> ClientCertificates.of(request.sslSession(), request.headers()),
+                () -> outputProgress(request));
+    }
+
+    @Override
+    public long outputProgress(HttpServerRequest request) {
+        return HttpIntake.writeProgress(request.connection());
     }
 
     @Override

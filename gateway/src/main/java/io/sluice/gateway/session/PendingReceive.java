@@ -1,9 +1,11 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.SessionRules;
+import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.shards.PullReceive;
 import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.ErrorCode;
@@ -14,6 +16,8 @@ import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
+import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
+import io.sluice.queuegroups.api.command.SettleReceiptsCommand.Settlement;
 import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.Verdict;
 import java.nio.ByteBuffer;
@@ -21,11 +25,17 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One RECEIVE of a client, until it is answered. <em>Confined to:</em> the connection's event loop. */
 final class PendingReceive implements PullReceive.Client, PartitionPull.Listener {
     private static final int MOST_BYTES = 1 << 20;
+
+    /** How long received messages wait for the memory of their text, and at most half of their lease. */
+    private static final int ROOM_WAIT_MS = 2_000;
+
+    private static final String NO_ROOM = "the node is short of memory, and this tenant's clients hold much of it";
 
     private final SessionScope scope;
     private final Receipts receipts;
@@ -36,6 +46,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     private @Nullable PullReceive asked;
     private @Nullable MergedReceive merged;
     private PullReceive.@Nullable Wish wish;
+    private @Nullable Answer unsent;
     private long startedNs;
     private int partitions;
     private boolean cancelled;
@@ -100,7 +111,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     /** If its queue has more partitions now, it spends the rest of its wait at all of them. */
     void followGrowth() {
         PullReceive.Wish old = wish;
-        if (old != null && !cancelled && PartitionedQueue.count(scope, queue) > partitions) {
+        if (old != null && !cancelled && unsent == null && PartitionedQueue.count(scope, queue) > partitions) {
             withdraw();
             int leftMs = (int) Math.max(0, old.waitMs() - (scope.loop.timers().nowNs() - startedNs) / 1_000_000);
             open(old.at(old.queueId(), leftMs));
@@ -108,7 +119,9 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     }
 
     private void withdraw() {
-        if (asked != null) {
+        if (unsent != null) {
+            unsent.giveBack();
+        } else if (asked != null) {
             asked.cancel();
         } else if (merged != null) {
             merged.cancel();
@@ -149,31 +162,23 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
 
     @Override
     public boolean received(QueueRef from, List<Delivered> runs, ShardEvent.Received answer) {
-        int count = 0;
-        long bytes = 0;
-        long textBytes = 0;
-        for (Delivered run : runs) {
-            count += run.count();
-            bytes += run.messages().remaining();
-            textBytes += scope.textBytes(run.messages(), run.count());
-        }
-        if (count == 0) {
+        Answer whole = new Answer(from, runs, answer);
+        if (whole.count == 0) {
             // It was written to the log all the same: a client that asks an empty queue in a loop is held to its rate.
             scope.flow.operations.charge(1);
         }
-        boolean isShort = bytes > 0 && scope.peer.memory().unsent().mustWaitFor(bytes);
-        Reservation text = isShort ? null : scope.reserveAnswer(textBytes);
-        if (text == null) {
-            refused(ErrorCode.THROTTLED, "the node is short of memory, and this tenant's clients hold much of it");
+        MemoryAccount memory = scope.peer.memory().unsent();
+        boolean isShort = whole.bytes > 0 && memory.mustWaitFor(whole.bytes);
+        if (isShort && !(whole.textBytes > 0 && memory.fitsBesideLoan(whole.bytes))) {
+            refused(ErrorCode.THROTTLED, NO_ROOM);
             return false;
         }
-        SessionRules.take(rules(), count, bytes);
-        if (count > 0 && scope.flow.gate.takeDeliver(count, bytes) instanceof Verdict.Paced paced) {
-            scope.flow.deliverPace.pause(paced);
-            scope.tellDeliverThrottled();
+        Reservation text = scope.reserveAnswer(whole.textBytes, null);
+        if (text == null) {
+            whole.awaitRoom();
+        } else {
+            whole.send(text);
         }
-        answer(items(from, runs, answer), from.partition());
-        text.sent();
         return true;
     }
 
@@ -227,5 +232,85 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
             }
         }
         return items;
+    }
+
+    /** What the shard gave out. Without memory for its text, it waits in the line for a loan. */
+    private final class Answer implements Runnable {
+        private final QueueRef from;
+        private final ShardEvent.Received event;
+        private List<Delivered> runs;
+        private int count;
+        private long bytes;
+        private long textBytes;
+
+        Answer(QueueRef from, List<Delivered> runs, ShardEvent.Received event) {
+            this.from = from;
+            this.runs = runs;
+            this.event = event;
+            for (Delivered run : runs) {
+                count += run.count();
+                bytes += run.messages().remaining();
+                textBytes += scope.textBytes(run.messages(), run.count());
+            }
+        }
+
+        void send(Reservation text) {
+            SessionRules.take(rules(), count, bytes);
+            if (count > 0 && scope.flow.gate.takeDeliver(count, bytes) instanceof Verdict.Paced paced) {
+                scope.flow.deliverPace.pause(paced);
+                scope.tellDeliverThrottled();
+            }
+            answer(items(from, runs, event), from.partition());
+            text.sent();
+        }
+
+        void awaitRoom() {
+            unsent = this;
+            scope.peer.holdUnsent(bytes);
+            int waitMs = Math.min(ROOM_WAIT_MS, Objects.requireNonNull(wish).leaseMs() / 2);
+            scope.loop.timers().after(Math.max(1, waitMs), () -> {
+                if (unsent != null) {
+                    giveBack();
+                    refused(ErrorCode.THROTTLED, NO_ROOM);
+                }
+            });
+            run();
+        }
+
+        @Override
+        public void run() {
+            Reservation text = scope.reserveAnswer(textBytes, this);
+            if (text != null) {
+                unsent = null;
+                send(text);
+                endWait();
+            }
+        }
+
+        /** The timer must not keep the messages. */
+        private void endWait() {
+            unsent = null;
+            runs = List.of();
+            scope.peer.holdUnsent(-bytes);
+            Reservation.cancelOutput(scope.peer, this);
+        }
+
+        /** Without a failure. Messages that the shard does not take back return when their lease ends. */
+        void giveBack() {
+            endWait();
+            Route route = from.route(scope.shards, scope.principal.tenantId());
+            for (ShardEvent.Received.Part part : event.parts()) {
+                for (int i = 0; i < part.count(); i++) {
+                    Settlement release = new Settlement(
+                            from.queueId(),
+                            event.subscriptionId(),
+                            part.firstTag() + i,
+                            part.firstPosition() + i,
+                            SettleReceiptsCommand.Action.RELEASE,
+                            0);
+                    scope.loop.receipts().settle(route, release, held -> {});
+                }
+            }
+        }
     }
 }

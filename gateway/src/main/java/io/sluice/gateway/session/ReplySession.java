@@ -122,7 +122,7 @@ final class ReplySession {
                 !scope.peer.writable() || scope.peer.memory().outputGrowth().isWaiting();
         boolean isShort = isBehind
                 && scope.peer.memory().unsent().mustWaitFor(reply.messages().remaining());
-        Reservation text = isShort ? null : scope.reserveAnswer(scope.textBytes(reply.messages(), 1));
+        Reservation text = isShort ? null : scope.reserveAnswer(scope.textBytes(reply.messages(), 1), null);
         if (text == null) {
             scope.flow.figures.rejected(ErrorCode.QUEUE_FULL).add(1);
             scope.loop.meters().refused(scope.principal.tenant(), "replies", "A reply was refused: " + NO_ROOM + ".");

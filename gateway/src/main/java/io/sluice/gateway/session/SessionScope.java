@@ -184,10 +184,10 @@ final class SessionScope {
         return link.escapesMessages() ? EscapedText.mostBytes(messages, count) : 0;
     }
 
-    /** For an answer that cannot wait. Null without room. */
+    /** Null without room. @param retry see {@link Reservation#forOutput} */
     @Nullable
-    Reservation reserveAnswer(long textBytes) {
-        Reservation room = Reservation.forOutput(peer, textBytes, null);
+    Reservation reserveAnswer(long textBytes, @Nullable Runnable retry) {
+        Reservation room = Reservation.forOutput(peer, textBytes, retry);
         if (room != null && textBytes > 0) {
             room.whenOverdue(link::abort);
         }

@@ -33,6 +33,10 @@ public record GrowthCharge(GrowthAccount account) {
         return account.isLoanAwaited();
     }
 
+    public boolean holdsUpTenant(boolean isShared) {
+        return account.holdsUpTenant(isShared);
+    }
+
     public boolean isClosed() {
         return account.isClosed();
     }

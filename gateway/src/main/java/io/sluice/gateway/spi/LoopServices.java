@@ -30,6 +30,9 @@ public interface LoopServices {
     /** Closes the request's connection at once, also after the end of a response that its client has not read. */
     void abort(HttpServerRequest request);
 
+    /** As {@link Peer#outputProgress}, for the request's connection. */
+    long outputProgress(HttpServerRequest request);
+
     /**
      * Publishes for a client whose protocol knows no publish credit.
      *

@@ -22,6 +22,9 @@ public interface Outflow {
 
     boolean writable();
 
+    /** Of all writes that the socket has taken, without answers. */
+    long deliveredBytes();
+
     /** An answer is to be written. */
     void answer(long bytes);
 

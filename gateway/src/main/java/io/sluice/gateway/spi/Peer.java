@@ -39,6 +39,11 @@ public interface Peer {
         memory().unsent().add(bytes);
     }
 
+    /** A number that changes whenever the client's socket takes a part of a message; 0 if it has no socket. */
+    default long outputProgress() {
+        return 0;
+    }
+
     /** For a {@code Reservation} of what grows out of the client's bytes. */
     default GrowthCharge inputGrowth() {
         return new GrowthCharge(memory().inputGrowth());

@@ -30,6 +30,11 @@ public interface Wire extends Peer {
         return outflow().writable();
     }
 
+    @Override
+    default long outputProgress() {
+        return outflow().deliveredBytes();
+    }
+
     /** An empty buffer that {@link #write} takes over. */
     ByteBuf buffer(int bytes);
 

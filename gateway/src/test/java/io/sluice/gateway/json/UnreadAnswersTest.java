@@ -6,14 +6,19 @@ import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.protocol.frame.Received;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerOptions;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class UnreadAnswersTest {
@@ -30,6 +35,38 @@ final class UnreadAnswersTest {
         }
 
         assertThat(wire.aborted).isTrue();
+    }
+
+    @Test
+    void readingAPartOfOneWriteIsProgress() throws Exception {
+        AdapterRig rig = new AdapterRig();
+        CompletableFuture<Supplier<Long>> probe = new CompletableFuture<>();
+        Vertx vertx = Vertx.vertx();
+        try {
+            int port = vertx.createHttpServer(new HttpServerOptions().setSendBufferSize(64 << 10))
+                    .requestHandler(request -> {
+                        Context loop = Vertx.currentContext();
+                        request.response().end(Buffer.buffer(new byte[16 << 20]));
+                        probe.complete(() -> Future.<Long>future(read ->
+                                        loop.runOnContext(now -> read.complete(rig.loop.outputProgress(request))))
+                                .await());
+                    })
+                    .listen(0, "127.0.0.1")
+                    .await()
+                    .actualPort();
+            try (Socket client = new Socket()) {
+                client.setReceiveBufferSize(64 << 10);
+                client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+                client.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                Supplier<Long> progress = probe.get(30, TimeUnit.SECONDS);
+                client.getInputStream().skipNBytes(1 << 20);
+                long before = progress.get();
+                client.getInputStream().skipNBytes(2 << 20);
+                assertThat(progress.get() - before).isBetween(1L << 20, 3L << 20);
+            }
+        } finally {
+            vertx.close().await();
+        }
     }
 
     @Test

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
+import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.tenantmanager.api.Credential;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,12 +54,44 @@ final class TextGrowthTest {
     @Test
     void aReceiveIsThrottledAndItsMessagesReturn() {
         connection.accept(new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
-        rig.time.pass(100);
+        rig.time.pass(2_100);
         assertThat(link.last(Failure.class).code()).isEqualTo(ErrorCode.THROTTLED);
 
         relieve.run();
         connection.accept(new Receive(2, 10, 0, 0, 30_000, AdapterRig.JOBS));
         rig.time.pass(100);
         assertThat(link.last(Received.class).items()).hasSize(2);
+        assertThat(link.memory.unsent().usedBytes()).isZero();
+    }
+
+    @Test
+    void aCancelledReceiveThatWaitsForMemoryReturnsItsMessages() {
+        connection.accept(new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        rig.time.pass(100);
+        connection.accept(new CancelReceive(1));
+        relieve.run();
+        assertThat(link.last(Received.class).items()).isEmpty();
+
+        connection.accept(new Receive(2, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        rig.time.pass(3_000);
+        assertThat(link.last(Received.class).items()).hasSize(2);
+        assertThat(link.all(Failure.class)).isEmpty();
+    }
+
+    @Test
+    void aReceiveTakesItsTurnAtTheLoanOfItsTenant() {
+        relieve.run();
+        FakeWire busy = new FakeWire(rig.loop.openMemory(), rig.time::nowNs);
+        busy.memory().join(link.memory.tenantId(), 1);
+        Reservation lent = Objects.requireNonNull(Reservation.forOutput(busy, 100 << 20, null));
+        connection.accept(new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        rig.time.pass(1_000);
+        assertThat(link.all(Received.class)).isEmpty();
+
+        lent.close();
+        assertThat(Reservation.forOutput(busy, 100 << 20, null)).isNull();
+        rig.time.pass(3_000);
+        assertThat(link.last(Received.class).items()).hasSize(2);
+        assertThat(link.all(Failure.class)).isEmpty();
     }
 }

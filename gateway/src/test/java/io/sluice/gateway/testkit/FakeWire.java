@@ -35,6 +35,10 @@ public final class FakeWire implements Wire {
 
     public boolean reads = true;
     public boolean aborted;
+
+    /** Changes when the client reads a part of a write. */
+    public long progress;
+
     private final ConnectionMemory memory;
     private final Inflow inflow;
     private final Outflow outflow;
@@ -74,6 +78,11 @@ public final class FakeWire implements Wire {
     @Override
     public Outflow outflow() {
         return outflow;
+    }
+
+    @Override
+    public long outputProgress() {
+        return outflow.deliveredBytes() + progress;
     }
 
     @Override

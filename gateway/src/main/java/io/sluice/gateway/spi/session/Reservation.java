@@ -5,6 +5,7 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Wire;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ public final class Reservation {
     /** For a message that does not grow. It covers nothing, and every call on it does nothing. */
     public static final Reservation NONE = new Reservation(null, null, 0, false);
 
-    /** How long a client may hold a loan while another tenant waits for one. */
+    /** How long a client may hold a loan while another tenant waits for one, or without reading while its own does. */
     private static final int LOAN_SECONDS = 30;
 
     private final @Nullable GrowthCharge growth;
@@ -27,6 +28,13 @@ public final class Reservation {
     private long unspentBytes;
     private boolean lent;
     private @Nullable Runnable whenOverdue;
+
+    /** Null for input, whose loan does not wait for the client. */
+    private @Nullable LongSupplier progress;
+
+    private long lastProgress;
+    private int heldSeconds;
+    private int stalledSeconds;
 
     private Reservation(@Nullable GrowthCharge growth, @Nullable Wire wire, long bytes, boolean lent) {
         this.growth = growth;
@@ -43,7 +51,12 @@ public final class Reservation {
      *     refuses the work instead.
      */
     public static @Nullable Reservation forOutput(Peer peer, long bytes, @Nullable Runnable retry) {
-        return bytes == 0 ? NONE : take(peer.outputGrowth(), peer instanceof Wire wire ? wire : null, bytes, retry);
+        Reservation room =
+                bytes == 0 ? NONE : take(peer.outputGrowth(), peer instanceof Wire wire ? wire : null, bytes, retry);
+        if (room != null && room.lent) {
+            room.progress = peer::outputProgress;
+        }
+        return room;
     }
 
     /** As {@link #forOutput}, for what grows out of the bytes that the client has sent. */
@@ -87,20 +100,29 @@ public final class Reservation {
         Reservation reservation = new Reservation(growth, wire, bytes, !hadLoan && growth.hasLoan());
         if (reservation.lent) {
             reservation.whenOverdue = wire == null ? null : wire::abort;
-            reservation.watch(growth, LOAN_SECONDS);
+            growth.after(1_000, () -> reservation.watch(growth));
         }
         return reservation;
     }
 
     /** In short steps, since a timer keeps the connection in memory. */
-    private void watch(GrowthCharge from, int leftSeconds) {
+    private void watch(GrowthCharge from) {
         if (!lent || from.isClosed()) {
             return;
         }
-        if (leftSeconds <= 0 && whenOverdue != null && from.isLoanAwaited()) {
+        heldSeconds++;
+        if (progress != null) {
+            long now = progress.getAsLong();
+            // In the first second, the socket's buffers fill whether or not the client reads.
+            stalledSeconds = now == lastProgress || heldSeconds == 1 ? stalledSeconds + 1 : 0;
+            lastProgress = now;
+        }
+        boolean overdue = heldSeconds >= LOAN_SECONDS && from.isLoanAwaited()
+                || stalledSeconds >= LOAN_SECONDS && from.holdsUpTenant(wire == null);
+        if (overdue && whenOverdue != null) {
             whenOverdue.run();
         } else {
-            from.after(1_000, () -> watch(from, Math.max(0, leftSeconds - 1)));
+            from.after(1_000, () -> watch(from));
         }
     }
 
@@ -108,6 +130,14 @@ public final class Reservation {
     public void whenOverdue(Runnable abort) {
         if (lent) {
             whenOverdue = abort;
+        }
+    }
+
+    /** The same for a client whose socket its {@link Peer} does not know. @param progress see {@link Peer#outputProgress} */
+    public void whenOverdue(Runnable abort, LongSupplier progress) {
+        if (lent) {
+            this.whenOverdue = abort;
+            this.progress = progress;
         }
     }
 
@@ -154,6 +184,7 @@ public final class Reservation {
         if (lent && growth != null) {
             lent = false;
             whenOverdue = null;
+            progress = null;
             growth.repay();
         }
     }

@@ -89,9 +89,8 @@ final class ReservationTest {
     }
 
     @Test
-    void aClientThatKeepsALoanEndsOnlyIfAnotherTenantWaits() {
+    void aClientThatKeepsALoanEndsOnlyIfAClientWaits() {
         Client slow = new Client(1, 1, 16 * MB);
-        new Client(1, 1, 16 * MB);
         Client other = new Client(2, 1, 16 * MB);
         time.pass(40_000);
         assertThat(slow.wire.aborted).isFalse();
@@ -102,6 +101,45 @@ final class ReservationTest {
         slow.wire.memory().close();
         time.pass(20);
         assertThat(served).containsExactly(slow, other, next);
+    }
+
+    @Test
+    void aClientThatDoesNotReadGivesWayToAnotherOfItsTenant() {
+        Client stuck = new Client(1, 1, 16 * MB);
+        Client next = new Client(1, 1, 16 * MB);
+        time.pass(29_500);
+        assertThat(stuck.wire.aborted).isFalse();
+
+        time.pass(1_000);
+        assertThat(stuck.wire.aborted).isTrue();
+        stuck.wire.memory().close();
+        time.pass(20);
+        assertThat(served).containsExactly(stuck, next);
+    }
+
+    @Test
+    void aClientThatReadsSlowlyIsEndedOnlyForAnotherTenant() {
+        Client slow = new Client(1, 1, 16 * MB);
+        new Client(1, 1, 16 * MB);
+        for (int i = 0; i < 10; i++) {
+            time.pass(20_000);
+            slow.wire.progress++;
+        }
+        assertThat(slow.wire.aborted).isFalse();
+
+        new Client(2, 1, 16 * MB);
+        new Client(3, 1, 16 * MB);
+        time.pass(1_000);
+        assertThat(slow.wire.aborted).isTrue();
+    }
+
+    @Test
+    void aClientIsNotEndedForItsOwnNextMessage() {
+        Client stuck = new Client(1, 1, 16 * MB);
+        stuck.run();
+        time.pass(100_000);
+
+        assertThat(stuck.wire.aborted).isFalse();
     }
 
     @Test
