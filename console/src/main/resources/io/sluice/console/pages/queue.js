@@ -150,7 +150,7 @@ function figures(queue) {
   const rare = {
     Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
     Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
-    Forwarding: queue.forwarding,
+    Forwarding: queue.forwarding, "Dead letters waiting": queue.deadLettering, "Awaiting room": queue.awaitingRoom,
   };
   const shown = [
     [retains(queue) ? "Kept" : "Waiting", count(queue.depth)],

@@ -21,6 +21,11 @@ public record ForeignImage(
         long latestMs,
         long nowMs,
         boolean holdExpiry) {
-    /** The image for this cluster, and its queues that are overdue or held. */
-    public record Localized(int version, int crc, ByteBuffer bytes, List<ExpiryPage.Row> expiry) {}
+    /**
+     * The image for this cluster, and its queues that are overdue or held.
+     *
+     * @param orphanedResults results of transactions whose queue is not in the archive; the forwarder drops them
+     */
+    public record Localized(
+            int version, int crc, ByteBuffer bytes, List<ExpiryPage.Row> expiry, long orphanedResults) {}
 }

@@ -16,14 +16,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nextId the {@code afterId} of the next page; 0 after the last one
  * @param groupHeapBytes what the group takes beside its queues
- * @param presenceMessages those that would end with the presence of the query
+ * @param messages the answer to a query for a presence, or for a {@link Subject} other than queues
  */
-public record QueueSurvey(
-        List<Surveyed> queues, long nextId, long groupHeapBytes, long presenceMessages, boolean quarantined) {
+public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapBytes, long messages, boolean quarantined) {
     public static final QueueSurvey EMPTY = new QueueSurvey(List.of(), 0, 0, 0, false);
 
     /** Messages that a change lets expire within this time count as dropped by it. */
     public static final long SOON_MS = 10_000;
+
+    /** What a query counts. All but the first need format version 5, and their answer is one number. */
+    public enum Subject {
+        QUEUES,
+        /**
+         * Delayed messages and dead letters that may lose their route by the query's change, or by the end of its
+         * queues or its presence.
+         */
+        AT_RISK,
+        /** The messages that delayed exchanges hold. */
+        DELAYED,
+        /** Dead letters that no queue counts, since theirs was deleted or has another dead-letter exchange by now. */
+        LEFT_BEHIND
+    }
 
     /**
      * Asks for a page.
@@ -39,9 +52,10 @@ public record QueueSurvey(
             List<Proposed> queues,
             ByteBuffer policyChange,
             long presenceId,
-            List<Arriving> arrivals) {
+            List<Arriving> arrivals,
+            Subject subject) {
         public Query(long groupId, long afterId, List<Proposed> queues, ByteBuffer policyChange, long presenceId) {
-            this(groupId, afterId, queues, policyChange, presenceId, List.of());
+            this(groupId, afterId, queues, policyChange, presenceId, List.of(), Subject.QUEUES);
         }
 
         public @Nullable RoutingChange decodedChange() {
@@ -134,8 +148,11 @@ public record QueueSurvey(
                 && options.get(QueueOption.OVERFLOW) != OverflowPolicy.DROP_OLDEST) {
             return 0;
         }
-        long mostMessages = options.get(QueueOption.MAX_MESSAGES);
-        long mostBytes = options.get(QueueOption.MAX_BYTES);
+        return beyond(options.get(QueueOption.MAX_MESSAGES), options.get(QueueOption.MAX_BYTES), messages, bytes);
+    }
+
+    /** How many of these messages exceed the bounds, by their average size. A bound of 0 is none. */
+    public static long beyond(long mostMessages, long mostBytes, long messages, long bytes) {
         long fitting = mostBytes == 0 || bytes <= mostBytes ? messages : (long) ((double) messages * mostBytes / bytes);
         return messages - (mostMessages == 0 ? fitting : Math.min(fitting, mostMessages));
     }

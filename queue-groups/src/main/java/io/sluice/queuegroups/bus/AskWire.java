@@ -98,7 +98,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     }
 
     private static void writeSurvey(Buffer target, QueueSurvey.Query query) {
-        if (query.arrivals().isEmpty()) {
+        if (query.arrivals().isEmpty() && query.subject() == QueueSurvey.Subject.QUEUES) {
             PLAIN_SURVEY.write(
                     target.appendByte(SURVEYING),
                     new PlainSurvey(

@@ -329,10 +329,7 @@ public final class ShardMachine {
         QueueDetails details =
                 backlog == null ? queue.describe(new QueueDetails(queue.stats(), List.of(), null)) : backlog.details();
         GroupMachine group = groups.find(groupId);
-        OutboxHead refill = group == null ? null : group.queues().outboxes().head(queueId, 1);
-        long forwarding = group == null ? 0 : group.queues().partitions().waitingCount(queue.definition());
-        details = forwarding == 0 ? details : details.with("forwarding", forwarding);
-        return refill == null ? details : details.with("refilling", refill.waitingCount());
+        return group == null ? details : OutboxQueries.withFigures(details, group.queues(), queue.definition());
     }
 
     /** Messages for somebody who only looks; null where there is no such queue. */

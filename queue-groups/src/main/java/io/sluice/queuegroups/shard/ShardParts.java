@@ -156,6 +156,7 @@ final class ShardParts {
         lockouts.look();
         selectorScanner.screenIfDue();
         forwarder.scan();
+        requests.housekeeping();
         if (leader.leads()) {
             relocate();
             compactor.step(shardFigures.compactable());

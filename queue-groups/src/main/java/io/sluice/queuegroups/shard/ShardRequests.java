@@ -37,6 +37,7 @@ import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
+import io.sluice.queuegroups.shard.forward.DeadLetterAllowance;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.GroupMover;
 import io.sluice.queuegroups.shard.move.ShardExports;
@@ -71,6 +72,7 @@ final class ShardRequests {
     private final InternalAnswers internalAnswers;
     private final GroupMover mover;
     private final ShardExports exports;
+    private final DeadLetterAllowance allowance = new DeadLetterAllowance();
     private long nextInternalSender;
 
     ShardRequests(
@@ -197,15 +199,11 @@ final class ShardRequests {
      * A key of a state queue takes far more heap than its message does in an outbox. Other queues take about as much.
      */
     private Future<Long> logWithinMemory(ShardCommand command) {
-        if (command.type() == CommandType.CHANGE_ROUTING || forwardsDeadLetters(command)) {
-            boolean over = lacksHeap(command)
-                    || command.type() == CommandType.FORWARD
-                            && node.env().tenants().isOverStorage(command.tenantId());
-            boolean farOver = command.type() == CommandType.FORWARD
-                    && FormatFeature.GUARDED_CHANGES.isIn(replica.machine().machineVersion())
-                    && node.env().tenants().isFarOverStorage(command.tenantId());
-            ShardCommand marked = over ? command.overLimit() : command;
-            return logOwn(farOver ? marked.farOverLimit() : marked);
+        if (command.type() == CommandType.CHANGE_ROUTING) {
+            return logOwn(lacksHeap(command) ? command.overLimit() : command);
+        }
+        if (forwardsDeadLetters(command)) {
+            return markDeadLetters(command).compose(this::logOwn);
         }
         if (command.type() != CommandType.FORWARD || !lacksHeap(command)) {
             return logOwn(command);
@@ -215,6 +213,30 @@ final class ShardRequests {
                 .compose(state -> state
                         ? Future.failedFuture(refusal(ErrorCode.UNAVAILABLE, HeapUse.BACKLOG.refusal()))
                         : logOwn(command));
+    }
+
+    /** Tells the machine which dead letters must wait. Small batches pass the storage quota, or it could never fall. */
+    private Future<ShardCommand> markDeadLetters(ShardCommand command) {
+        long tenantId = command.tenantId();
+        boolean paces = FormatFeature.GUARDED_CHANGES.isIn(replica.machine().machineVersion());
+        boolean farOver = paces && node.env().tenants().isFarOverStorage(tenantId);
+        ShardCommand passing = lacksHeap(command) ? command.overLimit() : command;
+        ShardCommand over = node.env().tenants().isOverStorage(tenantId) ? command.overLimit() : passing;
+        ShardCommand waiting = farOver ? over.farOverLimit() : over;
+
+        if (!paces || !DeadLetterAllowance.isSmall(command)) {
+            return Future.succeededFuture(waiting);
+        } else if (!farOver) {
+            return Future.succeededFuture(passing);
+        }
+        int stage = DeadLetterAllowance.stageOf(command);
+        return leader.ask(machine -> machine.usage(tenantId).storageBytes())
+                .map(stored -> allowance.admits(tenantId, stage, stored) ? passing : waiting);
+    }
+
+    /** Call it about once a second. */
+    void housekeeping() {
+        allowance.retain(tenantId -> leader.leads() && node.env().tenants().isFarOverStorage(tenantId));
     }
 
     private boolean lacksHeap(ShardCommand command) {

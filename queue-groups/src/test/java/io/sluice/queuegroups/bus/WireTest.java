@@ -158,7 +158,8 @@ class WireTest {
         List<QueueSurvey.Arriving> arrivals = List.of(new QueueSurvey.Arriving(3, 4, 5, 6));
         for (ShardAsk sent : List.of(
                 new ShardAsk.OfOutboxes(new OutboxLoads.Query(1, List.of(2L, 3L))),
-                new ShardAsk.Surveying(new QueueSurvey.Query(1, 2, List.of(), ByteBuffer.allocate(0), 0, arrivals)))) {
+                new ShardAsk.Surveying(new QueueSurvey.Query(
+                        1, 2, List.of(), ByteBuffer.allocate(0), 0, arrivals, QueueSurvey.Subject.AT_RISK)))) {
             assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
         }
         OutboxLoads loads = new OutboxLoads(List.of(new OutboxLoads.Load(1, 2, true, 3, 4)));

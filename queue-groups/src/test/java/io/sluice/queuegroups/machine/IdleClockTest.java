@@ -121,8 +121,7 @@ class IdleClockTest {
     @Test
     void theGracePeriodOfADeletedGroupDoesNotCount() {
         QueueSurvey.Query ofPresence = new QueueSurvey.Query(GROUP, 0, List.of(), ByteBuffer.allocate(0), 1);
-        assertThat(group.home().machine.survey(ofPresence, 0).presenceMessages())
-                .isOne();
+        assertThat(group.home().machine.survey(ofPresence, 0).messages()).isOne();
         group.apply(new KeepDeletedCommand(100, 0));
         group.pass(HOUR_MS);
         assertThat(group.home().machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);

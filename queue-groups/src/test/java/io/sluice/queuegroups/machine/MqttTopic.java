@@ -54,11 +54,13 @@ final class MqttTopic {
     }
 
     void define(Map<String, ?> options) {
-        clients.take(h.queue(
-                QUEUE,
-                QueueOptions.DEFAULT
-                        .with(Map.of("form", "topic", "keySyntax", "mqtt", "overflow", "drop-oldest"))
-                        .with(options)));
+        clients.take(h.queue(QUEUE, options(options)));
+    }
+
+    static QueueOptions options(Map<String, ?> own) {
+        return QueueOptions.DEFAULT
+                .with(Map.of("form", "topic", "keySyntax", "mqtt", "overflow", "drop-oldest"))
+                .with(own);
     }
 
     record Publication(String topic, int qos, boolean retain, int bytes) {}

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.SessionEntries;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.machine.MqttTopic.Device;
 import io.sluice.queuegroups.machine.MqttTopic.Publication;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,48 @@ final class SessionLinesTest {
         topic.publish("a", 0, 4, 8);
         topic.publish("b", 0, 3, 8);
         assertThat(device.returnAndTakeAll()).isEqualTo(range(2, 7));
+    }
+
+    /** Returns how many messages a survey says that the options drop. */
+    private long foretold(Map<String, ?> options) {
+        var next = QueueSurvey.Proposed.of(MqttTopic.QUEUE, MqttTopic.options(options));
+        var query = new QueueSurvey.Query(Harness.GROUP, 0, List.of(next), ByteBuffer.allocate(0), 0);
+        return topic.h
+                .machine
+                .survey(query, topic.h.nowMs)
+                .queues()
+                .get(0)
+                .excess()
+                .overflowing();
+    }
+
+    @Test
+    void aSurveyCountsTheRoomThatFiltersLoseWithABound() {
+        topic.define(Map.of("absentSessions", "keep", "maxMessages", 3));
+        Device device = topic.device("d", "a", "b");
+        device.leave();
+        topic.publish("a", 1, 6, 8);
+        Map<String, ?> bound = Map.of("absentSessions", "bound", "maxMessages", 3);
+
+        assertThat(foretold(Map.of("absentSessions", "keep", "maxMessages", 2))).isEqualTo(2);
+        assertThat(foretold(bound)).isEqualTo(3);
+        topic.define(bound);
+        topic.clients.pass(1_000);
+        assertThat(device.returnAndTakeAll()).isEqualTo(range(4, 6));
+    }
+
+    @Test
+    void aSurveyCountsWhatAnAbsentSessionHoldsBeyondItsAllowance() {
+        topic.define(Map.of("absentSessions", "keep"));
+        Device device = topic.device("d", "a");
+        device.set(Map.of(SessionEntries.ABSENT_BYTES, "10500"));
+        device.leave();
+        topic.publish("a", 1, 30, 1_000);
+
+        assertThat(foretold(Map.of("absentSessions", "bound"))).isEqualTo(20);
+        topic.define(Map.of("absentSessions", "bound"));
+        topic.publish("a", 1, 1, 1_000);
+        assertThat(device.returnAndTakeAll()).isEqualTo(range(22, 31));
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The one check of what a change does to messages. It asks the data shards before the change is logged, since a shard
@@ -36,12 +37,14 @@ final class Consequences {
     private final Surveys surveys;
     private final DeletionQuestions deletions;
     private final OptionQuestions options;
+    private final RouteQuestions routes;
 
     Consequences(ControlService control, DataShards shards) {
         this.control = control;
         this.surveys = new Surveys(control.state(), shards);
         this.deletions = new DeletionQuestions(surveys);
         this.options = new OptionQuestions(surveys);
+        this.routes = new RouteQuestions(surveys);
     }
 
     /** Whether {@link #of} can find a loss for the command. */
@@ -70,7 +73,8 @@ final class Consequences {
             return Future.succeededFuture(new Forecast(result, List.of()));
         }
         List<ShardQuestion> questions =
-                new ArrayList<>(deletions.about(command, before).toList());
+                new ArrayList<>(routes.about(command, before).toList());
+        deletions.about(command, before).forEach(questions::add);
         List<Consequence> known = new ArrayList<>(deletions.known(command, before));
         if (after != null) {
             known.addAll(GrowthConsequences.of(before, after));
@@ -82,13 +86,14 @@ final class Consequences {
 
     /** The same for a valid change of exchanges, bindings or policies. */
     Future<Forecast> ofRouting(GroupRecord group, RoutingChange change, Requester requester) {
-        List<ShardQuestion> questions = List.of();
+        List<ShardQuestion> questions =
+                new ArrayList<>(routes.ofRouting(group, change).toList());
         if (change instanceof RoutingChange.PutPolicy || change instanceof RoutingChange.DeletePolicy) {
-            questions = List.of(options.ofPolicy(group, change));
+            questions.add(options.ofPolicy(group, change));
         } else if (change instanceof RoutingChange.DeleteExchange delete
                 && control.state().has(FormatFeature.PLUG_IN_EXCHANGES)) {
             long delayQueueId = LocalQueueIds.of(group.id(), DelayHeader.queueOf(delete.name()));
-            questions = List.of(
+            questions.add(
                     deletions.ofQueue(group, delayQueueId, "delayed exchange " + group.name() + "/" + delete.name()));
         }
         return ask(questions, requester);
@@ -96,13 +101,23 @@ final class Consequences {
 
     Future<Forecast> ofDeletingLocal(GroupRecord group, String queue, Requester requester) {
         return ask(
-                List.of(deletions.ofQueue(group, LocalQueueIds.of(group.id(), queue), group.name() + "/" + queue)),
+                List.of(
+                        routes.ofQueue(group, queue),
+                        deletions.ofQueue(group, LocalQueueIds.of(group.id(), queue), group.name() + "/" + queue)),
                 requester);
     }
 
     /** For a local queue that gets a grace period. */
     Future<Forecast> ofRetiringLocal(TenantRecord tenant, KeepingCommand.RetireItem retire) {
-        return Future.succeededFuture(new Forecast(NO_DEFINITION, deletions.known(retire, tenant)));
+        List<Consequence> known = deletions.known(retire, tenant);
+        return routes.about(retire, tenant)
+                .findAny()
+                .map(question -> question.ask().get())
+                .orElse(Future.succeededFuture(List.of()))
+                .otherwise(List.of(uncounted(retire.group())))
+                .map(more -> new Forecast(
+                        NO_DEFINITION,
+                        Stream.concat(known.stream(), more.stream()).toList()));
     }
 
     Future<Forecast> ofPurgingLocal(GroupRecord group, String queue, Requester requester) {
@@ -114,7 +129,7 @@ final class Consequences {
     }
 
     Future<Forecast> ofEndingPresence(GroupRecord group, long presenceId, Requester requester) {
-        return ask(List.of(deletions.ofPresence(group, presenceId)), requester);
+        return ask(List.of(routes.ofPresence(group, presenceId), deletions.ofPresence(group, presenceId)), requester);
     }
 
     /** For a change that the control shard does not decide. */
@@ -155,11 +170,13 @@ final class Consequences {
                 .filter(each -> each.ifSilent() != ShardQuestion.IfSilent.PASS)
                 .map(each -> each.group().name())
                 .distinct()
-                .forEach(group -> forecast.consequences()
-                        .add(Consequence.loss(
-                                group + ": did not answer, so what the change drops there is not known",
-                                Consequence.UNCOUNTED)));
+                .forEach(group -> forecast.consequences().add(uncounted(group)));
         return skipped.stream().noneMatch(each -> each.ifSilent() == ShardQuestion.IfSilent.REFUSE);
+    }
+
+    private static Consequence uncounted(String group) {
+        return Consequence.loss(
+                group + ": did not answer, so what the change drops there is not known", Consequence.UNCOUNTED);
     }
 
     private List<ShardQuestion> aboutMoves(Done done, TenantRecord tenant) {

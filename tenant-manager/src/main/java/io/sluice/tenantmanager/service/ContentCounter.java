@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
@@ -33,7 +34,8 @@ public final class ContentCounter {
 
     /** Counts the groups on disk. Empty if a shard does not answer in time, which must not hold up a deletion. */
     public Future<Optional<TenantContents>> count(TenantRecord tenant) {
-        Future<TenantContents> total = inOutboxes(tenant);
+        Future<TenantContents> total =
+                delayed(tenant).compose(count -> inOutboxes(tenant).map(sum -> sum.plus(count, 0)));
         for (GroupRecord group : tenant.groups().values()) {
             if (group.ready() && !ShardNumbers.isMemoryShard(group.shard())) {
                 List<QueueId> ids = group.queues().values().stream()
@@ -43,6 +45,19 @@ public final class ContentCounter {
             }
         }
         return total.timeout(WAIT_MS, TimeUnit.MILLISECONDS).map(Optional::of).otherwise(Optional.empty());
+    }
+
+    /** Messages count in the order in which they move: from delayed exchanges through outboxes to queues. */
+    private Future<Long> delayed(TenantRecord tenant) {
+        Surveys surveys = new Surveys(state, shards);
+        Future<Long> total = Future.succeededFuture(0L);
+        for (GroupRecord group : tenant.homeGroups().values()) {
+            if (group.ready() && !ShardNumbers.isMemoryShard(group.shard())) {
+                total = total.compose(
+                        sum -> surveys.count(group, QueueSurvey.Subject.DELAYED).map(more -> sum + more));
+            }
+        }
+        return total;
     }
 
     private Future<TenantContents> inOutboxes(TenantRecord tenant) {

@@ -158,7 +158,21 @@ record OptionQuestions(Surveys surveys) {
                                                         local,
                                                         arrivals.at(local.queueId())
                                                                 .results())))
-                                        .toList()));
+                                        .toList())
+                                .compose(known -> new RouteQuestions(surveys)
+                                        .ofQueues(group, unbound(found, added, undeletes))
+                                        .map(more -> Stream.concat(known.stream(), more.stream())
+                                                .toList())));
+    }
+
+    /** The local queues that are not taken over, and so lose their bindings. */
+    private static List<Long> unbound(QueueSurvey locals, Map<String, QueueOptions> added, boolean undeletes) {
+        return locals.queues().stream()
+                .filter(local -> undeletes
+                        || !QueueSurvey.canTakeOver(
+                                local.ownOptions(), Objects.requireNonNull(added.get(local.name()))))
+                .map(QueueSurvey.Surveyed::queueId)
+                .toList();
     }
 
     /** Results name their queue by its id, which a local queue loses to the definition. */

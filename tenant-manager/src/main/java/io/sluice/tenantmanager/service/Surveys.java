@@ -98,8 +98,30 @@ public record Surveys(ControlState state, DataShards shards) {
 
     Future<Long> messagesOfPresence(GroupRecord group, long presenceId) {
         return isExact()
-                ? pages(group, List.of(), new byte[0], presenceId).map(QueueSurvey::presenceMessages)
+                ? pages(group, List.of(), new byte[0], presenceId).map(QueueSurvey::messages)
                 : Future.succeededFuture(Consequence.UNCOUNTED);
+    }
+
+    /** For a subject that depends on no change. Like the next method, it finds 0 before format version 5. */
+    Future<Long> count(GroupRecord group, QueueSurvey.Subject subject) {
+        return count(group, subject, List.of(), new byte[0], 0);
+    }
+
+    /** See {@link QueueSurvey.Subject#AT_RISK}. */
+    Future<Long> atRisk(GroupRecord group, List<Long> deletedQueueIds, byte[] change, long endedPresenceId) {
+        return count(group, QueueSurvey.Subject.AT_RISK, deletedQueueIds, change, endedPresenceId);
+    }
+
+    private Future<Long> count(
+            GroupRecord group, QueueSurvey.Subject subject, List<Long> queueIds, byte[] change, long presenceId) {
+        if (!state.has(FormatFeature.KEPT_RESULTS)) {
+            return Future.succeededFuture(0L);
+        }
+        List<QueueSurvey.Proposed> queues =
+                queueIds.stream().map(QueueSurvey.Proposed::unchanged).toList();
+        var query =
+                new QueueSurvey.Query(group.id(), 0, queues, ByteBuffer.wrap(change), presenceId, List.of(), subject);
+        return inTime(shards.survey(group.shard(), query)).map(QueueSurvey::messages);
     }
 
     private Future<QueueSurvey> pages(
@@ -110,7 +132,13 @@ public record Surveys(ControlState state, DataShards shards) {
                         afterId -> shards.survey(
                                 group.shard(),
                                 new QueueSurvey.Query(
-                                        group.id(), afterId, queues, ByteBuffer.wrap(change), presenceId, arriving)),
+                                        group.id(),
+                                        afterId,
+                                        queues,
+                                        ByteBuffer.wrap(change),
+                                        presenceId,
+                                        arriving,
+                                        QueueSurvey.Subject.QUEUES)),
                         QueueSurvey.EMPTY,
                         done)));
     }
@@ -135,7 +163,7 @@ public record Surveys(ControlState state, DataShards shards) {
                 Stream.concat(earlier.queues().stream(), page.queues().stream()).toList(),
                 page.nextId(),
                 page.groupHeapBytes(),
-                page.presenceMessages(),
+                page.messages(),
                 page.quarantined());
     }
 

@@ -3,6 +3,7 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
@@ -14,6 +15,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,72 @@ class WaitingMessagesIT {
 
         admin("DELETE", "/groups/from?purge=true", "");
         assertThat(drops("DELETE", QUEUE, "")).isEqualTo(7);
+    }
+
+    @Test
+    void delayedMessagesCountForTheirQueueTheirBindingAndTheirTenant() throws IOException {
+        String binding = "{'source':'later','destination':'q','key':''}";
+        shop.createQueue("g/q", "{}");
+        shop.createQueue("g/in", "{\"ttlMs\":1,\"deadLetterExchange\":\"later\"}");
+        admin(
+                "POST",
+                "/groups/g/exchanges",
+                "{'name':'later','type':'x-delayed-message','arguments':{'x-delayed-type':'fanout'}}");
+        admin("POST", "/groups/g/bindings", binding);
+        try (SluiceClient client = shop.connect();
+                Publisher publisher = client.publisher("g")) {
+            publisher
+                    .publish("in", Message.of("m").withHeader("x-delay", "3600000"))
+                    .join();
+        }
+        Eventually.holds(
+                () -> admin("GET", "/groups/g/exchanges", "").encode().contains("\"delayed\":1"), () -> "not held");
+
+        assertThat(drops("DELETE", QUEUE, "")).isOne();
+        assertThat(drops("DELETE", "/groups/g/queues/in", "")).isZero();
+        assertThat(drops("DELETE", "/groups/g", "")).isOne();
+        assertThat(drops("DELETE", "", "")).isOne();
+        assertThatThrownBy(() -> admin("DELETE", QUEUE + "?keepMessages=true&purge=true", ""))
+                .hasMessageContaining("up to 1 message at risk");
+        assertThatThrownBy(() -> admin("POST", "/groups/g/bindings/delete?keepMessages=true", binding))
+                .hasMessageContaining("up to 1 message at risk");
+    }
+
+    @Test
+    void deadLettersReachTheirConsumersThoughTheyAloneAreFarOverTheQuota() throws IOException {
+        shop.createQueue("g/q", "{\"deadLetterExchange\":\"amq.fanout\"}");
+        List<String> targets = List.of("a", "b");
+        for (String target : targets) {
+            shop.createQueue("g/" + target, "{}");
+            admin("POST", "/groups/g/bindings", "{'source':'amq.fanout','destination':'" + target + "','key':''}");
+        }
+        try (SluiceClient client = shop.connect();
+                Publisher publisher = client.publisher("g")) {
+            for (int i = 0; i < 12; i++) {
+                publisher.publish("q", Message.of("m".repeat(10_000))).join();
+            }
+            admin("PATCH", "", "{'limits':{'storageBytes':10000}}");
+            Eventually.holds(
+                    () -> publisher
+                            .publish("q", Message.of("probe"))
+                            .handle((done, refusal) -> refusal != null)
+                            .join(),
+                    () -> "the quota refuses nothing");
+            long count = admin("GET", QUEUE, "").getLong("depth");
+            admin("PATCH", QUEUE, "{'ttlMs':1}");
+            Eventually.holds(
+                    () -> admin("GET", "/groups/g/queues/a", "").getLong("depth") > 0, () -> "no dead letter moves");
+            assertThat(admin("GET", QUEUE, "").getLong("deadLettering")).isPositive();
+
+            AtomicLong acked = new AtomicLong();
+            for (String target : targets) {
+                client.consumer("g/" + target, ConsumerOptions.DEFAULT, delivery -> {
+                    delivery.ack();
+                    acked.incrementAndGet();
+                });
+            }
+            Eventually.holds(() -> acked.get() == 2 * count, () -> acked + " of " + 2 * count + " copies arrived");
+        }
     }
 
     @Test

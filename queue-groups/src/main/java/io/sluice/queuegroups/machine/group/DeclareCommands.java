@@ -17,6 +17,7 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.QueueSums;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -139,7 +140,11 @@ final class DeclareCommands {
                     "queue " + queue.definition().name() + " is no work queue: purge it through the admin API");
             return;
         }
-        record(command, answer(command, queue, false));
+        long outside = context.shard().has(FormatFeature.KEPT_RESULTS)
+                ? QueueSums.waitingFor(queues, queue.definition())
+                        + queues.outboxes().deadLetterCount(queue.definition())
+                : 0;
+        record(command, answer(command, queue, false, outside));
         queues.purge(queue, releases);
     }
 
@@ -190,8 +195,13 @@ final class DeclareCommands {
 
     /** Returns the number of waiting messages. */
     private long answer(CommandReader command, Queue queue, boolean created) {
+        return answer(command, queue, created, 0);
+    }
+
+    /** @param outside messages in outboxes that count too */
+    private long answer(CommandReader command, Queue queue, boolean created, long outside) {
         QueueStats stats = queue.stats();
-        long messages = waitingCount(queue, stats);
+        long messages = waitingCount(queue, stats) + outside;
         LocalQueueSpec spec = locals.specOf(queue.definition().queueId());
         if (spec == null) {
             spec = new LocalQueueSpec(

@@ -106,6 +106,10 @@ final class LocalQueues {
                 .sum();
     }
 
+    List<Long> queuesOf(long ownerId) {
+        return List.copyOf(byOwner.getOrDefault(ownerId, new TreeSet<>()));
+    }
+
     int countOf(long ownerId) {
         return byOwner.getOrDefault(ownerId, new TreeSet<>()).size();
     }

@@ -2,7 +2,6 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
-import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
@@ -11,7 +10,6 @@ import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Foretells how many messages the bounds of a group's queues drop. It changes nothing. Use it for one survey. */
@@ -85,13 +83,6 @@ final class Overflows {
         WorkBacklog backlog = queue.backlog();
         return backlog != null
                 ? backlog.bounds().overflowingUnder(bounds, arriving)
-                : lines(queue)
-                        .map(arriving::plus)
-                        .mapToLong(line -> QueueSurvey.overflowing(bounds.options(), line.messages(), line.bytes()))
-                        .sum();
-    }
-
-    static Stream<MessageLoad> lines(Queue topic) {
-        return Objects.requireNonNull(topic.named()).all().lineLoads();
+                : Objects.requireNonNull(queue.named()).all().overflowingUnder(bounds, arriving);
     }
 }

@@ -193,6 +193,11 @@ public final class Presences {
                                 .sum();
     }
 
+    /** The ids of its exclusive queues. */
+    List<Long> queuesOf(long id) {
+        return find(id) == null ? List.of() : locals.queuesOf(id);
+    }
+
     void detach(Presence presence) {
         byClient.remove(presence.client);
         presence.client = null;

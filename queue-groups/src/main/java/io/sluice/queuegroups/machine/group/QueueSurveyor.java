@@ -6,7 +6,6 @@ import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -57,6 +56,9 @@ public final class QueueSurveyor {
         if (group == null) {
             return QueueSurvey.EMPTY;
         }
+        if (query.subject() != QueueSurvey.Subject.QUEUES) {
+            return new QueueSurvey(List.of(), 0, 0, new UnroutedMessages(group, group.queues()).count(query), false);
+        }
         return query.presenceId() != 0
                 ? new QueueSurvey(List.of(), 0, 0, group.presences().messagesOf(query.presenceId()), false)
                 : new QueueSurveyor(group, query, nowMs).page(query);
@@ -94,9 +96,7 @@ public final class QueueSurveyor {
         QueueStats stats = queue.stats();
         boolean retains = now.isStream() || now.isState();
         long held = now.isStream() ? described(queue, stats).streamMessages() : queue.heldMessages();
-        long outside = queues.partitions().waitingCount(now)
-                + queues.outboxes().waitingCount(now.queueId())
-                + queues.outboxes().waitingCount(now.queueId() | OutboxId.WILLS);
+        long outside = QueueSums.waitingFor(queues, now);
         QueueSurvey.Arriving arriving = arrivals.getOrDefault(now.queueId(), QueueSurvey.Arriving.none(now.queueId()));
         long deadLetters = queues.outboxes().deadLetterCount(now);
         // Dead letters outlive their queue, but not their group or their delayed exchange.

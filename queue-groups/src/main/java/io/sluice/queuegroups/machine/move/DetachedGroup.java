@@ -3,10 +3,12 @@ package io.sluice.queuegroups.machine.move;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ForeignImage;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
+import io.sluice.queuegroups.machine.queue.Outboxes;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.Renumbering;
@@ -39,13 +41,18 @@ public final class DetachedGroup {
         int version =
                 image.holdExpiry() ? Math.max(image.version(), FormatFeature.EXPIRY_HOLDS.since()) : image.version();
         List<ExpiryPage.Row> expiry = new ArrayList<>();
-        GroupImage local = GroupImage.of(version, rewrite(image, version, expiry));
-        return new ForeignImage.Localized(version, local.state().crc(), local.slice(0, Integer.MAX_VALUE), expiry);
+        Rewritten rewritten = rewrite(image, version, expiry);
+        GroupImage local = GroupImage.of(version, rewritten.parts);
+        return new ForeignImage.Localized(
+                version, local.state().crc(), local.slice(0, Integer.MAX_VALUE), expiry, rewritten.orphanedResults);
     }
 
+    private record Rewritten(List<byte[]> parts, long orphanedResults) {}
+
     /** A method of its own, so that the decoded group is garbage before its parts are joined. */
-    private static List<byte[]> rewrite(ForeignImage image, int version, List<ExpiryPage.Row> expiry) {
-        StateReader in = new StateReader(image.bytes().duplicate(), new Renumbering(image.newIds()));
+    private static Rewritten rewrite(ForeignImage image, int version, List<ExpiryPage.Row> expiry) {
+        Renumbering ids = new Renumbering(image.newIds());
+        StateReader in = new StateReader(image.bytes().duplicate(), ids);
         DetachedGroup copy = new DetachedGroup(in, image.version(), image.groupId());
         Check.that(copy.scope.nowMs() <= image.latestMs(), "its time is ahead of this cluster's clock");
         if (image.holdExpiry()) {
@@ -58,7 +65,16 @@ public final class DetachedGroup {
         copy.groups.add(copy.group);
         copy.groups.changed(copy.group);
         copy.groups.verify(pins -> {});
-        return GroupImage.write(copy.group, version, copy.scope.nowMs()).finish();
+        return new Rewritten(
+                GroupImage.write(copy.group, version, copy.scope.nowMs()).finish(), copy.orphanedResults(ids));
+    }
+
+    private long orphanedResults(Renumbering ids) {
+        Outboxes outboxes = group.queues().outboxes();
+        return outboxes.ids().stream()
+                .filter(id -> id.toGroupId() != id.groupId() && !ids.isImported(OutboxId.queueIn(id.toQueueId())))
+                .mapToLong(id -> outboxes.waitingCount(id.toQueueId()))
+                .sum();
     }
 
     /** Unacked messages return without a failure. */

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.move;
 
 import io.sluice.queuegroups.api.ExportPart.CapturedGroup;
 import io.sluice.queuegroups.api.ExportPart.CapturedQueue;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.group.GroupMachine;
@@ -29,7 +30,10 @@ public final class GroupCapture {
     private static CapturedGroup summarize(GroupMachine group, int version) {
         List<CapturedQueue> queues = new ArrayList<>();
         Outboxes outboxes = group.queues().outboxes();
+        // What waits here for a kept queue is erased with it.
         long messages = outboxes.ids().stream()
+                .filter(id ->
+                        id.toGroupId() != id.groupId() || !group.queues().kept().has(OutboxId.queueIn(id.toQueueId())))
                 .mapToLong(id -> outboxes.waitingCount(id.toQueueId()))
                 .sum();
         long bytes = 0;

@@ -39,6 +39,10 @@ public final class DelayQueues implements Exchanges.DelayStore {
         return queues.idOfExact(DelayHeader.queueOf(exchange));
     }
 
+    public List<Queue> all() {
+        return queues.withPrefix(DelayHeader.queueOf(""));
+    }
+
     /** After a declaration: makes the queue of a new delayed exchange. */
     public void declared(String exchange, PendingReleases releases) {
         if (queues.exchanges().delays(exchange) && queueId(exchange) == 0) {

@@ -104,6 +104,15 @@ public final class Outboxes {
         return boxes.isEmpty() ? 0 : waitingCount(deadLettersOf(from));
     }
 
+    /** Visits each outbox of dead letters or due messages, with their number. */
+    public void forEachRoute(ObjLongConsumer<DeadLetterRoute> visitor) {
+        for (Box box : boxes.all()) {
+            if (box.route != null) {
+                visitor.accept(box.route, box.runs.messages());
+            }
+        }
+    }
+
     private static long deadLettersOf(QueueDefinition from) {
         return OutboxId.forExchange(from.queueId(), DeadLetterRoute.of(from.name(), from.options()));
     }

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.topic.TopicSessions;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.Collection;
@@ -33,6 +35,13 @@ public record QueueSums(Collection<Queue> queues) {
                 .flatMap(queue -> queue.subscriptions().stream())
                 .mapToInt(subscription -> subscription.redeliveries().keptKeyCount())
                 .sum();
+    }
+
+    /** The messages for a queue in the outboxes of its own group: for its partitions, for a refill, or for room. */
+    public static long waitingFor(Queues queues, QueueDefinition queue) {
+        return queues.partitions().waitingCount(queue)
+                + queues.outboxes().waitingCount(queue.queueId())
+                + queues.outboxes().waitingCount(queue.queueId() | OutboxId.WILLS);
     }
 
     /** The bytes of a queue's messages, with the retained ones of MQTT and the unsettled values of a state queue. */

@@ -140,6 +140,12 @@ public final class Queues implements DeadLetters {
         return found != null && found.name.equals(mapped) ? found.queueId : 0;
     }
 
+    List<Queue> withPrefix(String prefix) {
+        return byName.subSet(new NamedId(prefix, 0), new NamedId(prefix + Character.MAX_VALUE, 0)).stream()
+                .map(each -> queues.get(each.queueId))
+                .toList();
+    }
+
     /** Adds a listener that gets the id of each queue that has left. The id of a local queue may come back. */
     public void whenRemoved(LongConsumer listener) {
         removed = removed.andThen(listener);

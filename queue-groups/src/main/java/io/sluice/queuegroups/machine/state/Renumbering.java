@@ -28,6 +28,11 @@ public final class Renumbering {
         return newIds.getOrDefault(stored, DELETED_GROUP);
     }
 
+    /** Whether the archive has the queue or group with this new id. */
+    public boolean isImported(long newId) {
+        return oldIds.containsKey(newId);
+    }
+
     long storedId(long newId) {
         return oldIds.getOrDefault(newId, newId);
     }

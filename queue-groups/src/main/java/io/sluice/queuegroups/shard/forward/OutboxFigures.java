@@ -66,11 +66,26 @@ public final class OutboxFigures {
             return;
         }
         String tenant = tenants.name(id.tenantId());
-        String text = "Confirmed messages wait for " + queue + ", which is full or unavailable. Consume it, or raise"
-                + " its maxMessages and maxBytes.";
+        String text = describe(head, queue);
         if (events.happened(Event.Kind.FORWARDING_STALLED, tenant, queue, text, 1)) {
             LOG.info("tenant {}: {}", tenant, text);
         }
+    }
+
+    private String describe(OutboxHead head, String queue) {
+        DeadLetterRoute route = head.route();
+        if (route == null || route.endsDelay()) {
+            return "Confirmed messages wait for " + queue + ", which is full or unavailable. Consume it, or raise"
+                    + " its maxMessages and maxBytes.";
+        }
+        String source = MappedNames.queue(route.queue());
+        String waiting = "Dead letters of queue " + source + " wait for " + queue;
+        return tenants.isOverStorage(head.id().tenantId())
+                ? waiting + ", since the tenant is over its quota storageBytes. Consume and ack the messages of those"
+                        + " queues. If they are empty, raise storageBytes, remove bindings until one is left, or purge "
+                        + source + "."
+                : waiting + ", since the tenant lacks memory for its backlog, or the exchange cannot route them now."
+                        + " Consume the tenant's queues, remove bindings, or purge " + source + ".";
     }
 
     private String target(OutboxHead head) {

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Line;
@@ -100,6 +102,11 @@ final class SessionLine implements Storage {
         return nowMs - Math.max(readMs, Line.enteredMs(first)) < STALL_MS
                 ? 0
                 : all.stalledExcess(first, messages, bytes);
+    }
+
+    /** The same for all of its messages, under other bounds. A connected client counts as if it were stalled. */
+    long excessUnder(QueueDefinition bounds, long bytes) {
+        return messages == 0 ? 0 : all.excessUnder(bounds, absent, new MessageLoad(messages, bytes), weight);
     }
 
     boolean hasPooled() {

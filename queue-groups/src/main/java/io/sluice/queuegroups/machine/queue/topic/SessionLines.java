@@ -3,9 +3,12 @@ package io.sluice.queuegroups.machine.queue.topic;
 import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Retain;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.queue.keyed.FilterIndex;
 import io.sluice.queuegroups.machine.queue.keyed.StateUpdate;
+import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.queue.work.AvailableMessages;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateHeap;
@@ -208,9 +211,27 @@ public final class SessionLines {
         return needed(first, messages - FULL_SESSIONS * mostMessages(), bytes - allowedBytes);
     }
 
+    /** Foretells the sum of {@link #excess} or {@link #stalledExcess} for a whole line, by the average size. */
+    long excessUnder(QueueDefinition bounds, boolean absent, MessageLoad line, long weight) {
+        long most = mostMessages(bounds);
+        long messages = line.messages();
+        long count = Math.max(
+                messages - (absent ? most : FULL_SESSIONS * most),
+                QueueSurvey.beyond(0, allowedBytes, messages, line.bytes()));
+        if (absent) {
+            long overWeight = overShare(weight, absentWeight, allowedBytes << SessionMarks.MOST_SHARERS_LOG2);
+            count = Math.max(count, overShare(messages, absentMessages, FULL_SESSIONS * most));
+            count = Math.max(count, (long) Math.ceil((double) messages * overWeight / weight));
+        }
+        return count;
+    }
+
     private long mostMessages() {
-        return Math.min(
-                Integer.MAX_VALUE, Math.max(ABSENT_MESSAGES, totals.definition().maxMessages()));
+        return mostMessages(totals.definition());
+    }
+
+    private static long mostMessages(QueueDefinition bounds) {
+        return Math.min(Integer.MAX_VALUE, Math.max(ABSENT_MESSAGES, bounds.maxMessages()));
     }
 
     private static int needed(Run first, long overMessages, long overBytes) {

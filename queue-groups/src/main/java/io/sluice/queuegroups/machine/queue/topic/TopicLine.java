@@ -2,7 +2,6 @@ package io.sluice.queuegroups.machine.queue.topic;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.OverflowPolicy;
-import io.sluice.protocol.SessionEntries;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.command.DropCommand;
@@ -212,12 +211,8 @@ public final class TopicLine {
         return most == 0 ? Long.MAX_VALUE / 2 : scaled(most) - bytes();
     }
 
-    /** A session that keeps everything has the room that each of its filters had in format 3. */
     private long scaled(long bound) {
-        return session == null || definition().boundsAbsentSessions()
-                ? bound
-                : Math.min(bound, Long.MAX_VALUE / SessionEntries.MAX_FILTER_BYTES)
-                        * Math.max(1, session.filterCount());
+        return LineBounds.scaled(bound, session, definition());
     }
 
     /** How many of the first messages it can take, if need be in the place of its oldest. */

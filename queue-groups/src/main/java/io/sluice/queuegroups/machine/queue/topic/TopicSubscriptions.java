@@ -297,9 +297,11 @@ public final class TopicSubscriptions {
         }
     }
 
-    /** What each line holds. */
-    public Stream<MessageLoad> lineLoads() {
-        return lines.view().stream().map(line -> new MessageLoad(line.messages(), line.bytes()));
+    /** How many messages these bounds push out of all lines, once more have arrived. */
+    public long overflowingUnder(QueueDefinition bounds, MessageLoad arriving) {
+        return lines.view().stream()
+                .mapToLong(line -> LineBounds.overflowing(line, bounds, arriving))
+                .sum();
     }
 
     public long nextExpiryMs() {

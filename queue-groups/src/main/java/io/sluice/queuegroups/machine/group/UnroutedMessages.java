@@ -1,0 +1,94 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.DeadLetterRoute;
+import io.sluice.protocol.DelayHeader;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.machine.exchange.RouteCut;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the confirmed messages of a group that an exchange has yet to route: delayed messages and dead letters.
+ * Changes nothing.
+ */
+record UnroutedMessages(GroupMachine group, Queues queues) {
+    long count(QueueSurvey.Query query) {
+        return switch (query.subject()) {
+            case AT_RISK -> atRisk(deletedBy(query), query.decodedChange());
+            case DELAYED ->
+                queues.delays().all().stream().mapToLong(Queue::heldMessages).sum();
+            case LEFT_BEHIND -> leftBehind();
+            case QUEUES -> 0;
+        };
+    }
+
+    private Set<Long> deletedBy(QueueSurvey.Query query) {
+        Set<Long> ids = new TreeSet<>(group.presences().queuesOf(query.presenceId()));
+        query.queues().stream()
+                .map(QueueSurvey.Proposed::queueId)
+                .filter(id -> queues.find(id) != null)
+                .forEach(ids::add);
+        return ids;
+    }
+
+    /** Leaves out the messages of a delayed exchange that is deleted, since their loss is certain. */
+    private long atRisk(Set<Long> deletedIds, @Nullable RoutingChange change) {
+        Map<String, Long> byExchange = new TreeMap<>();
+        String deleted = change instanceof RoutingChange.DeleteExchange delete ? delete.name() : null;
+        for (Queue queue : queues.delays().all()) {
+            String exchange = DelayHeader.exchangeOf(queue.definition().name());
+            if (!exchange.equals(deleted) && queue.heldMessages() > 0) {
+                byExchange.merge(exchange, queue.heldMessages(), Long::sum);
+            }
+        }
+        queues.outboxes().forEachRoute((route, count) -> {
+            boolean certain = route.endsDelay()
+                    && route.exchange().equals(deleted)
+                    && queues.delays().queueId(route.exchange()) != 0;
+            if (!certain && !namesAnotherQueue(route, deletedIds)) {
+                byExchange.merge(route.exchange(), count, Long::sum);
+            }
+        });
+        if (byExchange.isEmpty()) {
+            return 0;
+        }
+        return new RouteCut(queues.exchanges(), deletedIds, change)
+                .affected(byExchange.keySet()).stream()
+                        .mapToLong(exchange -> byExchange.getOrDefault(exchange, 0L))
+                        .sum();
+    }
+
+    private boolean namesAnotherQueue(DeadLetterRoute route, Set<Long> deletedIds) {
+        if (!ExchangeSpec.isDefault(route.exchange()) || route.key().isEmpty()) {
+            return false;
+        }
+        Queue target = queues.named(route.key());
+        return target == null || !deletedIds.contains(target.definition().queueId());
+    }
+
+    private long leftBehind() {
+        long count = queues.outboxes().ids().stream()
+                .map(OutboxId::toQueueId)
+                .filter(OutboxId::isForExchange)
+                .mapToLong(queues.outboxes()::waitingCount)
+                .sum();
+        if (count == 0) {
+            return 0;
+        }
+        for (Queue queue : queues.all()) {
+            if (queue.definition().hasDeadLetterExchange()
+                    && !queues.kept().has(queue.definition().queueId())) {
+                count -= queues.outboxes().deadLetterCount(queue.definition());
+            }
+        }
+        return count;
+    }
+}

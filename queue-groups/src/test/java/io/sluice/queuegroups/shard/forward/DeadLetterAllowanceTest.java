@@ -1,0 +1,57 @@
+package io.sluice.queuegroups.shard.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** A tenant stores 100 dead letters of 10 kB. Each that passes becomes three messages. */
+class DeadLetterAllowanceTest {
+    private static final long TENANT = 1;
+    private static final long LETTER_BYTES = 10_000;
+
+    private final DeadLetterAllowance allowance = new DeadLetterAllowance();
+    private long stored = 100;
+
+    private boolean pass(int stage) {
+        boolean admitted = allowance.admits(TENANT, stage, stored * LETTER_BYTES);
+        stored += admitted ? 2 : 0;
+        return admitted;
+    }
+
+    @Test
+    void allMoveOnThoughTheirCopiesDieTwiceMoreBeforeTheyAreAcked() {
+        long[] waiting = {100, 0, 0, 0};
+        for (int round = 0; round < 10_000 && stored > 0; round++) {
+            for (int stage = 1; stage <= 3; stage++) {
+                while (waiting[stage - 1] > 0 && pass(stage)) {
+                    waiting[stage - 1]--;
+                    waiting[stage] += 3;
+                }
+            }
+            assertThat(stored).isLessThan(140);
+            stored -= waiting[3];
+            waiting[3] = 0;
+        }
+        assertThat(stored).isZero();
+    }
+
+    @Test
+    void noOrderOfStagesLetsALoopGrowWithoutEnd() {
+        Random random = new Random(1);
+        for (int round = 0; round < 10_000; round++) {
+            pass(1 + random.nextInt(64));
+        }
+        assertThat(stored).isLessThan(150);
+    }
+
+    @Test
+    void marksEndOnceTheTenantIsBelowTheLimit() {
+        assertThat(pass(1)).isTrue();
+        stored = 200;
+        allowance.retain(tenantId -> true);
+        assertThat(pass(1)).isFalse();
+        allowance.retain(tenantId -> false);
+        assertThat(pass(1)).isTrue();
+    }
+}
