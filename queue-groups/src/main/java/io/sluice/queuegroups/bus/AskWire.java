@@ -33,9 +33,26 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte OVERDUE = 22;
     private static final byte SURVEYING_ARRIVALS = 23;
     private static final byte OUTBOXES = 24;
+    private static final byte SURVEYING_SUBJECT = 25;
     private static final byte STREAMS = 30;
 
     private static final RecordWire<PlainSurvey> PLAIN_SURVEY = new RecordWire<>(PlainSurvey.class);
+
+    private static final RecordWire<ArrivalSurvey> ARRIVAL_SURVEY = new RecordWire<>(ArrivalSurvey.class);
+
+    /** A query for queues with their arrivals. */
+    record ArrivalSurvey(PlainSurvey plain, List<QueueSurvey.Arriving> arrivals) {
+        QueueSurvey.Query query() {
+            return new QueueSurvey.Query(
+                    plain.groupId,
+                    plain.afterId,
+                    plain.queues,
+                    plain.policyChange,
+                    plain.presenceId,
+                    arrivals,
+                    QueueSurvey.Subject.QUEUES);
+        }
+    }
 
     /** A query without arrivals, as nodes of format 4 read it. */
     record PlainSurvey(
@@ -98,17 +115,14 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     }
 
     private static void writeSurvey(Buffer target, QueueSurvey.Query query) {
-        if (query.arrivals().isEmpty() && query.subject() == QueueSurvey.Subject.QUEUES) {
-            PLAIN_SURVEY.write(
-                    target.appendByte(SURVEYING),
-                    new PlainSurvey(
-                            query.groupId(),
-                            query.afterId(),
-                            query.queues(),
-                            query.policyChange(),
-                            query.presenceId()));
+        PlainSurvey plain = new PlainSurvey(
+                query.groupId(), query.afterId(), query.queues(), query.policyChange(), query.presenceId());
+        if (query.subject() != QueueSurvey.Subject.QUEUES) {
+            RecordWire.SURVEY_QUERY.write(target.appendByte(SURVEYING_SUBJECT), query);
+        } else if (query.arrivals().isEmpty()) {
+            PLAIN_SURVEY.write(target.appendByte(SURVEYING), plain);
         } else {
-            RecordWire.SURVEY_QUERY.write(target.appendByte(SURVEYING_ARRIVALS), query);
+            ARRIVAL_SURVEY.write(target.appendByte(SURVEYING_ARRIVALS), new ArrivalSurvey(plain, query.arrivals()));
         }
     }
 
@@ -122,7 +136,9 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             case SURVEYING ->
                 new ShardAsk.Surveying(PLAIN_SURVEY.read(source, position + 2).query());
             case OUTBOXES -> new ShardAsk.OfOutboxes(RecordWire.OUTBOXES_QUERY.read(source, position + 2));
-            case SURVEYING_ARRIVALS -> new ShardAsk.Surveying(RecordWire.SURVEY_QUERY.read(source, position + 2));
+            case SURVEYING_ARRIVALS ->
+                new ShardAsk.Surveying(ARRIVAL_SURVEY.read(source, position + 2).query());
+            case SURVEYING_SUBJECT -> new ShardAsk.Surveying(RecordWire.SURVEY_QUERY.read(source, position + 2));
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));
             case ROUTE -> new ShardAsk.OfRoute(RecordWire.ROUTE_PROBE.read(source, position + 2));
             case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));

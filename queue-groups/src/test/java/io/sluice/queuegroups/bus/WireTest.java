@@ -159,11 +159,18 @@ class WireTest {
         for (ShardAsk sent : List.of(
                 new ShardAsk.OfOutboxes(new OutboxLoads.Query(1, List.of(2L, 3L))),
                 new ShardAsk.Surveying(new QueueSurvey.Query(
-                        1, 2, List.of(), ByteBuffer.allocate(0), 0, arrivals, QueueSurvey.Subject.AT_RISK)))) {
+                        1, 2, List.of(), ByteBuffer.allocate(0), 0, arrivals, QueueSurvey.Subject.QUEUES)))) {
             assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
         }
         OutboxLoads loads = new OutboxLoads(List.of(new OutboxLoads.Load(1, 2, true, 3, 4)));
         assertThat(roundTrip(RecordWire.OUTBOXES, loads)).isEqualTo(loads);
+    }
+
+    @Test
+    void aSurveyOfUnroutedMessagesArrivesAsItWasSent() {
+        ShardAsk sent = new ShardAsk.Surveying(new QueueSurvey.Query(
+                1, 2, List.of(), ByteBuffer.allocate(0), 3, List.of(), QueueSurvey.Subject.AT_RISK));
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
     }
 
     @Test
