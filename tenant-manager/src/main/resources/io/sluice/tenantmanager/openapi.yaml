@@ -5293,6 +5293,12 @@ components:
         forwarding:
           type: integer
           description: Confirmed messages that wait in partition 0 for their own partition. Absent if none.
+        deadLettering:
+          type: integer
+          description: Dead letters that have left the queue, and wait for its dead-letter exchange. Absent if none.
+        awaitingRoom:
+          type: integer
+          description: Dead letters, due messages and wills that wait until the queue has room. Absent if none.
         refilling:
           type: integer
           description: After a change to or from `state`, messages that have yet to enter the queue. Absent if none.

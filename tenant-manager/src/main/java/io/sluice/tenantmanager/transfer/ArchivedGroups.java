@@ -38,6 +38,8 @@ final class ArchivedGroups {
     private final ImportRoom room;
     private final List<ExpiryPage.Row> expiry = new ArrayList<>();
 
+    private long orphanedResults;
+
     /** Takes the commands in order. */
     interface Destination {
         void send(GroupRecord group, ShardCommand command) throws IOException;
@@ -59,6 +61,11 @@ final class ArchivedGroups {
     /** Of the groups that were read. */
     ExpiryReport expiry() {
         return new ExpiryReport(List.copyOf(expiry), true);
+    }
+
+    /** See {@link ForeignImage.Localized}. */
+    long orphanedResults() {
+        return orphanedResults;
     }
 
     /** Reads the rest of the archive. @param copy the tenant with its new ids */
@@ -104,6 +111,7 @@ final class ArchivedGroups {
     private GroupState sendState(
             TenantRecord copy, GroupRecord group, ForeignImage.Localized local, Destination destination)
             throws IOException {
+        orphanedResults += local.orphanedResults();
         local.expiry().forEach(row -> expiry.add(row.in(group.name())));
         long moveId = ControlState.indexOf(group.id());
         ByteBuffer image = local.bytes();

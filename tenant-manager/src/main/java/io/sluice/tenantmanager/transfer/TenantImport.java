@@ -90,7 +90,7 @@ final class TenantImport {
     TransferSummary check() throws IOException {
         groups.read(manifest, manifest.tenant(), (group, command) -> {});
         finishing(manifest.tenant().id());
-        return manifest.summary(name(), notes, groups.expiry());
+        return manifest.summary(name(), notes, groups.expiry()).without(groups.orphanedResults());
     }
 
     /** After a failure, {@link TenantTransfers} cancels what has begun. */
@@ -107,7 +107,7 @@ final class TenantImport {
         if (!Waits.on("the shards", control.settled(done.tasks(), PATIENCE_MS).eventually(control::spread))) {
             notes.add("some queues are not ready yet: GET /v1/pending says what they wait for");
         }
-        return manifest.summary(name(), notes, groups.expiry());
+        return manifest.summary(name(), notes, groups.expiry()).without(groups.orphanedResults());
     }
 
     private void sendKeys(long tenantId, Function<ControlCommand, Future<ControlResult>> log) throws IOException {

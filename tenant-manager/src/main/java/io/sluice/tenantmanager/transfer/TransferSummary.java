@@ -4,6 +4,7 @@ import io.sluice.tenantmanager.service.ExpiryReport;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,17 @@ public record TransferSummary(
         long bytes,
         List<String> notes,
         @Nullable ExpiryReport expiry) {
+    /** Leaves out the results of transactions that an import drops. */
+    TransferSummary without(long orphanedResults) {
+        if (orphanedResults == 0) {
+            return this;
+        }
+        String note = "results of transactions whose queue was deleted before the export are dropped: "
+                + orphanedResults + ". To keep them, undelete the queue and export again";
+        List<String> all = Stream.concat(notes.stream(), Stream.of(note)).toList();
+        return new TransferSummary(tenant, groups, queues, messages - orphanedResults, bytes, all, expiry);
+    }
+
     public JsonObject toJson() {
         JsonObject json = new JsonObject()
                 .put("tenant", tenant)

@@ -14,6 +14,10 @@ import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -163,6 +167,37 @@ class WaitingMessagesIT {
             }
             Eventually.holds(() -> acked.get() == 2 * count, () -> acked + " of " + 2 * count + " copies arrived");
         }
+    }
+
+    @Test
+    void anImportNamesTheResultsForADeletedQueueAndDoesNotCountThem() throws Exception {
+        commitResults("");
+        assertThat(importCopy("whole").getLong("messages")).isEqualTo(7);
+        admin("DELETE", QUEUE, "");
+
+        JsonObject report = importCopy("without");
+        assertThat(report.getLong("messages")).isZero();
+        assertThat(report.getJsonArray("notes").encode()).contains("are dropped: 5");
+    }
+
+    private JsonObject importCopy(String name) throws Exception {
+        HttpClient http = HttpClient.newHttpClient();
+        HttpRequest export = request("/v1/tenants/" + shop.name() + "/archive").build();
+        byte[] archive = Eventually.succeeds(() -> {
+            HttpResponse<byte[]> answer = http.send(export, HttpResponse.BodyHandlers.ofByteArray());
+            assertThat(answer.statusCode()).isEqualTo(200);
+            return answer.body();
+        });
+        HttpRequest upload = request("/v1/imports?dryRun=true&as=" + name)
+                .POST(HttpRequest.BodyPublishers.ofByteArray(archive))
+                .build();
+        return new JsonObject(
+                http.send(upload, HttpResponse.BodyHandlers.ofString()).body());
+    }
+
+    private static HttpRequest.Builder request(String path) throws IOException {
+        return HttpRequest.newBuilder(URI.create(node.local().http() + path))
+                .header("Authorization", "Bearer " + node.local().adminToken());
     }
 
     @Test
