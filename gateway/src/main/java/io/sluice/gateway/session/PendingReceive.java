@@ -298,6 +298,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         /** Without a failure. Messages that the shard does not take back return when their lease ends. */
         void giveBack() {
             endWait();
+            scope.flow.operations.settled(count);
             Route route = from.route(scope.shards, scope.principal.tenantId());
             for (ShardEvent.Received.Part part : event.parts()) {
                 for (int i = 0; i < part.count(); i++) {

@@ -236,6 +236,7 @@ final class ShardRequests {
 
     /** Call it about once a second. */
     void housekeeping() {
+        exports.closeOfEarlierTerms();
         allowance.retain(tenantId -> leader.leads() && node.env().tenants().isFarOverStorage(tenantId));
     }
 

@@ -16,6 +16,13 @@ public final class FlowAccess {
 
     private FlowAccess() {}
 
+    /** False if the key may read and write all of the group, or nothing in it. */
+    public static boolean canGain(Principal key, String group) {
+        Permissions may = key.permissions();
+        return (reads(key, group, ANY) || writes(key, group, ANY))
+                && !(may.mayConsume(group, ANY) && may.mayPublish(group, ANY));
+    }
+
     /** For messages that wait: a redrive, or an undeletion under another name. */
     public static @Nullable String deniedMove(Principal key, String group, String from, String to) {
         // A route of its own may have brought its messages to a queue that it owns.

@@ -34,12 +34,15 @@ record PolicyRoutes(ControlService control, DataShards shards) {
     static Future<Optional<Refused>> check(
             DataShards shards, GroupRecord group, RoutingChange change, Requester requester) {
         Principal key = requester.key();
-        return key == null || !group.ready() || change.feature() != FormatFeature.POLICIES
-                ? Future.succeededFuture(Optional.empty())
-                : PartitionPolicies.all(shards, group)
-                        .map(policies -> Optional.ofNullable(
-                                Refused.forbidden(PolicyAccess.deniedAmong(key, group.name(), change, policies))))
-                        .otherwise(failure -> Optional.of(requester.unanswered(group, failure)));
+        if (key == null || change.feature() != FormatFeature.POLICIES || !FlowAccess.canGain(key, group.name())) {
+            return Future.succeededFuture(Optional.empty());
+        }
+        // A group that returns gets its policies back at any moment.
+        Future<List<PolicySpec>> all =
+                group.ready() ? PartitionPolicies.all(shards, group) : Future.failedFuture("it is not ready");
+        return all.map(policies -> Optional.ofNullable(
+                        Refused.forbidden(PolicyAccess.deniedAmong(key, group.name(), change, policies))))
+                .otherwise(failure -> Optional.of(requester.unanswered(group, failure)));
     }
 
     /** For options that push the messages of a queue into a policy's dead-letter exchange. */

@@ -101,11 +101,13 @@ final class ArchivedGroups {
                                     holdExpiry)),
                     destination);
             destination.send(group, new AdoptGroupCommand(moveId, state).forGroup(copy.id(), group.id()));
+            room.partEnded();
         }
         if (archive.next() != null) {
             throw archive.damaged("it follows the last group");
         }
-        room.release();
+        // The tenant's definitions may need that room in the account.
+        room.close();
     }
 
     private GroupState sendState(

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.transfer;
 import io.sluice.archive.ArchiveReader;
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapReservation;
+import io.sluice.config.HeapUse;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import java.io.IOException;
 import java.util.List;
@@ -28,9 +29,10 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     private final long maxBytes;
     private final long usedBytes;
     private final long patienceMs;
+    private final HeapAccount heap;
     private final HeapReservation reserved;
-    private long largestRecordBytes;
-    private long largestImageBytes;
+    private boolean begun;
+    private long recordBytes;
     private long totalBytes;
 
     /** @param patienceMs how long it waits for the loan, if the account has no room */
@@ -38,6 +40,7 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
         this.maxBytes = maxBytes;
         this.usedBytes = heap.usedBytes();
         this.patienceMs = patienceMs;
+        this.heap = heap;
         this.reserved = new HeapReservation(heap, HeapAccount.IMPORTED, HeapReservation.Kind.IMPORT, new Object());
     }
 
@@ -53,14 +56,22 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
         return (peakBytes * 100 / USABLE_PERCENT >> 20) + 1;
     }
 
+    /** Only the manifest can be refused. A later record is charged without asking, so that no copy fails halfway. */
     @Override
     public void admitRecord(int bytes) throws IOException {
-        largestRecordBytes = Math.max(largestRecordBytes, bytes);
-        reserve();
+        if (begun) {
+            chargeRecord((long) RECORD_COPIES * bytes);
+        } else {
+            reserve((long) RECORD_COPIES * bytes);
+        }
     }
 
-    private void reserve() throws IOException {
-        long bytes = RECORD_COPIES * largestRecordBytes + IMAGE_COPIES * largestImageBytes;
+    private void chargeRecord(long bytes) {
+        heap.charge(HeapAccount.IMPORTED, HeapUse.BUFFERS, bytes - recordBytes);
+        recordBytes = bytes;
+    }
+
+    private void reserve(long bytes) throws IOException {
         await(() -> reserved.cover(bytes), "this node has no memory for another import: wait until one ends");
     }
 
@@ -82,8 +93,7 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     void admit(int partBytes, long imageBytes, @Nullable Long stateBytes) throws IOException {
         totalBytes += partBytes;
         if (totalBytes <= maxBytes / SAFE_SHARE) {
-            largestImageBytes = Math.max(largestImageBytes, imageBytes);
-            reserve();
+            reserve(IMAGE_COPIES * imageBytes);
             return;
         }
         if (stateBytes == null) {
@@ -101,15 +111,19 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
         return new TransferRefused(new ControlResult.Refused(ControlResult.Reason.QUOTA_EXCEEDED, "", why));
     }
 
-    /** Gives back what it holds. The tenant's definitions may need that room in the account. */
-    void release() {
-        largestRecordBytes = 0;
-        largestImageBytes = 0;
-        reserved.close();
+    /** After the manifest and after each group. An import beyond the safe share keeps the loan. */
+    void partEnded() {
+        begun = true;
+        chargeRecord(0);
+        if (totalBytes <= maxBytes / SAFE_SHARE) {
+            reserved.close();
+        }
     }
 
+    /** Gives back what it holds. May be repeated. */
     @Override
     public void close() {
+        chargeRecord(0);
         reserved.close();
     }
 }

@@ -63,7 +63,7 @@ final class TenantImport {
         this.control = control;
         this.shards = shards;
         this.manifest = TenantManifest.read(archive, control.state().cluster().version());
-        room.release();
+        room.partEnded();
         this.groups = new ArchivedGroups(archive, shards, control.nowMs(), order.holdExpiry(), room);
         TenantKeys keys = manifest.tenant().keyTable();
         this.keysApart = FormatFeature.DEVICE_KEYS.isIn(

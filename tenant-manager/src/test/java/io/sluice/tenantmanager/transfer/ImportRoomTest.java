@@ -41,6 +41,7 @@ class ImportRoomTest {
         writer.write(new Item.ImagePart(ByteBuffer.allocate(1 << 20)));
         writer.finish();
         try (ImportRoom room = new ImportRoom(512 * MB, heap, 0)) {
+            room.partEnded();
             ArchiveReader cut =
                     new ArchiveReader(new ByteArrayInputStream(archive.toByteArray(), 0, 100), 2 * MB, room);
             assertThatThrownBy(cut::next).hasMessageContaining("ends early");
@@ -63,6 +64,24 @@ class ImportRoomTest {
         assertThatThrownBy(() -> second.admitRecord(1 << 20)).hasMessageContaining("no memory for another import");
         first.close();
         second.admitRecord(1 << 20);
+    }
+
+    @Test
+    void importsOnAFullNodeNeedTheLoanOnlyForOneImageAtATime() throws IOException {
+        heap.charge(1, HeapUse.BACKLOG, 300 * MB);
+        try (ImportRoom first = new ImportRoom(512 * MB, heap, 0);
+                ImportRoom second = new ImportRoom(512 * MB, heap, 0)) {
+            first.partEnded();
+            second.partEnded();
+            first.admit(10 << 20, 10 * MB, null);
+            second.admitRecord(1 << 20);
+            assertThat(heap.heldBytes(HeapAccount.IMPORTED)).isGreaterThanOrEqualTo(3 * MB);
+
+            first.partEnded();
+            first.admitRecord(1 << 20);
+            second.admit(10 << 20, 10 * MB, null);
+        }
+        assertThat(heap.heldBytes(HeapAccount.IMPORTED)).isZero();
     }
 
     @Test

@@ -47,6 +47,7 @@ public final class Examination {
     private int inRun;
     private long endPosition;
     private int undecidedCount;
+    private long waitedNs;
 
     public Examination(ScreenTask task, Supplier<XmlMatcher> xml) {
         this(task, xml, Long.MAX_VALUE, HeapAccount.unlimited());
@@ -114,6 +115,11 @@ public final class Examination {
         return undecidedCount;
     }
 
+    /** How long it has waited for memory so far. That is the work of other tenants. */
+    long waitedNs() {
+        return waitedNs;
+    }
+
     private boolean matches(ByteBuffer message, long publishedMs) {
         SelectorEvaluator headers = new SelectorEvaluator(message, 0, publishedMs);
         boolean passes = KeyFilter.matches(filter, MessageFormat.key(message, 0)) && headers.matches(task.selector());
@@ -133,7 +139,9 @@ public final class Examination {
             return XmlMatcher.Result.UNDECIDED;
         }
         try (var room = new HeapReservation(heap, address().tenantId(), HeapReservation.Kind.XPATH, this)) {
+            long startNs = System.nanoTime();
             room.awaitCover((long) TREE_BYTES_FOR_BODY_BYTE * bytes);
+            waitedNs += System.nanoTime() - startNs;
             byte[] body = plainBody(message, compressed, bytes);
             return body == null
                     ? XmlMatcher.Result.UNDECIDED

@@ -160,6 +160,7 @@ public final class SelectorScanner {
         /** Takes one turn. @return whether it can go on */
         private boolean examine(Examination examination, LoggedMessages log) throws IOException {
             long startNs = System.nanoTime();
+            long waitedBeforeNs = examination.waitedNs();
             long count = 0;
             long bytes = 0;
             boolean more = !examination.isDone();
@@ -176,7 +177,8 @@ public final class SelectorScanner {
                 }
                 more = messages != null && !examination.isDone();
             }
-            reads.reader.threads().charge(tenantId, bytes, System.nanoTime() - startNs);
+            long waitedNs = examination.waitedNs() - waitedBeforeNs;
+            reads.reader.threads().charge(tenantId, bytes, System.nanoTime() - startNs - waitedNs);
             figures.tenant(tenantId).screened(count);
             return more;
         }

@@ -179,6 +179,15 @@ public final class ShardExports {
         }
     }
 
+    /** Their CLOSE goes to the new leader, so nothing else would give their memory back soon. */
+    public void closeOfEarlierTerms() {
+        exports.forEach((id, export) -> {
+            if (export.term != machine.term()) {
+                close(id);
+            }
+        });
+    }
+
     /** For a shard that has stopped. Safe for any thread. */
     public void releaseMemory() {
         exports.values().forEach(export -> export.reserved.close());

@@ -13,6 +13,7 @@ import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ class ShardExportsTest {
 
     private final Vertx vertx = Vertx.vertx();
     private final HeapAccount heap = new HeapAccount(250 * MB);
+    private final List<ShardStateMachine> machines = new ArrayList<>();
     private final ShardExports first = shard();
     private final ShardExports second = shard();
 
@@ -46,6 +48,7 @@ class ShardExportsTest {
         };
         var here = new GroupMover.Here(0, vertx.getOrCreateContext(), null, null, null, null, 1 << 20, () -> 0);
         var machine = new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0), () -> 0);
+        machines.add(machine);
         return new ShardExports(here, machine, tenants, id -> heap.heldBytes(id, HeapUse.BACKLOG) / 2, MB);
     }
 
@@ -66,6 +69,18 @@ class ShardExportsTest {
 
         ask(first, Step.CLOSE, 1);
         assertThat(heap.heldBytes(TENANT, HeapUse.BUFFERS)).isZero();
+    }
+
+    @Test
+    void anExportOfAnEarlierTermGivesTheLoanBack() {
+        heap.charge(TENANT, HeapUse.BACKLOG, 110 * MB);
+        ask(first, Step.PAUSE, 1);
+        first.closeOfEarlierTerms();
+        assertThat(ask(second, Step.PAUSE, 2).failed()).isTrue();
+
+        machines.get(0).onLeading(2);
+        first.closeOfEarlierTerms();
+        assertThat(ask(second, Step.PAUSE, 2).succeeded()).isTrue();
     }
 
     @Test
