@@ -133,6 +133,7 @@ public final class ShardMachine {
             scope.beginCommand(command.type().movesMessages());
             scope.overLimit((command.flags() & ShardCommand.OVER_LIMIT) != 0);
             scope.elsewhere(command.elsewhere());
+            long storedBytes = groups.storedBefore(command);
             try {
                 apply(command, area, ordinal);
             } catch (MalformedCommandException e) {
@@ -142,6 +143,7 @@ public final class ShardMachine {
             }
             ordinal += area.count();
             countWork(command);
+            groups.countUnpaced(command, storedBytes);
             scope.flush(effects);
         }
         if (command.damaged()) {
@@ -407,6 +409,10 @@ public final class ShardMachine {
     /** What the tenant holds in this shard. */
     public TenantUsage usage(long tenantId) {
         return groups.usage(tenantId);
+    }
+
+    public long unpacedBytes(long tenantId) {
+        return groups.unpacedBytes(tenantId);
     }
 
     /** The group's tenant; 0 where there is no such group, or it is deleted. */

@@ -230,7 +230,7 @@ final class ShardRequests {
             return Future.succeededFuture(passing);
         }
         int stage = DeadLetterAllowance.stageOf(command);
-        return leader.ask(machine -> machine.usage(tenantId).storageBytes())
+        return leader.ask(machine -> DeadLetterAllowance.Stored.of(machine, tenantId))
                 .map(stored -> allowance.admits(tenantId, stage, stored) ? passing : waiting);
     }
 

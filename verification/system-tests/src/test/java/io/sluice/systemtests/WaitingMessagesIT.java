@@ -135,6 +135,7 @@ class WaitingMessagesIT {
     @Test
     void deadLettersReachTheirConsumersThoughTheyAloneAreFarOverTheQuota() throws IOException {
         shop.createQueue("g/q", "{\"deadLetterExchange\":\"amq.fanout\"}");
+        shop.createQueue("g/old", "{}");
         List<String> targets = List.of("a", "b");
         for (String target : targets) {
             shop.createQueue("g/" + target, "{}");
@@ -144,7 +145,9 @@ class WaitingMessagesIT {
                 Publisher publisher = client.publisher("g")) {
             for (int i = 0; i < 12; i++) {
                 publisher.publish("q", Message.of("m".repeat(10_000))).join();
+                publisher.publish("old", Message.of("m".repeat(30_000))).join();
             }
+            admin("DELETE", "/groups/g/queues/old", "");
             admin("PATCH", "", "{'limits':{'storageBytes':10000}}");
             Eventually.holds(
                     () -> publisher
@@ -157,6 +160,8 @@ class WaitingMessagesIT {
             Eventually.holds(
                     () -> admin("GET", "/groups/g/queues/a", "").getLong("depth") > 0, () -> "no dead letter moves");
             assertThat(admin("GET", QUEUE, "").getLong("deadLettering")).isPositive();
+            // What returns now has not passed the allowance, and no consumer removes it.
+            admin("POST", "/groups/g/queues/old/undelete", "");
 
             AtomicLong acked = new AtomicLong();
             for (String target : targets) {

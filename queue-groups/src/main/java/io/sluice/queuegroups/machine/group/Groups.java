@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.IdleClock;
 import io.sluice.queuegroups.machine.context.ShardScope;
+import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
@@ -65,6 +66,30 @@ public final class Groups {
     public TenantUsage usage(long tenantId) {
         Ledger ledger = tenants.get(tenantId);
         return ledger == null ? new TenantUsage(tenantId, 0, 0, 0, 0, 0, 0, 0) : ledger.usage();
+    }
+
+    /** See {@link Ledger#unpacedBytes}. */
+    public long unpacedBytes(long tenantId) {
+        Ledger ledger = tenants.get(tenantId);
+        return ledger == null ? 0 : ledger.unpacedBytes();
+    }
+
+    /** What the tenant stores, if the command can add to it beyond any quota; else -1. */
+    public long storedBefore(CommandReader command) {
+        boolean unpaced = switch (command.type()) {
+            case FORWARD -> (command.flags() & ShardCommand.FAR_OVER_LIMIT) != 0;
+            case DEFINE_GROUP, DEFINE_QUEUE, ADOPT_GROUP -> true;
+            default -> false;
+        };
+        return unpaced ? usage(command.tenantId()).storageBytes() : -1;
+    }
+
+    /** After a command. @param storedBefore see {@link #storedBefore} */
+    public void countUnpaced(CommandReader command, long storedBefore) {
+        Ledger ledger = storedBefore < 0 ? null : tenants.get(command.tenantId());
+        if (ledger != null) {
+            ledger.grewUnpaced(Math.max(0, ledger.usage().storageBytes() - storedBefore));
+        }
     }
 
     /** What the tenant's deleted queues and groups hold. */

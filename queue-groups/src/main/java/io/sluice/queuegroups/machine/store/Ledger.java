@@ -20,6 +20,7 @@ public final class Ledger implements Storage {
 
     private long stampBytes;
     private long storageBytes;
+    private long unpacedBytes;
     private long keptBytes;
     private long keptHeapBytes;
     private long unacked;
@@ -63,6 +64,15 @@ public final class Ledger implements Storage {
     /** They stay held. */
     @Override
     public void handOver(Run run) {}
+
+    /** All growth of the stored bytes that no quota has slowed down. Not state: only its differences count. */
+    public long unpacedBytes() {
+        return unpacedBytes;
+    }
+
+    public void grewUnpaced(long bytes) {
+        unpacedBytes += bytes;
+    }
 
     public void checkOut(long count) {
         unacked += count;

@@ -4,6 +4,7 @@ import io.sluice.protocol.MessageHistory;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
+import io.sluice.queuegroups.machine.ShardMachine;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -17,8 +18,11 @@ import java.util.function.LongPredicate;
  * The copies may become dead letters themselves, and then must move before any room is free again. So each stage, which
  * is the number of deaths in a letter's history, has a mark of its own. A pass resets the marks of the later stages.
  *
- * <p><em>Invariants:</em> the mark of the first stage never rises, so storage grows by at most one margin and one batch
- * for each stage. <em>Confined to:</em> the shard's context.
+ * <p>Growth that does not pass here is left out: due delayed messages, letters for one queue, undeletions. Else it would
+ * use up the margin, and become letters that no consumer can remove.
+ *
+ * <p><em>Invariants:</em> the mark of the first stage never rises, so what passes here adds at most one margin and the
+ * batches under way for each stage. <em>Confined to:</em> the shard's context.
  */
 public final class DeadLetterAllowance {
     private static final int STAGES = 4;
@@ -28,6 +32,13 @@ public final class DeadLetterAllowance {
     private static final int MARGIN_DIVISOR = 16;
 
     private final Map<Long, long[]> marks = new HashMap<>();
+
+    /** What a tenant stores in this shard. @param unpacedBytes see {@code Ledger.unpacedBytes} */
+    public record Stored(long bytes, long unpacedBytes) {
+        public static Stored of(ShardMachine machine, long tenantId) {
+            return new Stored(machine.usage(tenantId).storageBytes(), machine.unpacedBytes(tenantId));
+        }
+    }
 
     /** Whether the command is small enough to pass a quota. After a refusal, the forwarder begins with one letter. */
     public static boolean isSmall(ShardCommand forward) {
@@ -43,14 +54,16 @@ public final class DeadLetterAllowance {
         return history == null ? 1 : Math.max(1, history.deaths().size());
     }
 
-    /** Whether a small batch may pass now. @param storedBytes of the tenant in this shard */
-    public boolean admits(long tenantId, int stage, long storedBytes) {
+    /** Whether a small batch may pass now. */
+    public boolean admits(long tenantId, int stage, Stored stored) {
+        long pacedBytes = stored.bytes - stored.unpacedBytes;
         long[] own = marks.computeIfAbsent(tenantId, any -> unset());
         int at = Math.min(stage, STAGES) - 1;
         for (int i = 0; i <= at; i++) {
-            own[i] = Math.min(own[i], storedBytes);
+            own[i] = Math.min(own[i], pacedBytes);
         }
-        if (storedBytes - own[at] > own[at] / MARGIN_DIVISOR + BATCH_BYTES) {
+        long markBytes = own[at] + stored.unpacedBytes;
+        if (stored.bytes - markBytes > markBytes / MARGIN_DIVISOR + BATCH_BYTES) {
             return false;
         }
         Arrays.fill(own, at + 1, STAGES, Long.MAX_VALUE);

@@ -53,10 +53,11 @@ public final class ForwardRounds {
     /** Completes with the number of messages that left the outbox, or {@link #EMPTY}. */
     Future<Long> run(OutboxId id, int maxCount) {
         return leader.ask(machine -> Optional.ofNullable(machine.outbox(id, maxCount)))
-                .compose(head -> head.map(this::forward).orElseGet(() -> Future.succeededFuture(EMPTY)));
+                .compose(head ->
+                        head.map(found -> forward(found, maxCount)).orElseGet(() -> Future.succeededFuture(EMPTY)));
     }
 
-    private Future<Long> forward(OutboxHead head) {
+    private Future<Long> forward(OutboxHead head, int maxCount) {
         OutboxId id = head.id();
         if (leader.pausesOutboxes(id.tenantId())) {
             return Future.succeededFuture(0L);
@@ -77,7 +78,8 @@ public final class ForwardRounds {
         return answer.otherwise(0L).compose(told -> {
             // A deleted partition may return. Its outbox ends with partition 0.
             long count = OutboxId.partitionIn(id.toQueueId()) > 0 ? Math.max(0, told) : told;
-            figures.note(head, count != 0);
+            // After a refused batch, a single message is tried. Only its refusal is a stall.
+            figures.note(head, count != 0 || maxCount > 1);
             if (count == ForwardedCommand.TARGET_DELETED) {
                 return release(id, count).map(head.waitingCount());
             }

@@ -23,6 +23,7 @@ public final class Forwarder {
     private static final int ROUNDS_PER_WAY = 8;
 
     private static final int MAX_ROUND_COUNT = 1024;
+    private static final int ROUNDS_AT_CEILING = 64;
     private static final long MIN_PAUSE_MS = 20;
     private static final long MAX_PAUSE_MS = 1_000;
 
@@ -41,6 +42,10 @@ public final class Forwarder {
         /** Shrinks while the target is full, since its log stores refused messages too. */
         private int maxCount = MAX_ROUND_COUNT;
 
+        /** Over a quota only small batches of dead letters pass, so a refused size is not tried again at once. */
+        private int ceilingCount;
+
+        private int ceilingRoundsLeft;
         private long pauseMs;
 
         /** The outbox may have been opened again after the current round found it empty. */
@@ -119,11 +124,17 @@ public final class Forwarder {
             tasks.remove(task.id);
             figures.remove(task.id);
         } else if (count == 0) {
+            if (task.maxCount > 1 && OutboxId.isForExchange(task.id.toQueueId())) {
+                task.ceilingCount = task.maxCount / 2;
+                task.ceilingRoundsLeft = ROUNDS_AT_CEILING;
+            }
             task.maxCount = 1;
             task.pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, 2 * task.pauseMs));
             context.owner().setTimer(task.pauseMs, fired -> enqueue(task));
         } else {
-            task.maxCount = Math.min(MAX_ROUND_COUNT, 2 * task.maxCount);
+            task.ceilingRoundsLeft = Math.max(0, task.ceilingRoundsLeft - 1);
+            task.maxCount =
+                    Math.min(task.ceilingRoundsLeft > 0 ? task.ceilingCount : MAX_ROUND_COUNT, 2 * task.maxCount);
             task.pauseMs = 0;
             enqueue(task);
         }

@@ -12,9 +12,11 @@ class DeadLetterAllowanceTest {
 
     private final DeadLetterAllowance allowance = new DeadLetterAllowance();
     private long stored = 100;
+    private long unpaced;
 
     private boolean pass(int stage) {
-        boolean admitted = allowance.admits(TENANT, stage, stored * LETTER_BYTES);
+        boolean admitted = allowance.admits(
+                TENANT, stage, new DeadLetterAllowance.Stored(stored * LETTER_BYTES, unpaced * LETTER_BYTES));
         stored += admitted ? 2 : 0;
         return admitted;
     }
@@ -43,6 +45,18 @@ class DeadLetterAllowanceTest {
             pass(1 + random.nextInt(64));
         }
         assertThat(stored).isLessThan(150);
+    }
+
+    @Test
+    void growthThatPassedElsewhereUsesUpNoMargin() {
+        assertThat(pass(1)).isTrue();
+        stored += 100;
+        unpaced += 100;
+        assertThat(pass(1)).isTrue();
+        for (int round = 0; round < 1_000; round++) {
+            pass(1);
+        }
+        assertThat(stored).isLessThan(220);
     }
 
     @Test
