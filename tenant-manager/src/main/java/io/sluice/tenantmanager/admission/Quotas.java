@@ -108,7 +108,11 @@ final class Quotas {
         long most = limits.storageBytes();
         long stored = reported.storageBytes();
         if (most >= 0 && bytes > 0 && stored + bytes > most) {
-            return refuse("storageBytes", most, stored, "consume, purge or raise the limit");
+            return refuse(
+                    "storageBytes",
+                    most,
+                    stored,
+                    "consume, purge or raise the limit, or erase deleted queues for which messages wait");
         }
         rules.observe(LimitName.MESSAGE_BYTES, largestBytes);
         // Without a largest message, the caller only asks whether there is room.

@@ -80,12 +80,13 @@ public final class OutboxFigures {
         }
         String source = MappedNames.queue(route.queue());
         String waiting = "Dead letters of queue " + source + " wait for " + queue;
+        String purge = " While " + source + " has this dead-letter exchange, its purge drops them.";
         return tenants.isOverStorage(head.id().tenantId())
                 ? waiting + ", since the tenant is over its quota storageBytes. Consume and ack the messages of those"
-                        + " queues. If they are empty, raise storageBytes, remove bindings until one is left, or purge "
-                        + source + "."
+                        + " queues. If they are empty, raise storageBytes, or remove bindings until one is left."
+                        + purge
                 : waiting + ", since the tenant lacks memory for its backlog, or the exchange cannot route them now."
-                        + " Consume the tenant's queues, remove bindings, or purge " + source + ".";
+                        + " Consume the tenant's queues, or remove bindings." + purge;
     }
 
     private String target(OutboxHead head) {
