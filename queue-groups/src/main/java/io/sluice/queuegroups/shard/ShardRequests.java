@@ -230,8 +230,9 @@ final class ShardRequests {
             return Future.succeededFuture(passing);
         }
         int stage = DeadLetterAllowance.stageOf(command);
-        return leader.ask(machine -> DeadLetterAllowance.Stored.of(machine, tenantId))
-                .map(stored -> allowance.admits(tenantId, stage, stored) ? passing : waiting);
+        return leader.ask(machine -> DeadLetterAllowance.Stored.ifPaced(machine, command))
+                .map(stored ->
+                        stored.isPresent() && allowance.admits(tenantId, stage, stored.get()) ? passing : waiting);
     }
 
     /** Call it about once a second. */

@@ -19,6 +19,7 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     private static final int SAFE_SHARE = 32;
 
     private static final int USABLE_PERCENT = 70;
+    private static final int ORDINARY_RECORD_BYTES = 2 << 20;
 
     /** A record as it is gathered, joined, and decoded or sent on. */
     private static final int RECORD_COPIES = 3;
@@ -56,12 +57,13 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
         return (peakBytes * 100 / USABLE_PERCENT >> 20) + 1;
     }
 
-    /** Only the manifest can be refused. A later record is charged without asking, so that no copy fails halfway. */
+    /** An ordinary record after the manifest is charged without asking, so that the loan is free during a long copy. */
     @Override
     public void admitRecord(int bytes) throws IOException {
-        if (begun) {
+        if (begun && bytes <= ORDINARY_RECORD_BYTES) {
             chargeRecord((long) RECORD_COPIES * bytes);
         } else {
+            chargeRecord(0);
             reserve((long) RECORD_COPIES * bytes);
         }
     }

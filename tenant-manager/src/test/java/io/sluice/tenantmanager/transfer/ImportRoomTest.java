@@ -77,6 +77,8 @@ class ImportRoomTest {
             second.admitRecord(1 << 20);
             assertThat(heap.heldBytes(HeapAccount.IMPORTED)).isGreaterThanOrEqualTo(3 * MB);
 
+            assertThatThrownBy(() -> second.admitRecord(30 << 20)).hasMessageContaining("no memory for another");
+
             first.partEnded();
             first.admitRecord(1 << 20);
             second.admit(10 << 20, 10 * MB, null);

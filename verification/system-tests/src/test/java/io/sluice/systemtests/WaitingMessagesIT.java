@@ -145,16 +145,10 @@ class WaitingMessagesIT {
                 Publisher publisher = client.publisher("g")) {
             for (int i = 0; i < 12; i++) {
                 publisher.publish("q", Message.of("m".repeat(10_000))).join();
-                publisher.publish("old", Message.of("m".repeat(30_000))).join();
+                publisher.publish("old", Message.of("m".repeat(8_000))).join();
             }
             admin("DELETE", "/groups/g/queues/old", "");
-            admin("PATCH", "", "{'limits':{'storageBytes':10000}}");
-            Eventually.holds(
-                    () -> publisher
-                            .publish("q", Message.of("probe"))
-                            .handle((done, refusal) -> refusal != null)
-                            .join(),
-                    () -> "the quota refuses nothing");
+            lowerQuota(publisher);
             long count = admin("GET", QUEUE, "").getLong("depth");
             admin("PATCH", QUEUE, "{'ttlMs':1}");
             Eventually.holds(
@@ -163,15 +157,62 @@ class WaitingMessagesIT {
             // What returns now has not passed the allowance, and no consumer removes it.
             admin("POST", "/groups/g/queues/old/undelete", "");
 
-            AtomicLong acked = new AtomicLong();
-            for (String target : targets) {
-                client.consumer("g/" + target, ConsumerOptions.DEFAULT, delivery -> {
-                    delivery.ack();
-                    acked.incrementAndGet();
-                });
-            }
-            Eventually.holds(() -> acked.get() == 2 * count, () -> acked + " of " + 2 * count + " copies arrived");
+            awaitAcks(client, targets, 2 * count);
         }
+    }
+
+    @Test
+    void dueDelayedMessagesLeaveTheirDeadLettersRoomToMove() throws IOException {
+        shop.createQueue("g/q", "{}");
+        admin(
+                "POST",
+                "/groups/g/exchanges",
+                "{'name':'later','type':'x-delayed-message','arguments':{'x-delayed-type':'fanout'}}");
+        shop.createQueue("g/in", "{\"deadLetterExchange\":\"later\"}");
+        for (String name : List.of("x", "y")) {
+            shop.createQueue("g/" + name, "{\"deadLetterExchange\":\"amq.fanout\"}");
+            admin("POST", "/groups/g/bindings", "{'source':'later','destination':'" + name + "','key':''}");
+            shop.createQueue("g/last-" + name, "{}");
+            admin("POST", "/groups/g/bindings", "{'source':'amq.fanout','destination':'last-" + name + "','key':''}");
+        }
+        try (SluiceClient client = shop.connect();
+                Publisher publisher = client.publisher("g")) {
+            publisher.publish("q", Message.of("m".repeat(50_000))).join();
+            for (int i = 0; i < 6; i++) {
+                publisher
+                        .publish("in", Message.of("m".repeat(10_000)).withHeader("x-delay", "" + (1 + 50 * i)))
+                        .join();
+            }
+            lowerQuota(publisher);
+            admin("PATCH", "/groups/g/queues/in", "{'ttlMs':1}");
+            Eventually.holds(
+                    () -> admin("GET", "/groups/g/queues/y", "").getLong("depth") == 6, () -> "not all are due");
+            admin("PATCH", "/groups/g/queues/x", "{'ttlMs':1}");
+            admin("PATCH", "/groups/g/queues/y", "{'ttlMs':1}");
+
+            awaitAcks(client, List.of("last-x", "last-y"), 24);
+        }
+    }
+
+    private void lowerQuota(Publisher publisher) throws IOException {
+        admin("PATCH", "", "{'limits':{'storageBytes':10000}}");
+        Eventually.holds(
+                () -> publisher
+                        .publish("q", Message.of("probe"))
+                        .handle((done, refusal) -> refusal != null)
+                        .join(),
+                () -> "the quota refuses nothing");
+    }
+
+    private static void awaitAcks(SluiceClient client, List<String> queues, long count) {
+        AtomicLong acked = new AtomicLong();
+        for (String queue : queues) {
+            client.consumer("g/" + queue, ConsumerOptions.DEFAULT, delivery -> {
+                delivery.ack();
+                acked.incrementAndGet();
+            });
+        }
+        Eventually.holds(() -> acked.get() == count, () -> acked + " of " + count + " copies arrived");
     }
 
     @Test

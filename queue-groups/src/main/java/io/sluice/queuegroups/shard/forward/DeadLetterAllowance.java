@@ -1,14 +1,18 @@
 package io.sluice.queuegroups.shard.forward;
 
+import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.MessageHistory;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.queue.OutboxHead;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
@@ -19,10 +23,11 @@ import java.util.function.LongPredicate;
  * is the number of deaths in a letter's history, has a mark of its own. A pass resets the marks of the later stages.
  *
  * <p>Growth that does not pass here is left out: due delayed messages, letters for one queue, undeletions. Else it would
- * use up the margin, and become letters that no consumer can remove.
+ * use up the margin, and become letters that no consumer can remove. A loop can make such growth without end and have it
+ * acked, so no more is left out than the tenant stored at first.
  *
- * <p><em>Invariants:</em> the mark of the first stage never rises, so what passes here adds at most one margin and the
- * batches under way for each stage. <em>Confined to:</em> the shard's context.
+ * <p><em>Invariants:</em> the mark of the first stage never rises, so storage at most doubles by what passes here,
+ * beside one margin and the batches under way for each stage. <em>Confined to:</em> the shard's context.
  */
 public final class DeadLetterAllowance {
     private static final int STAGES = 4;
@@ -31,12 +36,22 @@ public final class DeadLetterAllowance {
     /** A copy is larger than its original, by its history. The margin is this part of the mark, and one batch. */
     private static final int MARGIN_DIVISOR = 16;
 
-    private final Map<Long, long[]> marks = new HashMap<>();
+    private final Map<Long, Marks> marks = new HashMap<>();
+
+    /** @param first what the tenant stored when it was first asked for */
+    private record Marks(Stored first, long[] byStage) {}
 
     /** What a tenant stores in this shard. @param unpacedBytes see {@code Ledger.unpacedBytes} */
     public record Stored(long bytes, long unpacedBytes) {
-        public static Stored of(ShardMachine machine, long tenantId) {
-            return new Stored(machine.usage(tenantId).storageBytes(), machine.unpacedBytes(tenantId));
+        /** Empty for due delayed messages, which the machine never holds back. */
+        public static Optional<Stored> ifPaced(ShardMachine machine, ShardCommand forward) {
+            long tenantId = forward.tenantId();
+            long queueId = ForwardCommand.read(new PayloadReader(forward)).queueId();
+            OutboxHead head = machine.outbox(new OutboxId(tenantId, forward.groupId(), forward.groupId(), queueId), 1);
+            DeadLetterRoute route = head == null ? null : head.route();
+            return route == null || route.endsDelay()
+                    ? Optional.empty()
+                    : Optional.of(new Stored(machine.usage(tenantId).storageBytes(), machine.unpacedBytes(tenantId)));
         }
     }
 
@@ -56,13 +71,15 @@ public final class DeadLetterAllowance {
 
     /** Whether a small batch may pass now. */
     public boolean admits(long tenantId, int stage, Stored stored) {
-        long pacedBytes = stored.bytes - stored.unpacedBytes;
-        long[] own = marks.computeIfAbsent(tenantId, any -> unset());
+        Marks known = marks.computeIfAbsent(tenantId, any -> new Marks(stored, unset()));
+        long leftOutBytes = Math.min(known.first.bytes, Math.max(0, stored.unpacedBytes - known.first.unpacedBytes));
+        long pacedBytes = stored.bytes - leftOutBytes;
+        long[] own = known.byStage;
         int at = Math.min(stage, STAGES) - 1;
         for (int i = 0; i <= at; i++) {
             own[i] = Math.min(own[i], pacedBytes);
         }
-        long markBytes = own[at] + stored.unpacedBytes;
+        long markBytes = own[at] + leftOutBytes;
         if (stored.bytes - markBytes > markBytes / MARGIN_DIVISOR + BATCH_BYTES) {
             return false;
         }

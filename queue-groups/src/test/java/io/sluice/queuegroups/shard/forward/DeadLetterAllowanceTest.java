@@ -60,6 +60,15 @@ class DeadLetterAllowanceTest {
     }
 
     @Test
+    void aLoopEarnsNoEndlessRoomByGrowthThatIsAcked() {
+        for (int round = 0; round < 10_000; round++) {
+            // Letters for one queue gain a history, and are acked with it.
+            unpaced += pass(1) ? 3 : 0;
+        }
+        assertThat(stored).isLessThan(220);
+    }
+
+    @Test
     void marksEndOnceTheTenantIsBelowTheLimit() {
         assertThat(pass(1)).isTrue();
         stored = 200;
