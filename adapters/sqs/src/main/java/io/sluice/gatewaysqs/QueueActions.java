@@ -28,6 +28,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -178,9 +179,27 @@ final class QueueActions {
     }
 
     /** Changes options and labels of a queue. */
-    void change(SqsRequest request, QueueAddress queue, Settings settings) {
-        settings.labels().put(MODIFIED, seconds());
-        whenDone(request, admin.change(request.caller(), queue, settings), () -> request.answer(new JsonObject()));
+    void change(SqsRequest request, Found queue, Settings settings) {
+        // With a new time, a repeated request would be a change, and displace an audit record.
+        if (!queue.view().labels().containsKey(MODIFIED) || differs(queue.view(), settings)) {
+            settings.labels().put(MODIFIED, seconds());
+        }
+        whenDone(
+                request,
+                admin.change(request.caller(), queue.address(), settings),
+                () -> request.answer(new JsonObject()));
+    }
+
+    private static boolean differs(QueueView queue, Settings settings) {
+        try {
+            return !queue.options().with(settings.options()).equals(queue.options())
+                    || settings.labels().entrySet().stream()
+                            .anyMatch(label -> !Objects.equals(
+                                    label.getValue(), queue.labels().get(label.getKey())));
+        } catch (IllegalArgumentException invalid) {
+            // The change is refused with its reason.
+            return true;
+        }
     }
 
     /** Refuses the request where the change is refused. */

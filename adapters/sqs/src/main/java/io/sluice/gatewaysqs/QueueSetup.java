@@ -109,7 +109,7 @@ final class QueueSetup {
         }
         Checked<Settings> settings = request.attributes().change(queue.address(), attributes);
         if (settings.fault() == null) {
-            queues.change(request, queue.address(), settings.get());
+            queues.change(request, queue, settings.get());
         } else {
             request.reply().refuse(settings.fault());
         }
@@ -155,7 +155,7 @@ final class QueueSetup {
 
     private void changeLabels(SqsRequest request, @Nullable Found queue, Map<String, @Nullable String> labels) {
         if (!request.isRefused() && queue != null) {
-            queues.change(request, queue.address(), new Settings(new HashMap<>(), labels));
+            queues.change(request, queue, new Settings(new HashMap<>(), labels));
         }
     }
 
@@ -190,6 +190,6 @@ final class QueueSetup {
         }
         Map<String, @Nullable String> labels = new HashMap<>();
         labels.put(QueueAttributes.label(POLICY), policy.get().isEmpty() ? null : policy.get());
-        queues.change(request, queue.address(), new Settings(new HashMap<>(), labels));
+        queues.change(request, queue, new Settings(new HashMap<>(), labels));
     }
 }

@@ -35,7 +35,8 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     /** How long received messages wait for the memory of their text, and at most half of their lease. */
     private static final int ROOM_WAIT_MS = 2_000;
 
-    private static final String NO_ROOM = "the node is short of memory, and this tenant's clients hold much of it";
+    private static final String NO_ROOM =
+            "the node has no memory for an answer of this size now: ask again, or for fewer messages";
 
     private final SessionScope scope;
     private final Receipts receipts;

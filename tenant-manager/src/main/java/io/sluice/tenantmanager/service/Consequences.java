@@ -12,8 +12,10 @@ import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
+import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -81,7 +83,17 @@ final class Consequences {
             questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
             questions.addAll(aboutMoves(done, after));
         }
-        return ask(new Forecast(result, known), questions, requester);
+        return displaced(command, before).compose(erased -> {
+            erased.forEach(item -> known.add(DeletionQuestions.erased(item)));
+            return ask(new Forecast(result, known), questions, requester);
+        });
+    }
+
+    private Future<List<DeletedItem>> displaced(ControlCommand command, TenantRecord tenant) {
+        KeptContents kept = command instanceof KeepingCommand.RetireItem retire ? retire.contents() : null;
+        return kept == null
+                ? Future.succeededFuture(List.of())
+                : control.eraser().displacedBy(tenant, kept);
     }
 
     /** The same for a valid change of exchanges, bindings or policies. */

@@ -56,10 +56,32 @@ public final class ItemEraser implements AutoCloseable {
         if (contents.messages() == 0) {
             return Future.succeededFuture(true);
         }
-        DeletedItem added =
-                new DeletedItem(Long.MAX_VALUE, tenant.id(), "", List.of(), 0, "", Long.MAX_VALUE, contents);
+        DeletedItem added = imagined(tenant, contents);
         return parts.vertx()
                 .executeBlocking(() -> !choose(List.of(added), tenantsById()).containsKey(added), false);
+    }
+
+    /** The tenant's earlier deletions with messages that would be erased to make room for one with these contents. */
+    Future<List<DeletedItem>> displacedBy(TenantRecord tenant, KeptContents contents) {
+        if (contents.messages() == 0
+                || control.state().offboarding().items().of(tenant.id()).isEmpty()) {
+            return Future.succeededFuture(List.of());
+        }
+        DeletedItem added = imagined(tenant, contents);
+        return parts.vertx()
+                .executeBlocking(
+                        () -> choose(List.of(added), tenantsById()).entrySet().stream()
+                                .filter(each -> !each.getValue().equals(EraseChoice.DUE))
+                                .map(Map.Entry::getKey)
+                                .filter(item -> item.tenantId() == tenant.id()
+                                        && item.id() != added.id()
+                                        && item.mayHaveMessages())
+                                .toList(),
+                        false);
+    }
+
+    private static DeletedItem imagined(TenantRecord tenant, KeptContents contents) {
+        return new DeletedItem(Long.MAX_VALUE, tenant.id(), "", List.of(), 0, "", Long.MAX_VALUE, contents);
     }
 
     private void look() {

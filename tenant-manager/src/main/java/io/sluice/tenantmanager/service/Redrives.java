@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -79,7 +80,8 @@ public record Redrives(DataShards shards) {
         return order(
                 from,
                 from.note("redrive", order.where().isAll() ? where : where + ", by a selector"),
-                key -> denied(key, from, order.to()),
+                key -> ChangePermissions.first(
+                        Stream.of(denied(key, from, order.to()), deniedSelector(key, from, order.where()))),
                 invalid,
                 () -> order.positions().isEmpty()
                         ? begin(from, order)
@@ -99,6 +101,15 @@ public record Redrives(DataShards shards) {
         return denied != null || to == null
                 ? denied
                 : FlowAccess.deniedMove(key, group, from.queue().name(), to);
+    }
+
+    /** How many messages match tells what is in them. */
+    private static @Nullable String deniedSelector(Principal key, Source from, Selector where) {
+        String group = Partitions.home(from.group().name());
+        return where.isAll() || key.permissions().mayConsume(group, from.queue().name())
+                ? null
+                : "a selector reads messages, so key '" + key.keyName() + "' needs the permission consume:" + group
+                        + "/" + from.queue().name() + " for it";
     }
 
     /** Why messages cannot go there, or null. */

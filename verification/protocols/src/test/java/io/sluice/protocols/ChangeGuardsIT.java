@@ -136,6 +136,35 @@ class ChangeGuardsIT {
     }
 
     @Test
+    void aKeyThatOnlyManagesCannotProbeMessagesWithASelector() throws Exception {
+        String key = account.newKey("manager", "manage:kafka/*");
+        String path = QUEUES + "secret/redrive";
+        assertThat(call(key, "POST", path, "{'to':'mine','where':'card = 42'}"))
+                .startsWith("403")
+                .contains("consume:kafka/secret");
+        assertThat(call(key, "POST", path, "{'to':'mine'}")).startsWith("20");
+    }
+
+    @Test
+    void aDeletionNamesTheEarlierOneThatGivesWayToIt() throws Exception {
+        account.admin("PUT", QUEUES + "third", "{}");
+        for (String queue : List.of("secret", "mine", "third")) {
+            fill(queue, 6, 10_000);
+        }
+        account.admin("PATCH", "", "{\"limits\":{\"storageBytes\":100000}}");
+        assertThat(call(account.key(), "DELETE", QUEUES + "secret", "")).startsWith("200");
+        assertThat(call(account.key(), "DELETE", QUEUES + "mine", ""))
+                .startsWith("200")
+                .doesNotContain("erased");
+
+        assertThat(List.of(
+                        call(account.key(), "DELETE", QUEUES + "third?dryRun=true", ""),
+                        call(account.key(), "DELETE", QUEUES + "third", "")))
+                .allSatisfy(answer ->
+                        assertThat(answer).startsWith("200").contains("kafka/secret: is erased with 6 messages"));
+    }
+
+    @Test
     void aKeyCannotChooseWhichPolicyOfOthersHolds() throws Exception {
         String key = account.newKey("narrow", "manage:kafka/*", "consume:kafka/mine");
         String policies = "/groups/kafka/policies";

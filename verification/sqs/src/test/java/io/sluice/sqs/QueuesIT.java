@@ -138,6 +138,26 @@ final class QueuesIT {
     }
 
     @Test
+    void onlyARealChangeSetsTheTimeOfTheLastChange() throws InterruptedException {
+        Map<QueueAttributeName, String> same = Map.of(QueueAttributeName.VISIBILITY_TIMEOUT, "7");
+        String url = create("repeated", Map.of());
+        sqs.setQueueAttributes(request -> request.queueUrl(url).attributes(same));
+        sqs.tagQueue(request -> request.queueUrl(url).tags(Map.of("team", "mail")));
+        String changed = attributes(url).get(QueueAttributeName.LAST_MODIFIED_TIMESTAMP);
+        // The time is in whole seconds.
+        Thread.sleep(1_100);
+
+        sqs.setQueueAttributes(request -> request.queueUrl(url).attributes(same));
+        sqs.tagQueue(request -> request.queueUrl(url).tags(Map.of("team", "mail")));
+        sqs.untagQueue(request -> request.queueUrl(url).tagKeys("absent"));
+        assertThat(attributes(url)).containsEntry(QueueAttributeName.LAST_MODIFIED_TIMESTAMP, changed);
+
+        sqs.untagQueue(request -> request.queueUrl(url).tagKeys("team"));
+        assertThat(attributes(url).get(QueueAttributeName.LAST_MODIFIED_TIMESTAMP))
+                .isNotEqualTo(changed);
+    }
+
+    @Test
     void permissionsAreKeptAsAPolicy() {
         String url = create("shared", Map.of());
         sqs.addPermission(request -> request.queueUrl(url)
