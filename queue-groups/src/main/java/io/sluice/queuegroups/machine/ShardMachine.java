@@ -60,6 +60,7 @@ import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.TenantUsage;
+import io.sluice.queuegroups.machine.store.UnpacedGrowth;
 import it.unimi.dsi.fastutil.longs.Long2IntLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2IntMap;
 import java.nio.ByteBuffer;
@@ -146,9 +147,7 @@ public final class ShardMachine {
             groups.countUnpaced(command, storedBytes);
             scope.flush(effects);
         }
-        if (command.damaged()) {
-            malformedCount++;
-        }
+        malformedCount += command.damaged() ? 1 : 0;
     }
 
     private void countWork(CommandReader command) {
@@ -411,8 +410,8 @@ public final class ShardMachine {
         return groups.usage(tenantId);
     }
 
-    public long unpacedBytes(long tenantId) {
-        return groups.unpacedBytes(tenantId);
+    public UnpacedGrowth unpaced(long tenantId) {
+        return groups.unpaced(tenantId);
     }
 
     /** The group's tenant; 0 where there is no such group, or it is deleted. */

@@ -12,7 +12,6 @@ import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
-import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The one check of what a change does to messages. It asks the data shards before the change is logged, since a shard
@@ -84,16 +82,19 @@ final class Consequences {
             questions.addAll(aboutMoves(done, after));
         }
         return displaced(command, before).compose(erased -> {
-            erased.forEach(item -> known.add(DeletionQuestions.erased(item)));
+            known.addAll(erased);
             return ask(new Forecast(result, known), questions, requester);
         });
     }
 
-    private Future<List<DeletedItem>> displaced(ControlCommand command, TenantRecord tenant) {
+    private Future<List<Consequence>> displaced(ControlCommand command, TenantRecord tenant) {
         KeptContents kept = command instanceof KeepingCommand.RetireItem retire ? retire.contents() : null;
         return kept == null
                 ? Future.succeededFuture(List.of())
-                : control.eraser().displacedBy(tenant, kept);
+                : control.eraser()
+                        .displacedBy(tenant, kept)
+                        .map(items ->
+                                items.stream().map(DeletionQuestions::erased).toList());
     }
 
     /** The same for a valid change of exchanges, bindings or policies. */
@@ -121,15 +122,16 @@ final class Consequences {
 
     /** For a local queue that gets a grace period. */
     Future<Forecast> ofRetiringLocal(TenantRecord tenant, KeepingCommand.RetireItem retire) {
-        List<Consequence> known = deletions.known(retire, tenant);
+        List<Consequence> all = new ArrayList<>(deletions.known(retire, tenant));
         return routes.about(retire, tenant)
                 .findAny()
                 .map(question -> question.ask().get())
                 .orElse(Future.succeededFuture(List.of()))
                 .otherwise(List.of(uncounted(retire.group())))
-                .map(more -> new Forecast(
-                        NO_DEFINITION,
-                        Stream.concat(known.stream(), more.stream()).toList()));
+                .map(all::addAll)
+                .compose(added -> displaced(retire, tenant))
+                .map(all::addAll)
+                .map(new Forecast(NO_DEFINITION, all));
     }
 
     Future<Forecast> ofPurgingLocal(GroupRecord group, String queue, Requester requester) {

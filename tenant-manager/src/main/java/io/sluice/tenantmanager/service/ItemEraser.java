@@ -70,13 +70,14 @@ public final class ItemEraser implements AutoCloseable {
         DeletedItem added = imagined(tenant, contents);
         return parts.vertx()
                 .executeBlocking(
-                        () -> choose(List.of(added), tenantsById()).entrySet().stream()
-                                .filter(each -> !each.getValue().equals(EraseChoice.DUE))
-                                .map(Map.Entry::getKey)
-                                .filter(item -> item.tenantId() == tenant.id()
-                                        && item.id() != added.id()
-                                        && item.mayHaveMessages())
-                                .toList(),
+                        () -> {
+                            Map<Long, TenantRecord> tenants = tenantsById();
+                            Map<DeletedItem, String> anyway = choose(List.of(), tenants);
+                            return choose(List.of(added), tenants).keySet().stream()
+                                    .filter(item -> item.tenantId() == tenant.id() && item.id() != added.id())
+                                    .filter(item -> item.mayHaveMessages() && !anyway.containsKey(item))
+                                    .toList();
+                        },
                         false);
     }
 

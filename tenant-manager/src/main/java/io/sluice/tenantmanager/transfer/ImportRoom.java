@@ -33,6 +33,7 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     private final HeapAccount heap;
     private final HeapReservation reserved;
     private boolean begun;
+    private boolean inImage;
     private long recordBytes;
     private long totalBytes;
 
@@ -61,6 +62,10 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     @Override
     public void admitRecord(int bytes) throws IOException {
         if (begun && bytes <= ORDINARY_RECORD_BYTES) {
+            if (!inImage) {
+                giveBackUnlessLarge();
+            }
+
             chargeRecord((long) RECORD_COPIES * bytes);
         } else {
             chargeRecord(0);
@@ -93,6 +98,7 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
      * @param stateBytes the heap that the tenant held at its source; null if the archive does not say
      */
     void admit(int partBytes, long imageBytes, @Nullable Long stateBytes) throws IOException {
+        inImage = true;
         totalBytes += partBytes;
         if (totalBytes <= maxBytes / SAFE_SHARE) {
             reserve(IMAGE_COPIES * imageBytes);
@@ -116,7 +122,12 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     /** After the manifest and after each group. An import beyond the safe share keeps the loan. */
     void partEnded() {
         begun = true;
+        inImage = false;
         chargeRecord(0);
+        giveBackUnlessLarge();
+    }
+
+    private void giveBackUnlessLarge() {
         if (totalBytes <= maxBytes / SAFE_SHARE) {
             reserved.close();
         }

@@ -73,8 +73,9 @@ class ImportRoomTest {
                 ImportRoom second = new ImportRoom(512 * MB, heap, 0)) {
             first.partEnded();
             second.partEnded();
-            first.admit(10 << 20, 10 * MB, null);
+            second.admitRecord(30 << 20);
             second.admitRecord(1 << 20);
+            first.admit(10 << 20, 10 * MB, null);
             assertThat(heap.heldBytes(HeapAccount.IMPORTED)).isGreaterThanOrEqualTo(3 * MB);
 
             assertThatThrownBy(() -> second.admitRecord(30 << 20)).hasMessageContaining("no memory for another");

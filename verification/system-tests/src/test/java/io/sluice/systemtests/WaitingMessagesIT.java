@@ -145,7 +145,7 @@ class WaitingMessagesIT {
                 Publisher publisher = client.publisher("g")) {
             for (int i = 0; i < 12; i++) {
                 publisher.publish("q", Message.of("m".repeat(10_000))).join();
-                publisher.publish("old", Message.of("m".repeat(8_000))).join();
+                publisher.publish("old", Message.of("m".repeat(30_000))).join();
             }
             admin("DELETE", "/groups/g/queues/old", "");
             lowerQuota(publisher);

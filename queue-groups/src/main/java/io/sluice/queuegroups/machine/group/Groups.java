@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantCounts;
@@ -22,6 +23,7 @@ import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.ShardTotals;
 import io.sluice.queuegroups.machine.store.TenantUsage;
+import io.sluice.queuegroups.machine.store.UnpacedGrowth;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
@@ -68,10 +70,9 @@ public final class Groups {
         return ledger == null ? new TenantUsage(tenantId, 0, 0, 0, 0, 0, 0, 0) : ledger.usage();
     }
 
-    /** See {@link Ledger#unpacedBytes}. */
-    public long unpacedBytes(long tenantId) {
+    public UnpacedGrowth unpaced(long tenantId) {
         Ledger ledger = tenants.get(tenantId);
-        return ledger == null ? 0 : ledger.unpacedBytes();
+        return ledger == null ? UnpacedGrowth.NONE : ledger.unpaced();
     }
 
     /** What the tenant stores, if the command can add to it beyond any quota; else -1. */
@@ -88,7 +89,7 @@ public final class Groups {
     public void countUnpaced(CommandReader command, long storedBefore) {
         Ledger ledger = storedBefore < 0 ? null : tenants.get(command.tenantId());
         if (ledger != null) {
-            ledger.grewUnpaced(Math.max(0, ledger.usage().storageBytes() - storedBefore));
+            ledger.grewUnpaced(ledger.usage().storageBytes() - storedBefore, command.type() == CommandType.FORWARD);
         }
     }
 

@@ -18,9 +18,10 @@ public final class Ledger implements Storage {
     /** The same for the stamps of streams. */
     private final TreeMap<Long, IdleProducers> stamps = new TreeMap<>();
 
+    private UnpacedGrowth unpaced = UnpacedGrowth.NONE;
     private long stampBytes;
     private long storageBytes;
-    private long unpacedBytes;
+
     private long keptBytes;
     private long keptHeapBytes;
     private long unacked;
@@ -65,13 +66,12 @@ public final class Ledger implements Storage {
     @Override
     public void handOver(Run run) {}
 
-    /** All growth of the stored bytes that no quota has slowed down. Not state: only its differences count. */
-    public long unpacedBytes() {
-        return unpacedBytes;
+    public UnpacedGrowth unpaced() {
+        return unpaced;
     }
 
-    public void grewUnpaced(long bytes) {
-        unpacedBytes += bytes;
+    public void grewUnpaced(long bytes, boolean forwarded) {
+        unpaced = bytes > 0 ? unpaced.plus(bytes, forwarded) : unpaced;
     }
 
     public void checkOut(long count) {

@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
+import io.sluice.queuegroups.machine.store.UnpacedGrowth;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,8 +24,8 @@ import java.util.function.LongPredicate;
  * is the number of deaths in a letter's history, has a mark of its own. A pass resets the marks of the later stages.
  *
  * <p>Growth that does not pass here is left out: due delayed messages, letters for one queue, undeletions. Else it would
- * use up the margin, and become letters that no consumer can remove. A loop can make such growth without end and have it
- * acked, so no more is left out than the tenant stored at first.
+ * use up the margin, and become letters that no consumer can remove. A loop can forward without end and have the copies
+ * acked, so of what is forwarded no more is left out than the tenant stored at first.
  *
  * <p><em>Invariants:</em> the mark of the first stage never rises, so storage at most doubles by what passes here,
  * beside one margin and the batches under way for each stage. <em>Confined to:</em> the shard's context.
@@ -41,8 +42,8 @@ public final class DeadLetterAllowance {
     /** @param first what the tenant stored when it was first asked for */
     private record Marks(Stored first, long[] byStage) {}
 
-    /** What a tenant stores in this shard. @param unpacedBytes see {@code Ledger.unpacedBytes} */
-    public record Stored(long bytes, long unpacedBytes) {
+    /** What a tenant stores in this shard. */
+    public record Stored(long bytes, UnpacedGrowth unpaced) {
         /** Empty for due delayed messages, which the machine never holds back. */
         public static Optional<Stored> ifPaced(ShardMachine machine, ShardCommand forward) {
             long tenantId = forward.tenantId();
@@ -51,7 +52,7 @@ public final class DeadLetterAllowance {
             DeadLetterRoute route = head == null ? null : head.route();
             return route == null || route.endsDelay()
                     ? Optional.empty()
-                    : Optional.of(new Stored(machine.usage(tenantId).storageBytes(), machine.unpacedBytes(tenantId)));
+                    : Optional.of(new Stored(machine.usage(tenantId).storageBytes(), machine.unpaced(tenantId)));
         }
     }
 
@@ -72,7 +73,9 @@ public final class DeadLetterAllowance {
     /** Whether a small batch may pass now. */
     public boolean admits(long tenantId, int stage, Stored stored) {
         Marks known = marks.computeIfAbsent(tenantId, any -> new Marks(stored, unset()));
-        long leftOutBytes = Math.min(known.first.bytes, Math.max(0, stored.unpacedBytes - known.first.unpacedBytes));
+        UnpacedGrowth before = known.first.unpaced;
+        long leftOutBytes = Math.max(0, stored.unpaced.returnedBytes() - before.returnedBytes())
+                + Math.min(known.first.bytes, Math.max(0, stored.unpaced.forwardedBytes() - before.forwardedBytes()));
         long pacedBytes = stored.bytes - leftOutBytes;
         long[] own = known.byStage;
         int at = Math.min(stage, STAGES) - 1;

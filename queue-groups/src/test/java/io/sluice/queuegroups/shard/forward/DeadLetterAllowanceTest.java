@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.queuegroups.machine.store.UnpacedGrowth;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,9 @@ class DeadLetterAllowanceTest {
 
     private boolean pass(int stage) {
         boolean admitted = allowance.admits(
-                TENANT, stage, new DeadLetterAllowance.Stored(stored * LETTER_BYTES, unpaced * LETTER_BYTES));
+                TENANT,
+                stage,
+                new DeadLetterAllowance.Stored(stored * LETTER_BYTES, new UnpacedGrowth(unpaced * LETTER_BYTES, 0)));
         stored += admitted ? 2 : 0;
         return admitted;
     }
