@@ -133,7 +133,11 @@ public final class Reservation {
         }
     }
 
-    /** The same for a client whose socket its {@link Peer} does not know. @param progress see {@link Peer#outputProgress} */
+    /**
+     * The same for a client whose socket its {@link Peer} does not know.
+     *
+     * @param progress see {@link Peer#outputProgress}
+     */
     public void whenOverdue(Runnable abort, LongSupplier progress) {
         if (lent) {
             this.whenOverdue = abort;

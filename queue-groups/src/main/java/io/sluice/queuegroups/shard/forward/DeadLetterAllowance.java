@@ -23,9 +23,9 @@ import java.util.function.LongPredicate;
  * The copies may become dead letters themselves, and then must move before any room is free again. So each stage, which
  * is the number of deaths in a letter's history, has a mark of its own. A pass resets the marks of the later stages.
  *
- * <p>Growth that does not pass here is left out: due delayed messages, letters for one queue, undeletions. Else it would
- * use up the margin, and become letters that no consumer can remove. A loop can forward without end and have the copies
- * acked, so of what is forwarded no more is left out than the tenant stored at first.
+ * <p>Growth that does not pass here is left out: due delayed messages, letters for one queue, undeletions. Else it
+ * would use up the margin, and become letters that no consumer can remove. A loop can forward without end and have the
+ * copies acked, so of what is forwarded no more is left out than the tenant stored at first.
  *
  * <p><em>Invariants:</em> the mark of the first stage never rises, so storage at most doubles by what passes here,
  * beside one margin and the batches under way for each stage. <em>Confined to:</em> the shard's context.

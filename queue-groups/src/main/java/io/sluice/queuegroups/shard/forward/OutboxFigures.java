@@ -83,7 +83,8 @@ public final class OutboxFigures {
         String purge = " While " + source + " has this dead-letter exchange, its purge drops them.";
         return tenants.isOverStorage(head.id().tenantId())
                 ? waiting + ", since the tenant is over its quota storageBytes. Consume and ack the messages of those"
-                        + " queues. If they are empty, raise storageBytes, or remove bindings until one is left that is no state queue."
+                        + " queues. If they are empty, raise storageBytes, or remove bindings until one is left that"
+                        + " is no state queue."
                         + purge
                 : waiting + ", since the tenant lacks memory for its backlog, or the exchange cannot route them now."
                         + " Consume the tenant's queues, or remove bindings." + purge;
