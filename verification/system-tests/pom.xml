@@ -93,6 +93,10 @@
             </goals>
             <configuration>
               <groups>${test.alone.tags}</groups>
+              <systemPropertyVariables>
+                <!-- Its fork has the number of an earlier one, whose log must stay. -->
+                <system.tests.log>${project.build.directory}/system-tests-alone.log</system.tests.log>
+              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

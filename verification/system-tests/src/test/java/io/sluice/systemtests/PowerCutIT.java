@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,7 +76,13 @@ class PowerCutIT {
             int confirmed = history.confirmedCount();
             Eventually.holds(() -> history.confirmedCount() > confirmed + 100, () -> "nothing confirmed: " + history);
             client.drain(node);
-            Eventually.holds(() -> client.isDrained() && isEmpty(node.stats()), () -> "the queue holds on: " + history);
+            AtomicReference<QueueStats> queue = new AtomicReference<>();
+            Eventually.holds(
+                    () -> {
+                        queue.set(node.stats());
+                        return client.isDrained() && isEmpty(queue.get());
+                    },
+                    () -> "the queue holds on: " + history + "; " + queue + "; " + client);
         }
     }
 

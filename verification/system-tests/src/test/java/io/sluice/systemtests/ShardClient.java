@@ -16,6 +16,7 @@ import io.vertx.core.Context;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A producer and a consumer of {@link ShardsNode}'s queue that speak to its shard as a gateway loop would, until the
@@ -42,6 +43,8 @@ final class ShardClient {
     private long settledFrames;
     private boolean draining;
     private volatile boolean drained;
+    private final AtomicInteger deliveryCount = new AtomicInteger();
+    private volatile String firstRefusal = "none";
 
     /** Of the producer, over all restarts: name, number of its first message, last sequence with an outcome. */
     static final class Progress {
@@ -120,7 +123,16 @@ final class ShardClient {
                         .from(ShardsNode.TENANT, ShardsNode.GROUP, port.origin().pack(), producer));
     }
 
+    /** What tells a consumer that was refused from one that got nothing. Any thread. */
+    @Override
+    public String toString() {
+        return "this client had " + deliveryCount + " deliveries, first refusal: " + firstRefusal;
+    }
+
     private void received(ShardEvent event) {
+        if (event instanceof ShardEvent.Failed && firstRefusal.equals("none")) {
+            firstRefusal = event.toString();
+        }
         if (event instanceof ShardEvent.ProducerOpened e) {
             opened(e);
         } else if (event instanceof ShardEvent.Confirmed e) {
@@ -239,6 +251,7 @@ final class ShardClient {
         if (event.sender() != consumer) {
             return;
         }
+        deliveryCount.incrementAndGet();
         ByteBuffer messages = event.messages();
         for (int position = messages.position(); position < messages.limit(); ) {
             int number = ByteBuffer.wrap(MessageReader.body(messages, position)).getInt();
