@@ -8,21 +8,21 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Connector process {{ $labels.instance }} does not answer"
-          runbook: start/sink.md#watching-a-sink
+          runbook: connectors/sink.md#watching-a-sink
       - alert: SluiceConnectorStopped
         expr: max by (job, connector) (sluice_connect_state{state="active"}) == 0
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "Connector {{ $labels.connector }} has no active instance"
-          runbook: start/sink.md#watching-a-sink
+          runbook: connectors/sink.md#watching-a-sink
       - alert: SluiceConnectorLags
         expr: sluice_connect_lag_seconds > 300
         for: 2m
         labels: {severity: ticket}
         annotations:
           summary: "Connector {{ $labels.connector }} is {{ $value | humanizeDuration }} behind"
-          runbook: start/sink.md#watching-a-sink
+          runbook: connectors/sink.md#watching-a-sink
       - alert: SluiceConnectorDeadLetters
         expr: |
           increase(sluice_connect_dead_letters_total[15m]) > 0
@@ -30,10 +30,10 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "Connector {{ $labels.connector }} has new dead letters"
-          runbook: start/sink.md#watching-a-sink
+          runbook: connectors/sink.md#watching-a-sink
       - alert: SluiceConnectorWarns
         expr: sluice_connect_warnings > 0
         labels: {severity: ticket}
         annotations:
           summary: "Connector {{ $labels.connector }} says that its copy may differ"
-          runbook: start/sink.md#watching-a-sink
+          runbook: connectors/sink.md#watching-a-sink

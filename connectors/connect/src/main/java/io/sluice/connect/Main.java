@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "sluice connect",
         mixinStandardHelpOptions = true,
         version = ReleaseVersion.LINE,
-        description = "Copy rows of databases to queues, and messages to tables (docs/start/connectors.md).")
+        description = "Copy rows of databases to queues, and messages to tables (docs/connectors/overview.md).")
 public final class Main implements Callable<Integer> {
     private static final long REPORT_MS = 2_000;
 

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies the sample database Pagila to PostgreSQL and MariaDB on the default plan, while it changes and while processes
- * are killed. docs/start/capture.md says how to get it.
+ * are killed. docs/connectors/capture.md says how to get it.
  */
 @Tag("long")
 @Timeout(900)
