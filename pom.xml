@@ -32,7 +32,7 @@
     <module>adapters/mqtt</module>
     <module>adapters/kafka</module>
     <module>adapters/amqp</module>
-    <module>internal/format0</module>
+    <module>adapters/format0</module>
     <module>client</module>
     <module>internal/local</module>
     <module>cli</module>
