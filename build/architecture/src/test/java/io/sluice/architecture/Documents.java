@@ -85,6 +85,19 @@ final class Documents {
                 .toList();
     }
 
+    /** Returns the pages beside this index to which it has no link. */
+    List<String> missingFrom(String index) {
+        Path page = root.resolve(index);
+        List<Path> listed = links(texts.getOrDefault(page, ""))
+                .map(link -> target(page, link))
+                .toList();
+        return texts.keySet().stream()
+                .filter(file -> isPage(file) && page.equals(file.resolveSibling(page.getFileName())))
+                .filter(file -> !file.equals(page) && !listed.contains(file))
+                .map(file -> root.relativize(file).toString())
+                .toList();
+    }
+
     private static Stream<String> links(String page) {
         return find(LINK, CODE.matcher(page).replaceAll(""));
     }

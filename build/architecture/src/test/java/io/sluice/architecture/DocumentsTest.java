@@ -44,6 +44,22 @@ final class DocumentsTest {
     }
 
     @Test
+    void indexHasEveryDecision() throws IOException {
+        assertThat(new Documents(ROOT).missingFrom("docs/adr/README.md"))
+                .as("decisions to enter under their subject in docs/adr/README.md")
+                .isEmpty();
+    }
+
+    @Test
+    void findsPagesThatAnIndexLacks(@TempDir Path root) throws IOException {
+        Files.writeString(root.resolve("README.md"), "[1](a.md#top) b.md");
+        Files.writeString(root.resolve("a.md"), "[2](b.md)");
+        Files.writeString(root.resolve("b.md"), "");
+
+        assertThat(new Documents(root).missingFrom("README.md")).containsExactly("b.md");
+    }
+
+    @Test
     void findsBrokenLinks(@TempDir Path root) throws IOException {
         Files.writeString(root.resolve("a.md"), "# A node's log\n[1](#a-nodes-log) [2](a.md#no) [3](b.md) [4](a.md)");
         Files.writeString(root.resolve("alarms.yml"), "runbook: a.md#gone");
