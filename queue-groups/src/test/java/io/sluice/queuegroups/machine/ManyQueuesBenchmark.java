@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
-/** How long tasks hold the apply thread with 100,000 queues. It runs only by name: docs/reference/performance.md. */
+/** How long tasks hold the apply thread with 100,000 queues. Runs only by name: verification/benchmark/README.md. */
 class ManyQueuesBenchmark {
     private static final Logger LOG = Logger.getGlobal();
 

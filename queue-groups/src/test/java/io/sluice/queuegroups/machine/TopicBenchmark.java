@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What topics cost the machine alone, without log and network. It runs only by name: docs/reference/performance.md.
+ * What topics cost the machine alone, without log and network. Runs only by name: verification/benchmark/README.md.
  */
 class TopicBenchmark {
     private static final int BATCH = 1_000;
