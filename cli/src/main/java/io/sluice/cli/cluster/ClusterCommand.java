@@ -6,6 +6,7 @@ import io.sluice.cli.terminal.CliException;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.local.LocalNodeSpec;
+import io.sluice.local.NodeLauncher;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -100,7 +101,9 @@ public final class ClusterCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
-        try (LocalCluster cluster = LocalCluster.start(clusterSpec(), READY_TIMEOUT)) {
+        err.println("starting " + (count == 1 ? "a node" : count + " nodes") + " in " + data + " …");
+        NodeLauncher launcher = NodeLauncher.CHILD.reportingTo(err::println);
+        try (LocalCluster cluster = LocalCluster.start(clusterSpec(), READY_TIMEOUT, launcher)) {
             for (int i = 0; i < count; i++) {
                 out.println(cluster.node(i).readyLine());
             }

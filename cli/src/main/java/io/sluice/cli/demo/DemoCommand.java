@@ -4,6 +4,7 @@ import io.sluice.cli.terminal.CliException;
 import io.sluice.config.TextFiles;
 import io.sluice.local.LocalNode;
 import io.sluice.local.LocalNodeSpec;
+import io.sluice.local.NodeLauncher;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -46,7 +47,8 @@ public final class DemoCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println("starting a node …");
         out.flush();
-        try (LocalNode node = LocalNode.start(nodeSpec(), READY_TIMEOUT)) {
+        try (LocalNode node =
+                LocalNode.start(nodeSpec(), READY_TIMEOUT, NodeLauncher.CHILD.reportingTo(out::println))) {
             Demo.Ending ending = new Demo(node, out, Math.max(1, seconds)).run();
             where(node, out);
             if (exit) {

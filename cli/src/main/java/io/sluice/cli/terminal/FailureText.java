@@ -9,7 +9,7 @@ public final class FailureText {
 
     public static String describe(Throwable failure) {
         Throwable cause = failure;
-        while (!(cause instanceof CliException) && cause.getCause() != null) {
+        while (!(cause instanceof CliException) && cause.getCause() != null && !explains(cause)) {
             cause = cause.getCause();
         }
         String message = cause.getMessage();
@@ -19,6 +19,17 @@ public final class FailureText {
         }
         String text = message == null ? cause.getClass().getSimpleName() : message;
         return withCodeLast(text.lines().findFirst().orElse(text));
+    }
+
+    /** Whether a failure has words of its own, and its cause has only a name such as TimeoutException. */
+    private static boolean explains(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause != null
+                && cause.getMessage() == null
+                && cause.getCause() == null
+                && !(cause instanceof ConnectException)
+                && failure.getMessage() != null
+                && !failure.getMessage().equals(cause.toString());
     }
 
     /** The client's exceptions start with a code; for a person the sentence comes first. */

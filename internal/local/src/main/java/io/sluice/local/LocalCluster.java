@@ -7,14 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -118,7 +111,8 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Starts all nodes at once and waits until each serves.
      *
-     * @throws IOException when one does not, within {@code ready}; then none is left running
+     * @throws IOException when one ends, or none makes progress for {@code ready}, or one is not ready after five times
+     *     as long; then none is left running. The message names the node and its log
      */
     public static LocalCluster start(Spec spec, Duration ready) throws IOException {
         return start(spec, ready, NodeLauncher.CHILD);
@@ -127,46 +121,8 @@ public final class LocalCluster implements AutoCloseable {
     /** As {@link #start(Spec, Duration)}, with another launcher for this start and all later ones. */
     public static LocalCluster start(Spec spec, Duration ready, NodeLauncher launcher) throws IOException {
         LocalCluster cluster = new LocalCluster(specs(spec), ready, launcher);
-        ExecutorService starters = Executors.newFixedThreadPool(spec.count());
-        AtomicReference<Throwable> first = new AtomicReference<>();
-        List<CompletableFuture<LocalNode>> starting = cluster.specs.stream()
-                .map(node -> CompletableFuture.supplyAsync(() -> cluster.started(node), starters)
-                        .whenComplete((up, failure) -> {
-                            if (failure != null) {
-                                first.compareAndSet(null, failure);
-                                // The others would wait for it.
-                                starters.shutdownNow();
-                            }
-                        }))
-                .toList();
-        try {
-            starting.forEach(node -> cluster.nodes.add(node.join()));
-            return cluster;
-        } catch (CompletionException | CancellationException e) {
-            starting.forEach(LocalCluster::killIfStarted);
-            Throwable failure = Objects.requireNonNullElse(first.get(), e);
-            Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            throw new IOException(cause.getMessage(), cause);
-        } finally {
-            starters.shutdown();
-        }
-    }
-
-    private static void killIfStarted(CompletableFuture<LocalNode> node) {
-        try {
-            node.join().kill();
-        } catch (CompletionException | CancellationException neverStarted) {
-            // Then there is nothing to end.
-            return;
-        }
-    }
-
-    private LocalNode started(LocalNodeSpec spec) {
-        try {
-            return LocalNode.start(spec, ready, launcher);
-        } catch (IOException e) {
-            throw new CompletionException(e);
-        }
+        cluster.nodes.addAll(NodeStart.all(cluster.specs, ready, launcher));
+        return cluster;
     }
 
     private static List<LocalNodeSpec> specs(Spec spec) throws IOException {

@@ -1,22 +1,17 @@
 package io.sluice.local;
 
 import io.vertx.core.json.JsonObject;
-import java.io.BufferedReader;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * A node that runs as a child process of this one, on loopback.
@@ -36,7 +31,7 @@ public final class LocalNode implements AutoCloseable {
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
     private final Thread reaper;
 
-    private LocalNode(Process process, Thread reaper, Path data, Path logFile, JsonObject ready) {
+    LocalNode(Process process, Thread reaper, Path data, Path logFile, JsonObject ready) {
         this.process = process;
         this.reaper = reaper;
         this.data = data;
@@ -47,8 +42,8 @@ public final class LocalNode implements AutoCloseable {
     /**
      * Starts a node and waits until it serves.
      *
-     * @throws IOException when it ends or stays silent for {@code readyTimeout}; the message holds the end of what it
-     *     logged
+     * @throws IOException when it ends, or makes no progress for {@code readyTimeout}, or is not ready after five times
+     *     as long. The message names its log, and holds the end of that
      */
     public static LocalNode start(LocalNodeSpec spec, Duration readyTimeout) throws IOException {
         return start(spec, readyTimeout, NodeLauncher.CHILD);
@@ -56,32 +51,11 @@ public final class LocalNode implements AutoCloseable {
 
     /** As {@link #start(LocalNodeSpec, Duration)}, with another launcher. */
     public static LocalNode start(LocalNodeSpec spec, Duration readyTimeout, NodeLauncher launcher) throws IOException {
-        Files.createDirectories(spec.data());
-        Path logFile = spec.data().resolveSibling(spec.data().getFileName() + ".log");
-        Process process = launcher.launch(spec, logFile);
-        Thread reaper = reaper(process);
-        CompletableFuture<JsonObject> ready = new CompletableFuture<>();
-        Thread reader = new Thread(() -> readOutput(process, ready), "sluice-local-node-output");
-        reader.setDaemon(true);
-        reader.start();
-        try {
-            JsonObject line = ready.get(readyTimeout.toMillis(), TimeUnit.MILLISECONDS);
-            return new LocalNode(process, reaper, spec.data(), logFile, line);
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            forget(reaper);
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while the node started", e);
-        } catch (ExecutionException | TimeoutException e) {
-            process.destroyForcibly();
-            forget(reaper);
-            throw new IOException(
-                    "the node did not get ready; the end of its log " + logFile + ":\n" + tail(logFile), e);
-        }
+        return NodeStart.all(List.of(spec), readyTimeout, launcher).get(0);
     }
 
     /** Ends the process with this JVM, from its first moment on. */
-    private static Thread reaper(Process process) throws IOException {
+    static Thread reaper(Process process) throws IOException {
         Thread reaper = new Thread(() -> reap(process), "sluice-local-node-reaper");
         try {
             Runtime.getRuntime().addShutdownHook(reaper);
@@ -103,26 +77,6 @@ public final class LocalNode implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         process.destroyForcibly();
-    }
-
-    private static void readOutput(Process process, CompletableFuture<JsonObject> ready) {
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (line.startsWith("ready ")) {
-                    ready.complete(new JsonObject(line.substring("ready ".length())));
-                }
-            }
-            ready.completeExceptionally(new IOException("the node's process ended"));
-        } catch (IOException e) {
-            ready.completeExceptionally(e);
-        }
-    }
-
-    private static String tail(Path file) throws IOException {
-        byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-        int from = Math.max(0, bytes.length - 4_000);
-        return new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8);
     }
 
     /** The line by which it said that it serves. */
@@ -216,8 +170,12 @@ public final class LocalNode implements AutoCloseable {
 
     /** Ends the process at once (SIGKILL), as a crash would. */
     public void kill() {
+        kill(process, reaper);
+    }
+
+    static void kill(Process process, Thread reaper) {
         process.destroyForcibly();
-        waitFor(Duration.ofSeconds(10));
+        waitFor(process, Duration.ofSeconds(10));
         forget(reaper);
     }
 
@@ -233,7 +191,7 @@ public final class LocalNode implements AutoCloseable {
      */
     public int stop(Duration timeout) {
         process.destroy();
-        boolean ended = waitFor(timeout);
+        boolean ended = waitFor(process, timeout);
         if (!ended) {
             kill();
         }
@@ -246,7 +204,7 @@ public final class LocalNode implements AutoCloseable {
         stop(Duration.ofSeconds(20));
     }
 
-    private boolean waitFor(Duration timeout) {
+    private static boolean waitFor(Process process, Duration timeout) {
         try {
             return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

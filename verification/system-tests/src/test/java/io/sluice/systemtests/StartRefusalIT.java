@@ -81,7 +81,7 @@ class StartRefusalIT {
         assertThatThrownBy(() -> LocalNode.start(spec, Duration.ofSeconds(90)).kill())
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll(messages)
-                .hasRootCauseMessage("the node's process ended");
+                .hasMessageStartingWith("the node ended before it was ready: ");
     }
 
     private static LocalNodeSpec spec(Path data, List<String> flags) {
