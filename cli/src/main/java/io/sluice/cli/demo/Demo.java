@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sluice.local.LocalNode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -11,17 +13,11 @@ import org.jspecify.annotations.Nullable;
 public final class Demo {
     private static final int STEADY_PER_SECOND = 500;
     private static final int FLOOD_LIMIT = 1_000;
-    /**
-     * A promise about a shared machine on which the demonstration, its clients and the node compete for the same cores.
-     */
-    private static final double WORST_P99_MS = 100;
-    /** On a machine that is busy with other work, acme alone may be slower than that. */
-    private static final double MOST_TIMES_ALONE = 2;
 
     private final LocalNode node;
     private final PrintWriter out;
     private final int seconds;
-    private boolean kept = true;
+    private final DemoChecks checks = new DemoChecks(this::say);
 
     /** @param seconds length of each act */
     public Demo(LocalNode node, PrintWriter out, int seconds) {
@@ -45,7 +41,7 @@ public final class Demo {
         say("   acme and noisy, each with a group 'orders', its queues, and a key of its own");
         socket(acme);
         isolation(acme, noisy);
-        return new Ending(kept, acme.key());
+        return new Ending(checks.kept(), acme.key());
     }
 
     private void socket(DemoTenant acme) throws IOException, InterruptedException {
@@ -58,7 +54,7 @@ public final class Demo {
             socket.await("confirm");
             socket.send("{\"op\":\"subscribe\",\"id\":2,\"queue\":\"orders/web\",\"prefetch\":10}");
             JsonNode delivered = socket.await("deliver");
-            check(
+            checks.check(
                     "a message confirmed on disk, delivered and acked",
                     delivered.path("body").asText().equals("hello from a browser"));
             socket.send("{\"op\":\"ack\",\"consumer\":" + delivered.path("consumer") + ",\"tags\":["
@@ -71,62 +67,60 @@ public final class Demo {
                 + " messages a second over TCP, each forced to disk before it is confirmed");
         try (SteadyTraffic steady = new SteadyTraffic(acme, STEADY_PER_SECOND)) {
             Thread.sleep(1_000L * Math.min(3, seconds));
-            steady.latencies().take();
-            DemoLatencies.Summary alone = watch(steady, null);
+            List<Double> alone = watch(steady, null);
             say("4. noisy floods beside it, without any limit");
             flood(noisy, steady, alone);
             redeploy(acme, steady);
             boolean whole = steady.settle();
-            check("acme: " + steady.counts(), whole);
+            checks.check("acme: " + steady.counts(), whole);
         }
     }
 
-    private void flood(DemoTenant noisy, SteadyTraffic steady, DemoLatencies.Summary alone)
+    private void flood(DemoTenant noisy, SteadyTraffic steady, List<Double> alone)
             throws IOException, InterruptedException {
         long before = noisy.depth();
         try (FloodTraffic flood = new FloodTraffic(noisy)) {
-            DemoLatencies.Summary beside = watch(steady, flood);
-            double promisedMs = Math.max(WORST_P99_MS, MOST_TIMES_ALONE * alone.p99Ms());
-            check(
-                    String.format(
-                            Locale.ROOT,
-                            "acme's p99 from publish to consume: %.2f ms alone, %.2f ms beside the flood"
-                                    + " (promised: under %.0f ms here)",
-                            alone.p99Ms(),
-                            beside.p99Ms(),
-                            promisedMs),
-                    beside.p99Ms() < promisedMs);
+            checks.measure(repeated ->
+                    DemoChecks.isolation(repeated ? aloneAgain(steady, flood) : alone, watch(steady, flood)));
             say("5. the operator sets publish.messagesPerSecond=" + FLOOD_LIMIT + " for noisy, live");
             noisy.limit("{\"publish.messagesPerSecond\":{\"rate\":" + FLOOD_LIMIT + ",\"burst\":" + FLOOD_LIMIT + "}}");
             Thread.sleep(2_000);
-            long from = flood.confirmed();
-            watch(steady, flood);
-            double rate = (flood.confirmed() - from) / (double) seconds;
-            check(
-                    String.format(
-                            Locale.ROOT,
-                            "noisy now gets %.0f messages a second, and was told why: %s",
-                            rate,
-                            flood.throttled()),
-                    rate < FLOOD_LIMIT * 1.5
-                            && rate > FLOOD_LIMIT * 0.5
-                            && flood.throttled().equals("publish.messagesPerSecond"));
+            checks.measure(repeated -> limitedRate(steady, flood));
             noisy.limit("{\"publish.messagesPerSecond\":null}");
             flood.settle();
             long held = noisy.depth() - before;
-            check("noisy's backlog holds every message that was confirmed to it: " + held, held == flood.confirmed());
+            checks.check(
+                    "noisy's backlog holds every message that was confirmed to it: " + held, held == flood.confirmed());
         }
         noisy.purge();
     }
 
+    /** The machine may have become busier since acme was alone. */
+    private List<Double> aloneAgain(SteadyTraffic steady, FloodTraffic flood) throws InterruptedException {
+        flood.settle();
+        List<Double> alone = watch(steady, null);
+        flood.start();
+        return alone;
+    }
+
+    private DemoChecks.Finding limitedRate(SteadyTraffic steady, FloodTraffic flood) throws InterruptedException {
+        long fromNs = System.nanoTime();
+        long from = flood.confirmed();
+        watch(steady, flood);
+        double rate = (flood.confirmed() - from) * 1e9 / (System.nanoTime() - fromNs);
+        String reason = flood.throttled();
+        return new DemoChecks.Finding(
+                String.format(Locale.ROOT, "noisy now gets %.0f messages a second, and was told why: %s", rate, reason),
+                rate < FLOOD_LIMIT * 1.5 && rate > FLOOD_LIMIT * 0.5 && reason.equals("publish.messagesPerSecond"));
+    }
+
     private void redeploy(DemoTenant acme, SteadyTraffic steady) throws IOException, InterruptedException {
         say("6. acme's work queue becomes a stream, while its producer and its consumer go on");
-        steady.latencies().take();
         acme.change("", "{\"form\":\"stream\"}");
         watch(steady, null);
         long first = acme.figure("firstOffset");
         int count = (int) (acme.figure("nextOffset") - first);
-        check(
+        checks.check(
                 "a second consumer replays the " + count + " messages since then",
                 count > 0 && acme.replays(first, count));
         String back = "{\"form\":\"work\",\"maxMessages\":0}";
@@ -134,16 +128,15 @@ public final class Demo {
         for (JsonNode each : acme.change("?dryRun=true", back).path("consequences")) {
             say("     " + each.path("what").asText());
         }
-        check(
+        checks.check(
                 "with force it is a work queue again",
                 acme.change("?force=true", back).path("form").asText().equals("work"));
     }
 
-    /** Prints acme's latency each second. */
-    private DemoLatencies.Summary watch(SteadyTraffic steady, @Nullable FloodTraffic flood)
-            throws InterruptedException {
-        double worst = 0;
-        double middle = 0;
+    /** Prints acme's latency each second, and returns the p99 of each in ms. */
+    private List<Double> watch(SteadyTraffic steady, @Nullable FloodTraffic flood) throws InterruptedException {
+        List<Double> p99Ms = new ArrayList<>();
+        steady.latencies().take();
         for (int second = 0; second < seconds; second++) {
             long before = flood == null ? 0 : flood.confirmed();
             Thread.sleep(1_000);
@@ -152,15 +145,9 @@ public final class Demo {
                     ? ""
                     : String.format(Locale.ROOT, "   noisy: %,d confirmed in this second", flood.confirmed() - before);
             say("   acme: " + summary + beside);
-            worst = Math.max(worst, summary.p99Ms());
-            middle = Math.max(middle, summary.p50Ms());
+            p99Ms.add(summary.p99Ms());
         }
-        return new DemoLatencies.Summary(seconds, middle, worst);
-    }
-
-    private void check(String what, boolean holds) {
-        kept &= holds;
-        say((holds ? "   ok      " : "   BROKEN  ") + what);
+        return p99Ms;
     }
 
     private void say(String line) {

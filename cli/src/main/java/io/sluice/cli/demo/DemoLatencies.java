@@ -31,7 +31,9 @@ final class DemoLatencies {
     record Summary(int count, double p50Ms, double p99Ms) {
         @Override
         public String toString() {
-            return String.format(Locale.ROOT, "p50 %.2f ms, p99 %.2f ms", p50Ms, p99Ms);
+            return count == 0
+                    ? "nothing arrived"
+                    : String.format(Locale.ROOT, "p50 %.2f ms, p99 %.2f ms", p50Ms, p99Ms);
         }
     }
 }

@@ -10,7 +10,6 @@ import io.sluice.local.LocalNode;
 import io.sluice.protocol.StartPosition;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /** A tenant of the demonstration with one key for everything. */
 record DemoTenant(String name, String key, LocalNode node) {
@@ -83,7 +82,7 @@ record DemoTenant(String name, String key, LocalNode node) {
                             missing.countDown();
                         }
                     });
-            return missing.await(20, TimeUnit.SECONDS);
+            return DemoChecks.drains(missing::getCount);
         }
     }
 

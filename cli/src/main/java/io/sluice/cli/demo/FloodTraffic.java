@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicReference;
 /** The noisy tenant: publishes as fast as it is let, and consumes nothing. */
 final class FloodTraffic implements AutoCloseable {
     private static final int BODY_BYTES = 1024;
-    private static final long OUTCOME_TIMEOUT_MS = 20_000;
 
     private final SluiceClient client;
     private final Publisher publisher;
-    private final Thread sender = new Thread(this::send, "demo-flood");
-    private final AtomicBoolean running = new AtomicBoolean(true);
+    private final AtomicBoolean running = new AtomicBoolean();
+    private final AtomicLong unanswered = new AtomicLong();
     private final AtomicLong confirmed = new AtomicLong();
     private final AtomicReference<String> throttled = new AtomicReference<>("");
+    private Thread sender;
 
     FloodTraffic(DemoTenant tenant) {
         client = tenant.connect(new ClientListener() {
@@ -28,16 +28,25 @@ final class FloodTraffic implements AutoCloseable {
             }
         });
         publisher = client.publisher(DemoTenant.GROUP);
+        start();
+    }
+
+    /** Also goes on after {@link #settle}. */
+    void start() {
+        running.set(true);
+        sender = new Thread(this::send, "demo-flood");
         sender.start();
     }
 
     private void send() {
         Message message = Message.of(new byte[BODY_BYTES]);
         while (running.get()) {
+            unanswered.incrementAndGet();
             publisher.publish(DemoTenant.QUEUE, message, (sequence, rejection) -> {
                 if (rejection == null) {
                     confirmed.incrementAndGet();
                 }
+                unanswered.decrementAndGet();
             });
         }
     }
@@ -55,7 +64,7 @@ final class FloodTraffic implements AutoCloseable {
     void settle() throws InterruptedException {
         running.set(false);
         sender.join();
-        publisher.awaitOutcomes(OUTCOME_TIMEOUT_MS);
+        DemoChecks.drains(unanswered::get);
     }
 
     @Override

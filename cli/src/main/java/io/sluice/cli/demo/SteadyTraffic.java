@@ -16,7 +16,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class SteadyTraffic implements AutoCloseable {
     private static final int BODY_BYTES = 256;
-    private static final long SETTLE_TIMEOUT_MS = 20_000;
 
     private final SluiceClient producing;
     private final SluiceClient consuming;
@@ -82,11 +81,7 @@ final class SteadyTraffic implements AutoCloseable {
     boolean settle() throws InterruptedException {
         running.set(false);
         sender.join();
-        publisher.awaitOutcomes(SETTLE_TIMEOUT_MS);
-        long deadlineMs = System.currentTimeMillis() + SETTLE_TIMEOUT_MS;
-        while (received.get() < confirmed.get() && System.currentTimeMillis() < deadlineMs) {
-            Thread.sleep(10);
-        }
+        DemoChecks.drains(() -> 2 * next - confirmed.get() - received.get());
         return wrong.get() == 0 && confirmed.get() == next && received.get() == next;
     }
 
