@@ -4,31 +4,14 @@ import io.sluice.config.SluiceConfig.GroupSettings;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.GroupImages;
 import io.sluice.queuegroups.api.CommandType;
-import io.sluice.queuegroups.api.ConsumerGroupPage;
-import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.ExportAsk;
-import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.ForeignImage;
-import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
-import io.sluice.queuegroups.api.OutboxLoads;
-import io.sluice.queuegroups.api.Peek;
-import io.sluice.queuegroups.api.PeekedMessages;
-import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueGroups;
-import io.sluice.queuegroups.api.QueueId;
-import io.sluice.queuegroups.api.QueueReports;
-import io.sluice.queuegroups.api.QueueReports.Report;
-import io.sluice.queuegroups.api.QueueSurvey;
-import io.sluice.queuegroups.api.RouteProbe;
-import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.ShardRouter;
-import io.sluice.queuegroups.api.SubscriptionList;
-import io.sluice.queuegroups.api.SubscriptionStats;
-import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand.Change;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -46,8 +29,6 @@ import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -76,9 +57,9 @@ final class RoutedShards implements DataShards {
         this.open = open;
     }
 
-    private <T> Future<T> ask(Function<ShardRouter, Future<T>> question) {
+    private <T> Future<T> whenOpen(Function<ShardRouter, Future<T>> call) {
         return open.succeeded()
-                ? question.apply(open.result().router())
+                ? call.apply(open.result().router())
                 : Future.failedFuture(new IllegalStateException("the shards of this node are not open yet"));
     }
 
@@ -94,12 +75,12 @@ final class RoutedShards implements DataShards {
 
     @Override
     public Future<Void> defineGroup(int shard, long tenantId, long groupId, DefineGroupCommand group) {
-        return ask(router -> router.define(shard, group.forGroup(tenantId, groupId)));
+        return whenOpen(router -> router.define(shard, group.forGroup(tenantId, groupId)));
     }
 
     @Override
     public Future<Void> defineQueue(int shard, long tenantId, long groupId, DefineQueueCommand queue) {
-        return ask(router -> router.define(shard, queue.forGroup(tenantId, groupId)));
+        return whenOpen(router -> router.define(shard, queue.forGroup(tenantId, groupId)));
     }
 
     @Override
@@ -114,7 +95,7 @@ final class RoutedShards implements DataShards {
 
     /** What is gone counts as deleted: the answer to an earlier attempt may have been lost. */
     private Future<Void> delete(int shard, ShardCommand command) {
-        return ask(router -> router.define(shard, command))
+        return whenOpen(router -> router.define(shard, command))
                 .recover(failure -> unknown(failure).mapEmpty());
     }
 
@@ -122,49 +103,37 @@ final class RoutedShards implements DataShards {
     public Future<Void> purgeQueue(
             int shard, long tenantId, long groupId, long controlIndex, long queueId, boolean anew) {
         PurgeQueueCommand purge = new PurgeQueueCommand(controlIndex, queueId, anew);
-        return ask(router -> router.tell(shard, purge.forGroup(tenantId, groupId)));
+        return whenOpen(router -> router.tell(shard, purge.forGroup(tenantId, groupId)));
     }
 
     @Override
     public Future<Long> redrive(int shard, long tenantId, long groupId, RedriveCommand redrive) {
-        return ask(router -> router.redrive(shard, redrive.forGroup(tenantId, groupId)));
+        return whenOpen(router -> router.redrive(shard, redrive.forGroup(tenantId, groupId)));
     }
 
     @Override
     public Future<Long> truncate(int shard, long tenantId, long groupId, TruncateCommand truncate) {
-        return ask(router -> router.redrive(shard, truncate.forGroup(tenantId, groupId)));
+        return whenOpen(router -> router.redrive(shard, truncate.forGroup(tenantId, groupId)));
     }
 
     @Override
     public Future<Long> pick(int shard, long tenantId, long groupId, PickMessagesCommand pick) {
-        return ask(router -> router.redrive(shard, pick.forGroup(tenantId, groupId)));
+        return whenOpen(router -> router.redrive(shard, pick.forGroup(tenantId, groupId)));
     }
 
     @Override
     public Future<MoveProgress> moveGroup(int shard, MoveOrder order) {
-        return ask(router -> router.move(shard, order));
+        return whenOpen(router -> router.move(shard, order));
     }
 
     @Override
     public Future<Void> leaveGroup(int shard, long tenantId, long groupId, long moveId) {
-        return ask(router -> router.define(shard, new LeaveGroupCommand(moveId).forGroup(tenantId, groupId)));
+        return whenOpen(router -> router.define(shard, new LeaveGroupCommand(moveId).forGroup(tenantId, groupId)));
     }
 
     @Override
     public Future<Void> forgetImport(int shard, long tenantId, long groupId, long moveId) {
-        return ask(router -> router.define(shard, new ForgetImportCommand(moveId).forGroup(tenantId, groupId)));
-    }
-
-    @Override
-    public Future<Map<Long, Report>> stats(int shard, List<QueueId> queues) {
-        return ask(router -> router.stats(shard, queues)).map(QueueReports::byQueue);
-    }
-
-    @Override
-    public Future<List<SubscriptionStats>> subscriptions(
-            int shard, long groupId, long queueId, String after, int most) {
-        return ask(router -> router.subscriptions(shard, groupId, queueId, after, most))
-                .map(SubscriptionList::subscriptions);
+        return whenOpen(router -> router.define(shard, new ForgetImportCommand(moveId).forGroup(tenantId, groupId)));
     }
 
     @Override
@@ -173,7 +142,7 @@ final class RoutedShards implements DataShards {
         ShardCommand command = new ChangeSubscriptionCommand(
                         queueId, delete ? Change.DELETE : Change.PURGE, subscription)
                 .forGroup(tenantId, groupId);
-        return ask(router -> router.tell(shard, command)).map(true).recover(RoutedShards::unknown);
+        return whenOpen(router -> router.tell(shard, command)).map(true).recover(RoutedShards::unknown);
     }
 
     @Override
@@ -181,7 +150,7 @@ final class RoutedShards implements DataShards {
             int shard, long tenantId, long groupId, long queueId, String subscription, boolean paused) {
         Change change = paused ? Change.PAUSE : Change.RESUME;
         ShardCommand command = new ChangeSubscriptionCommand(queueId, change, subscription).forGroup(tenantId, groupId);
-        return ask(router -> router.tell(shard, command)).map(true).recover(RoutedShards::unknown);
+        return whenOpen(router -> router.tell(shard, command)).map(true).recover(RoutedShards::unknown);
     }
 
     @Override
@@ -191,14 +160,14 @@ final class RoutedShards implements DataShards {
 
     @Override
     public Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command) {
-        return ask(router -> router.tell(shard, command))
+        return whenOpen(router -> router.tell(shard, command))
                 .map(Optional.<ShardEvent.Failed>empty())
                 .recover(failure -> refusal(command.type(), failure));
     }
 
     @Override
     public Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command) {
-        return ask(router -> router.redrive(shard, command))
+        return whenOpen(router -> router.redrive(shard, command))
                 .map(count -> RoutingDoor.Answer.applied(count != ShardRouter.UNCHANGED))
                 .recover(failure -> refusal(command.type(), failure)
                         .map(Optional::orElseThrow)
@@ -220,58 +189,8 @@ final class RoutedShards implements DataShards {
     }
 
     @Override
-    public Future<PeekedMessages> peek(int shard, Peek peek) {
-        return ask(router -> router.peek(shard, peek));
-    }
-
-    @Override
-    public Future<UsagePage> usage(int shard, UsagePage.Query query) {
-        return ask(router -> router.usage(shard, query));
-    }
-
-    @Override
-    public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
-        return ask(router -> router.consumerGroups(shard, query));
-    }
-
-    @Override
-    public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
-        return ask(router -> router.expiry(shard, query));
-    }
-
-    @Override
-    public Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query) {
-        return ask(router -> router.outboxes(shard, query));
-    }
-
-    @Override
-    public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
-        return ask(router -> router.survey(shard, query));
-    }
-
-    @Override
-    public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
-        return ask(router -> router.locals(shard, query));
-    }
-
-    @Override
-    public Future<RoutingPage> policies(int shard, PolicyQuery query) {
-        return ask(router -> router.policies(shard, query));
-    }
-
-    @Override
-    public Future<RouteProbe.Result> route(int shard, RouteProbe probe) {
-        return ask(router -> router.route(shard, probe));
-    }
-
-    @Override
-    public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
-        return ask(router -> router.routing(shard, wanted));
-    }
-
-    @Override
-    public Future<ExportPart> export(int shard, ExportAsk step) {
-        return ask(router -> router.export(shard, step));
+    public <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query) {
+        return whenOpen(router -> router.ask(shard, question, query));
     }
 
     @Override

@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ControlService;
@@ -26,24 +27,24 @@ import org.junit.jupiter.api.Test;
 /** No request changes anything without passing {@code ChangeRequests.perform}. */
 final class ChangeDoorTest {
     /** Any other method of the shards counts as one that changes them, also a new one. */
+    private static final Set<String> READERS =
+            Set.of("ask", "census", "count", "localize", "policiesOf", "stats", "subscriptions");
+
+    /** Any other member of {@link ShardQuestion} counts as a change, also a new constant and the constructor. */
     private static final Set<String> QUESTIONS = Set.of(
-            "census",
-            "consumerGroups",
-            "count",
-            "expiry",
-            "export",
-            "localize",
-            "locals",
-            "outboxes",
-            "peek",
-            "policies",
-            "policiesOf",
-            "route",
-            "routing",
-            "stats",
-            "subscriptions",
-            "survey",
-            "usage");
+            "CONSUMER_GROUPS",
+            "EXPIRY",
+            "EXPORT",
+            "LOCALS",
+            "OUTBOXES",
+            "PEEK",
+            "POLICIES",
+            "ROUTE",
+            "ROUTING",
+            "STATS",
+            "SUBSCRIPTIONS",
+            "SURVEY",
+            "USAGE");
 
     /** They put their calls into a {@code ChangeOrder}. */
     private static final Set<String> MAKERS_OF_ORDERS =
@@ -71,7 +72,12 @@ final class ChangeDoorTest {
             only(
                     union(MAKERS_OF_ORDERS, FOLLOWERS_OF_THE_LOG),
                     "change a shard",
-                    calls(DataShards.class, name -> !QUESTIONS.contains(name))),
+                    calls(DataShards.class, name -> !READERS.contains(name))),
+            only(
+                    union(MAKERS_OF_ORDERS, FOLLOWERS_OF_THE_LOG),
+                    "ask a shard what is not known to change nothing",
+                    calls(ShardQuestion.class, name -> !QUESTIONS.contains(name))
+                            .and(access -> !Module.QUEUE_GROUPS.owns(access.getOriginOwner()))),
             only(Set.of("ChangeRequests"), "make a direct change", calls(ChangeOrder.Direct.class, "act"::equals)),
             only(
                     Set.of("ChangeRequests"),
@@ -131,7 +137,13 @@ final class ChangeDoorTest {
         List<Object> all(ChangeOrder.Direct direct, ChangeOrder.Logged logged) {
             Supplier<Object> tell = () -> shards.tell(0, null);
             Function<ControlCommand, Object> own = control::proposeOwn;
-            return List.of(control.propose(null, "", ""), own, tell, direct.act(), logged.atShards());
+            return List.of(
+                    control.propose(null, "", ""),
+                    own,
+                    tell,
+                    shards.ask(0, ShardQuestion.MOVE_STATUS, null),
+                    direct.act(),
+                    logged.atShards());
         }
     }
 }

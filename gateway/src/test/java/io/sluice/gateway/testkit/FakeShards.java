@@ -3,33 +3,20 @@ package io.sluice.gateway.testkit;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
-import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.Contention;
-import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.ExportAsk;
-import io.sluice.queuegroups.api.ExportPart;
-import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
-import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.Origin;
-import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
-import io.sluice.queuegroups.api.PolicyQuery;
-import io.sluice.queuegroups.api.QueueId;
-import io.sluice.queuegroups.api.QueueReports;
-import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ReplyOutcome;
-import io.sluice.queuegroups.api.RouteProbe;
-import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.StreamPage;
 import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.SubscriptionList;
-import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -286,13 +273,8 @@ public final class FakeShards implements ShardRouter {
     }
 
     @Override
-    public Future<MoveStatus> moveStatus(int shard, long groupId, long moveId) {
-        return Future.failedFuture("there is one shard");
-    }
-
-    @Override
-    public Future<QueueReports> stats(int shard, List<QueueId> queues) {
-        return Future.failedFuture("the gateway does not ask for figures");
+    public <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query) {
+        return Future.failedFuture("the gateway does not ask for " + question.answerName());
     }
 
     @Override
@@ -377,55 +359,5 @@ public final class FakeShards implements ShardRouter {
         public void send(int shard, ShardCommand command) {
             submit(command);
         }
-    }
-
-    @Override
-    public Future<UsagePage> usage(int shard, UsagePage.Query query) {
-        return Future.succeededFuture(UsagePage.empty(query));
-    }
-
-    @Override
-    public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
-        return Future.succeededFuture(ConsumerGroupPage.EMPTY);
-    }
-
-    @Override
-    public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
-        return Future.succeededFuture(ExpiryPage.EMPTY);
-    }
-
-    @Override
-    public Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query) {
-        return Future.succeededFuture(OutboxLoads.EMPTY);
-    }
-
-    @Override
-    public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
-        return Future.succeededFuture(QueueSurvey.EMPTY);
-    }
-
-    @Override
-    public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
-        return Future.succeededFuture(LocalsPage.EMPTY);
-    }
-
-    @Override
-    public Future<ExportPart> export(int shard, ExportAsk step) {
-        throw new UnsupportedOperationException("these shards have no images");
-    }
-
-    @Override
-    public Future<RoutingPage> policies(int shard, PolicyQuery query) {
-        return Future.succeededFuture(new RoutingPage(List.of()));
-    }
-
-    @Override
-    public Future<RouteProbe.Result> route(int shard, RouteProbe probe) {
-        return Future.succeededFuture(new RouteProbe.Result(List.of(), List.of(), "", 0));
-    }
-
-    @Override
-    public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
-        return Future.succeededFuture(new RoutingPage(List.of()));
     }
 }

@@ -8,6 +8,9 @@ package io.sluice.queuegroups.api;
  */
 public record MoveStatus(Stage stage, long stateBytes, long from) {
 
+    /** Asks for the status of one move. */
+    public record Query(long groupId, long moveId) {}
+
     /** Ordinals are on the wire. */
     public enum Stage {
         /** The group is not here, nor on its way here. */

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api;
 
+import java.util.List;
 import java.util.Map;
 
 /** What queues hold and what passes through them, by queue id; queues that do not exist are missing. Immutable. */
@@ -7,6 +8,9 @@ public record QueueReports(Map<Long, Report> byQueue) {
     public QueueReports {
         byQueue = Map.copyOf(byQueue);
     }
+
+    /** Asks for the figures of these queues. */
+    public record Query(List<QueueId> queues) {}
 
     /**
      * One queue.

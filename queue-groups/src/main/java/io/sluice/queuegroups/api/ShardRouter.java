@@ -41,54 +41,20 @@ public interface ShardRouter {
      */
     Future<MoveProgress> move(int shard, MoveOrder order);
 
-    /** How far a move is, as the shard sees it; asks once. */
-    Future<MoveStatus> moveStatus(int shard, long groupId, long moveId);
+    /** Asks the shard's leader; any thread. */
+    <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query);
 
-    /** Figures of some queues as their shard's leader has them now. */
-    Future<QueueReports> stats(int shard, List<QueueId> queues);
+    default Future<PeekedMessages> peek(int shard, Peek peek) {
+        return ask(shard, ShardQuestion.PEEK, peek);
+    }
 
-    /** Messages of a queue for somebody who only looks: nothing is given out, counted or changed. */
-    Future<PeekedMessages> peek(int shard, Peek peek);
+    default Future<StreamPage> read(int shard, StreamRead read) {
+        return ask(shard, ShardQuestion.STREAMS, read);
+    }
 
-    /** Reads streams by offset; asks once. Only from format version 4 on. */
-    Future<StreamPage> read(int shard, StreamRead read);
-
-    /** What queues hold, and what a change would drop. Only from format version 4 on. */
-    Future<QueueSurvey> survey(int shard, QueueSurvey.Query query);
-
-    /** What waits in a tenant's outboxes. Only from format version 5 on. */
-    Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query);
-
-    /** Presences or local queues of a group. */
-    Future<LocalsPage> locals(int shard, LocalsPage.Query query);
-
-    /** Kafka's consumer groups in a group. Only from format version 4 on. */
-    Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query);
-
-    /** What is past its time in a group. Only from format version 4 on. */
-    Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query);
-
-    /** Rows for the usage records. Only from format version 3 on. */
-    Future<UsagePage> usage(int shard, UsagePage.Query query);
-
-    /**
-     * Named subscriptions of a topic, by name.
-     *
-     * @param after name of the last one that was seen, empty to begin
-     */
-    Future<SubscriptionList> subscriptions(int shard, long groupId, long queueId, String after, int most);
-
-    /** Where a message would go. Only from format version 4 on. */
-    Future<RouteProbe.Result> route(int shard, RouteProbe probe);
-
-    /** Exchanges or bindings of a group. */
-    Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted);
-
-    /** Policies of a group. Only from format version 4 on. */
-    Future<RoutingPage> policies(int shard, PolicyQuery query);
-
-    /** One step of an export. Retries as {@link #define}. */
-    Future<ExportPart> export(int shard, ExportAsk step);
+    default Future<SubscriptionList> subscriptions(int shard, long groupId, long queueId, String after, int most) {
+        return ask(shard, ShardQuestion.SUBSCRIPTIONS, new SubscriptionList.Query(groupId, queueId, after, most));
+    }
 
     /** One gateway loop's connection to all shards. Confined to the loop's context. */
     interface ShardPort {

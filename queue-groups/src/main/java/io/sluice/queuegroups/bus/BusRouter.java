@@ -2,33 +2,16 @@ package io.sluice.queuegroups.bus;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.Contention;
-import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.ExportAsk;
-import io.sluice.queuegroups.api.ExportPart;
-import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
-import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
-import io.sluice.queuegroups.api.OutboxLoads;
-import io.sluice.queuegroups.api.Peek;
-import io.sluice.queuegroups.api.PeekedMessages;
-import io.sluice.queuegroups.api.PolicyQuery;
-import io.sluice.queuegroups.api.QueueId;
-import io.sluice.queuegroups.api.QueueReports;
-import io.sluice.queuegroups.api.QueueSurvey;
-import io.sluice.queuegroups.api.RouteProbe;
-import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.ShardQuestion.Retry;
 import io.sluice.queuegroups.api.ShardRouter;
-import io.sluice.queuegroups.api.StreamPage;
-import io.sluice.queuegroups.api.StreamRead;
-import io.sluice.queuegroups.api.SubscriptionList;
-import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -94,107 +77,37 @@ public final class BusRouter implements ShardRouter {
 
     @Override
     public Future<Void> define(int shard, ShardCommand command) {
-        return this.<Object>ask(shard, new ShardAsk.Define(command), nowMs() + RETRY_FOR_MS)
-                .mapEmpty();
+        return send(shard, new ShardAsk.Define(command), Retry.LONG).mapEmpty();
     }
 
     @Override
     public Future<Long> redrive(int shard, ShardCommand command) {
-        return ask(shard, new ShardAsk.Define(command), nowMs());
+        return send(shard, new ShardAsk.Define(command), Retry.NEVER);
     }
 
     @Override
     public Future<Void> tell(int shard, ShardCommand command) {
-        return this.<Object>ask(shard, new ShardAsk.Define(command), nowMs()).mapEmpty();
+        return send(shard, new ShardAsk.Define(command), Retry.NEVER).mapEmpty();
     }
 
     @Override
     public Future<MoveProgress> move(int shard, MoveOrder order) {
-        return ask(shard, new ShardAsk.Move(order), nowMs() + RETRY_FOR_MS);
+        return send(shard, new ShardAsk.Move(order), Retry.LONG);
     }
 
     @Override
-    public Future<MoveStatus> moveStatus(int shard, long groupId, long moveId) {
-        return ask(shard, new ShardAsk.MoveState(groupId, moveId), nowMs());
+    public <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query) {
+        return send(shard, new ShardAsk.Asking(question, query), question.retry());
     }
 
-    @Override
-    public Future<QueueReports> stats(int shard, List<QueueId> queues) {
-        return ask(shard, new ShardAsk.Stats(queues), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<StreamPage> read(int shard, StreamRead read) {
-        return request(shard, new ShardAsk.OfStreams(read));
-    }
-
-    @Override
-    public Future<PeekedMessages> peek(int shard, Peek peek) {
-        return ask(shard, new ShardAsk.Look(peek), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<SubscriptionList> subscriptions(int shard, long groupId, long queueId, String after, int most) {
-        return ask(shard, new ShardAsk.Subscriptions(groupId, queueId, after, most), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<UsagePage> usage(int shard, UsagePage.Query query) {
-        return ask(
-                shard,
-                new ShardAsk.Used(query),
-                nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
-    }
-
-    @Override
-    public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
-        return ask(
-                shard,
-                new ShardAsk.OfConsumerGroups(query),
-                nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
-    }
-
-    @Override
-    public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
-        return ask(
-                shard,
-                new ShardAsk.Overdue(query),
-                nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
-    }
-
-    @Override
-    public Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query) {
-        return ask(shard, new ShardAsk.OfOutboxes(query), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
-        return ask(shard, new ShardAsk.Surveying(query), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
-        return ask(shard, new ShardAsk.Locals(query), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<RoutingPage> policies(int shard, PolicyQuery query) {
-        return ask(shard, new ShardAsk.OfPolicies(query), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<RouteProbe.Result> route(int shard, RouteProbe probe) {
-        return ask(shard, new ShardAsk.OfRoute(probe), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
-        return ask(shard, new ShardAsk.Routings(wanted), nowMs() + REQUEST_TIMEOUT_MS);
-    }
-
-    @Override
-    public Future<ExportPart> export(int shard, ExportAsk step) {
-        return ask(shard, new ShardAsk.Exporting(step), nowMs() + RETRY_FOR_MS);
+    private <T> Future<T> send(int shard, ShardAsk ask, Retry retry) {
+        long forMs = switch (retry) {
+            case NEVER -> 0;
+            case BRIEF -> REQUEST_TIMEOUT_MS;
+            case BRIEF_ON_DISK -> ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS;
+            case LONG -> RETRY_FOR_MS;
+        };
+        return sendUntil(shard, ask, nowMs() + forMs);
     }
 
     private long nowMs() {
@@ -205,7 +118,7 @@ public final class BusRouter implements ShardRouter {
         ports.forEach(BusPort::close);
     }
 
-    private <T> Future<T> ask(int shard, ShardAsk ask, long deadlineMs) {
+    private <T> Future<T> sendUntil(int shard, ShardAsk ask, long deadlineMs) {
         return this.<T>request(shard, ask).recover(failure -> again(shard, ask, deadlineMs, failure));
     }
 
@@ -232,6 +145,6 @@ public final class BusRouter implements ShardRouter {
         if (refused || nowMs() >= deadlineMs) {
             return Future.failedFuture(failure);
         }
-        return vertx.timer(RETRY_PAUSE_MS, TimeUnit.MILLISECONDS).compose(elapsed -> ask(shard, ask, deadlineMs));
+        return vertx.timer(RETRY_PAUSE_MS, TimeUnit.MILLISECONDS).compose(elapsed -> sendUntil(shard, ask, deadlineMs));
     }
 }

@@ -13,7 +13,7 @@ final class LocalCodec<T> implements MessageCodec<T, T> {
         this.wire = wire;
     }
 
-    /** How an object is written for another node; the first byte of what is written is the form's version. */
+    /** How an object is written for another node; a whole message begins with its form's version. */
     interface WireForm<T> {
         void write(Buffer target, T value);
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>So a new component changes the bytes, which nodes of an earlier release must still read; {@code WireTest} pins
  * them. This class uses reflection, and is not for commands and events.
  */
-final class RecordLayout<T> {
+final class RecordLayout<T> implements LocalCodec.WireForm<T> {
     private final Constructor<T> constructor;
     private final List<Field> fields = new ArrayList<>();
 
@@ -51,7 +51,8 @@ final class RecordLayout<T> {
         }
     }
 
-    void write(Buffer target, T value) {
+    @Override
+    public void write(Buffer target, T value) {
         try {
             for (Field field : fields) {
                 field.form.writer.accept(target, field.component.getAccessor().invoke(value));
@@ -59,6 +60,11 @@ final class RecordLayout<T> {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot write a " + constructor.getName(), e);
         }
+    }
+
+    @Override
+    public T read(Buffer source, int position) {
+        return read(new WireCursor(source, position));
     }
 
     T read(WireCursor source) {

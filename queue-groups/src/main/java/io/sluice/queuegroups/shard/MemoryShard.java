@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.bus.CommandBatch;
@@ -150,7 +151,7 @@ final class MemoryShard {
         }
         ShardCommand forget = new ForgetImportCommand(order.moveId()).forGroup(order.tenantId(), order.groupId());
         return node.router()
-                .moveStatus(order.toShard(), order.groupId(), order.moveId())
+                .ask(order.toShard(), ShardQuestion.MOVE_STATUS, new MoveStatus.Query(order.groupId(), order.moveId()))
                 .compose(there -> there.stage() == MoveStatus.Stage.ARRIVING
                         ? node.router().tell(order.toShard(), forget)
                         : Future.<Void>succeededFuture())

@@ -5,6 +5,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.Sharing;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.bus.BusCodecs;
@@ -65,9 +66,11 @@ final class MemoryShardHost {
 
     /** Takes a bus message for the memory shard. */
     void received(Message<Object> message) {
-        if (message.body() instanceof ShardAsk.Used used && current() == null) {
+        if (message.body() instanceof ShardAsk.Asking asking
+                && asking.query() instanceof UsagePage.Query query
+                && current() == null) {
             // Every node asks this regularly, which must not start a memory shard.
-            message.reply(UsagePage.empty(used.query()), BusCodecs.forUsage());
+            message.reply(UsagePage.empty(query), BusCodecs.forAnswer(ShardQuestion.USAGE));
             return;
         }
         MemoryShard serving = started();

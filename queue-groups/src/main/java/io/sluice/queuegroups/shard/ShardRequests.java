@@ -1,37 +1,22 @@
 package io.sluice.queuegroups.shard;
 
 import io.sluice.config.HeapUse;
-import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
-import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.OutboxId;
-import io.sluice.queuegroups.api.Peek;
-import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
-import io.sluice.queuegroups.api.QueueId;
-import io.sluice.queuegroups.api.QueueReports;
-import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
-import io.sluice.queuegroups.api.SubscriptionList;
-import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.bus.ShardAsk;
-import io.sluice.queuegroups.machine.ConsumerGroupQueries;
-import io.sluice.queuegroups.machine.OutboxQueries;
-import io.sluice.queuegroups.machine.RouteProbes;
-import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
-import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
@@ -45,27 +30,14 @@ import io.sluice.queuegroups.shard.read.StreamReads;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the bus messages for one replica of a shard. <em>Confined to:</em> the shard's context. */
 final class ShardRequests {
-    private final DeliveryOptions statsOptions = BusCodecs.forStats();
-    private final DeliveryOptions statusOptions = BusCodecs.forMoveStatus();
-    private final DeliveryOptions progressOptions = BusCodecs.forMoveProgress();
-    private final DeliveryOptions peekedOptions = BusCodecs.forPeeked();
-    private final DeliveryOptions subscriptionsOptions = BusCodecs.forSubscriptions();
-    private final DeliveryOptions pageOptions = BusCodecs.forStreamPage();
-    private final StreamReads reads;
-    private final PeekReader peeks;
+    private final ShardAnswers answers;
     private final ShardReplica replica;
     private final NodeParts node;
     private final ShardLeader leader;
@@ -87,8 +59,6 @@ final class ShardRequests {
         this.leader = leader;
         this.internalAnswers = internalAnswers;
         StoredMessageReader messages = replica.messages(node);
-        this.reads = new StreamReads(new ReplicaReadHost(context, replica, node, leader), messages);
-        this.peeks = new PeekReader(messages);
         QueueGroupsEnvironment env = node.env();
         GroupMover.Here here = new GroupMover.Here(
                 replica.shard(),
@@ -106,6 +76,8 @@ final class ShardRequests {
                 env.tenants(),
                 figures::stateBytes,
                 env.groups().moveBytesPerSecond());
+        StreamReads reads = new StreamReads(new ReplicaReadHost(context, replica, node, leader), messages);
+        this.answers = new ShardAnswers(replica, node, leader, reads, new PeekReader(messages), exports);
     }
 
     /** The shard stops, and its timers with it. Safe for any thread. */
@@ -123,57 +95,15 @@ final class ShardRequests {
             message.reply(node.env().allowedVersion().getAsInt());
         } else if (!leader.leads()) {
             message.fail(ErrorCode.UNAVAILABLE.wire(), "shard " + replica.shard() + " does not lead here");
-        } else if (body instanceof ShardAsk.OfStreams streams) {
-            reads.answer(streams.read())
-                    .onComplete(page -> message.reply(page, pageOptions), failure -> fail(message, failure));
+        } else if (body instanceof ShardAsk.Asking asking) {
+            answers.answer(asking, message);
         } else if (body instanceof ShardAsk.Define define) {
             define(define.command(), message);
-        } else {
-            question(body, message);
-        }
-    }
-
-    private void question(Object body, Message<Object> message) {
-        if (body instanceof ShardAsk.Stats stats) {
-            stats(stats, message);
-        } else if (body instanceof ShardAsk.Subscriptions list) {
-            subscriptions(list, message);
-        } else if (body instanceof ShardAsk.Surveying surveying) {
-            survey(surveying.query(), message);
-        } else if (body instanceof ShardAsk.OfOutboxes outboxes) {
-            answer(message, BusCodecs.forOutboxes(), machine -> OutboxQueries.answer(machine, outboxes.query()));
-        } else if (body instanceof ShardAsk.Locals locals) {
-            answer(message, BusCodecs.forLocals(), machine -> machine.locals(locals.query()));
-        } else if (body instanceof ShardAsk.OfConsumerGroups groups) {
-            answer(
-                    message,
-                    BusCodecs.forConsumerGroups(),
-                    machine -> ConsumerGroupQueries.answer(machine, groups.query()));
-        } else if (body instanceof ShardAsk.Overdue overdue) {
-            expiry(overdue.query(), message);
-        } else if (body instanceof ShardAsk.Used used) {
-            usage(used.query(), message);
-        } else if (body instanceof ShardAsk.Look look) {
-            peek(look.peek(), message);
-        } else if (body instanceof ShardAsk.OfRoute route) {
-            answer(message, BusCodecs.forRoute(), machine -> RouteProbes.answer(machine, route.probe()));
-        } else if (body instanceof ShardAsk.Routings routings) {
-            answer(message, BusCodecs.forRouting(), machine -> machine.routing(routings.wanted()));
-        } else if (body instanceof ShardAsk.OfPolicies policies) {
-            answer(message, BusCodecs.forRouting(), machine -> machine.policies(policies.query()));
-        } else if (body instanceof ShardAsk.Exporting exporting) {
-            exports.answer(exporting.step())
-                    .onSuccess(part -> message.reply(part, BusCodecs.forExport()))
-                    .onFailure(failure -> fail(message, failure));
         } else if (body instanceof ShardAsk.Move move) {
-            move(move.order(), message);
-        } else if (body instanceof ShardAsk.MoveState state) {
-            moveState(state, message);
+            mover.move(move.order())
+                    .onSuccess(progress -> message.reply(progress, BusCodecs.forMoveProgress()))
+                    .onFailure(failure -> fail(message, failure));
         }
-    }
-
-    private void answer(Message<Object> message, DeliveryOptions codec, Function<ShardMachine, Object> question) {
-        ask(question).onSuccess(found -> message.reply(found, codec)).onFailure(failure -> fail(message, failure));
     }
 
     private void define(ShardCommand command, Message<Object> message) {
@@ -252,7 +182,7 @@ final class ShardRequests {
                         ForwardCommand.read(new PayloadReader(command)).queueId());
     }
 
-    private static void fail(Message<Object> message, Throwable failure) {
+    static void fail(Message<Object> message, Throwable failure) {
         int code = failure instanceof ReplyException refused ? refused.failureCode() : ErrorCode.UNAVAILABLE.wire();
         message.fail(code, failure.getMessage());
     }
@@ -289,98 +219,7 @@ final class ShardRequests {
         }
     }
 
-    private static ReplyException refusal(ErrorCode code, String message) {
+    static ReplyException refusal(ErrorCode code, String message) {
         return new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code.wire(), message);
-    }
-
-    private void move(MoveOrder order, Message<Object> message) {
-        mover.move(order)
-                .onSuccess(progress -> message.reply(progress, progressOptions))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    private void moveState(ShardAsk.MoveState ask, Message<Object> message) {
-        leader.ask(machine -> machine.moveStatus(ask.groupId(), ask.moveId()))
-                .onSuccess(status -> message.reply(status, statusOptions))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    /** Each memory shard counts from 0, so its term is part of the source. */
-    private void usage(UsagePage.Query query, Message<Object> message) {
-        long term =
-                ShardNumbers.isMemoryShard(replica.shard()) ? replica.machine().term() : 0;
-        long source = term * ShardNumbers.COUNT + replica.shard() + 1;
-        ask(machine -> machine.usagePage(source, query))
-                .onSuccess(page -> message.reply(page, BusCodecs.forUsage()))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    private void survey(QueueSurvey.Query query, Message<Object> message) {
-        ask(machine -> machine.survey(query, machine.timeMs() + idleMs(machine)))
-                .onSuccess(page -> message.reply(page, BusCodecs.forSurvey()))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    private void expiry(ExpiryPage.Query query, Message<Object> message) {
-        ask(machine -> machine.expiry(query, machine.timeMs() + idleMs(machine)))
-                .onSuccess(page -> message.reply(page, BusCodecs.forExpiry()))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    private void stats(ShardAsk.Stats ask, Message<Object> message) {
-        ask(machine -> report(machine, ask.queues()))
-                .onSuccess(reports -> message.reply(reports, statsOptions))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    private void subscriptions(ShardAsk.Subscriptions ask, Message<Object> message) {
-        ask(machine -> machine.subscriptions(ask.groupId(), ask.queueId(), ask.after(), ask.most()).stream()
-                        .map(stats -> stats.after(idleMs(machine)))
-                        .toList())
-                .onSuccess(found -> message.reply(new SubscriptionList(found), subscriptionsOptions))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    private void peek(Peek peek, Message<Object> message) {
-        ask(machine -> Optional.ofNullable(machine.peek(peek)))
-                .onSuccess(stored -> stored.ifPresentOrElse(
-                        found -> peek(peek, found, message),
-                        () -> message.fail(ErrorCode.NOT_FOUND.wire(), "no such queue")))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    private void peek(Peek peek, List<StoredMessage> stored, Message<Object> message) {
-        peeks.read(peek, stored)
-                .onSuccess(peeked -> message.reply(peeked, peekedOptions))
-                .onFailure(failure -> fail(message, failure));
-    }
-
-    /** What a tenant or the operator wants to know, looked up between two entries on another thread. */
-    private <T> Future<T> ask(Function<ShardMachine, T> question) {
-        return node.threads()
-                .questions()
-                .executeBlocking(() -> replica.machine().read(question), false);
-    }
-
-    /** The machine's time is that of its last entry, and ages count up to now. */
-    private long idleMs(ShardMachine machine) {
-        return Math.max(0, replica.clock().getAsLong() - machine.timeMs());
-    }
-
-    private QueueReports report(ShardMachine now, List<QueueId> queues) {
-        Map<Long, QueueReports.Report> reports = new HashMap<>();
-        for (QueueId queue : queues) {
-            QueueDetails details = now.details(queue.groupId(), queue.queueId());
-            if (details != null) {
-                reports.put(
-                        queue.queueId(),
-                        new QueueReports.Report(
-                                details.after(idleMs(now)),
-                                node.figures().traffic().in(queue.queueId(), details.stats()),
-                                node.figures().traffic().out(queue.queueId(), details.stats()),
-                                now.quarantinedIndex(queue.groupId()) > 0));
-            }
-        }
-        return new QueueReports(reports);
     }
 }

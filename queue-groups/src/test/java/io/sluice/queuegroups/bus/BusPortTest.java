@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.Sharing;
 import io.sluice.queuegroups.api.command.TickCommand;
 import io.vertx.core.Vertx;
@@ -145,7 +147,8 @@ class BusPortTest {
         vertx.eventBus().consumer("dead", unanswered -> leader.set("elected"));
         BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, nowMs::get, contention);
         BusRouter router = new BusRouter(vertx, new NodeIdentity("n1", 1, 7), around, shard -> leader.get());
-        assertThatThrownBy(() -> router.moveStatus(1, 2, 3).await(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> router.ask(1, ShardQuestion.MOVE_STATUS, new MoveStatus.Query(2, 3))
+                        .await(10, TimeUnit.SECONDS))
                 .hasMessage("shard 1 lost its leader");
     }
 

@@ -8,6 +8,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.Sharing;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -34,13 +35,13 @@ class PresenceWireTest {
 
     @Test
     void aQueryKeepsItsBytes() {
-        roundTrip(new AskWire(), new ShardAsk.Locals(new LocalsPage.Query(1, true, "ü", 2, 3)));
+        roundTrip(new AskWire(), new ShardAsk.Asking(ShardQuestion.LOCALS, new LocalsPage.Query(1, true, "ü", 2, 3)));
     }
 
     @Test
     void aPageKeepsItsBytes() {
         roundTrip(
-                RecordWire.LOCALS,
+                WireTest.registered("sluice.locals"),
                 new LocalsPage(
                         1,
                         List.of(new LocalsPage.PresenceRow(2, "a", "b", true, 3, 4, 5, 6, false)),

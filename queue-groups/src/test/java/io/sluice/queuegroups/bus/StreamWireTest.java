@@ -3,6 +3,7 @@ package io.sluice.queuegroups.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.Golden;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.StreamPage;
 import io.sluice.queuegroups.api.StreamRead;
 import io.vertx.core.buffer.Buffer;
@@ -16,14 +17,15 @@ class StreamWireTest {
         StreamRead.Cursor cursor = new StreamRead.Cursor(6, 7, 8, 9, 10, 11);
         roundTrip(
                 new AskWire(),
-                new ShardAsk.OfStreams(new StreamRead(StreamRead.Kind.SEARCH, 1, 2, 3, 4, 5, List.of(cursor))));
+                new ShardAsk.Asking(
+                        ShardQuestion.STREAMS, new StreamRead(StreamRead.Kind.SEARCH, 1, 2, 3, 4, 5, List.of(cursor))));
     }
 
     @Test
     void aPageKeepsItsBytes() {
         StreamPage.Piece piece = new StreamPage.Piece(8, 9, 10, ByteBuffer.wrap(new byte[] {11}));
         roundTrip(
-                RecordWire.STREAM_PAGE,
+                WireTest.registered("sluice.stream-page"),
                 new StreamPage(
                         List.of(new StreamPage.Part(1, 2, 3, 4, new StreamPage.Unread(5, 6, 7), List.of(piece)))));
     }

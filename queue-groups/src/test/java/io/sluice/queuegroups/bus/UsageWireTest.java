@@ -3,6 +3,7 @@ package io.sluice.queuegroups.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.Golden;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -13,8 +14,8 @@ class UsageWireTest {
     void aQueryAndItsPageKeepTheirBytes() {
         UsagePage.Query query = new UsagePage.Query(1, true, 2, 3, 4, 5);
         UsagePage.Row row = new UsagePage.Row(2, 3, 4, "a/g/q", new UsagePage.Counts(5, 6, 7, 8, 9), 10);
-        roundTrip(new AskWire(), new ShardAsk.Used(query));
-        roundTrip(RecordWire.USAGE, new UsagePage(1, List.of(row), true, query));
+        roundTrip(new AskWire(), new ShardAsk.Asking(ShardQuestion.USAGE, query));
+        roundTrip(WireTest.registered("sluice.usage-page"), new UsagePage(1, List.of(row), true, query));
     }
 
     private static <T> void roundTrip(LocalCodec.WireForm<T> form, T value) {

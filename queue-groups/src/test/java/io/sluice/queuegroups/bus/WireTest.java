@@ -14,6 +14,8 @@ import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
@@ -34,6 +36,7 @@ import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.Sharing;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -44,8 +47,10 @@ import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class WireTest {
@@ -79,7 +84,7 @@ class WireTest {
                         new InspectedMessage(1, 2, 3, 4, 5, 6, DEAD_LETTER, content),
                         new InspectedMessage(7, 8, 9, 10, 11, 12, null, content)),
                 13);
-        assertThat(roundTrip("PeekedWire", RecordWire.PEEKED, peeked)).isEqualTo(peeked);
+        assertThat(roundTrip("PeekedWire", registered("sluice.peeked"), peeked)).isEqualTo(peeked);
     }
 
     @Test
@@ -126,74 +131,82 @@ class WireTest {
 
     @Test
     void consumerGroupsArriveAsTheyWereSent() {
-        ShardAsk sent = new ShardAsk.OfConsumerGroups(new ConsumerGroupPage.Query(1, "é", ":a", 2, true));
+        ShardAsk sent =
+                new ShardAsk.Asking(ShardQuestion.CONSUMER_GROUPS, new ConsumerGroupPage.Query(1, "é", ":a", 2, true));
         var commit = new ConsumerGroupPage.Commit("q", 1, -2, 3, 4);
         var page = new ConsumerGroupPage(List.of(new ConsumerGroupPage.Row("é", "consumer", 2, List.of(commit))), ":é");
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
-        assertThat(roundTrip(RecordWire.CONSUMER_GROUPS, page)).isEqualTo(page);
+        assertThat(roundTrip(registered("sluice.consumer-groups"), page)).isEqualTo(page);
     }
 
     @Test
     void aRouteProbeAndItsResultArriveAsTheyWereSent() {
-        ShardAsk sent = new ShardAsk.OfRoute(new RouteProbe(1, "é", ByteBuffer.wrap(new byte[] {1, 2})));
+        ShardAsk sent =
+                new ShardAsk.Asking(ShardQuestion.ROUTE, new RouteProbe(1, "é", ByteBuffer.wrap(new byte[] {1, 2})));
         RouteProbe.Result result = new RouteProbe.Result(List.of("a@b"), List.of("later"), "", 3);
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
-        assertThat(roundTrip(RecordWire.ROUTE, result)).isEqualTo(result);
+        assertThat(roundTrip(registered("sluice.route"), result)).isEqualTo(result);
     }
 
     @Test
     void aSurveyArrivesAsItWasSent() {
         ByteBuffer bytes = ByteBuffer.wrap(new byte[] {1, 2});
-        ShardAsk sent = new ShardAsk.Surveying(
+        ShardAsk sent = new ShardAsk.Asking(
+                ShardQuestion.SURVEY,
                 new QueueSurvey.Query(1, 2, List.of(new QueueSurvey.Proposed(3, true, bytes)), bytes, 4));
         QueueSurvey.Excess excess = new QueueSurvey.Excess(6, 7, 8, true, 9, false);
         QueueSurvey page =
                 new QueueSurvey(List.of(new QueueSurvey.Surveyed(1, "q", bytes, 2, 3, 1, 4, 5, excess)), 1, 2, 3, true);
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
-        assertThat(roundTrip(RecordWire.SURVEY, page)).isEqualTo(page);
+        assertThat(roundTrip(registered("sluice.survey"), page)).isEqualTo(page);
     }
 
     @Test
     void whatWaitsInOutboxesArrivesAsItWasSent() {
         List<QueueSurvey.Arriving> arrivals = List.of(new QueueSurvey.Arriving(3, 4, 5, 6));
         for (ShardAsk sent : List.of(
-                new ShardAsk.OfOutboxes(new OutboxLoads.Query(1, List.of(2L, 3L))),
-                new ShardAsk.Surveying(new QueueSurvey.Query(
-                        1, 2, List.of(), ByteBuffer.allocate(0), 0, arrivals, QueueSurvey.Subject.QUEUES)))) {
+                new ShardAsk.Asking(ShardQuestion.OUTBOXES, new OutboxLoads.Query(1, List.of(2L, 3L))),
+                new ShardAsk.Asking(
+                        ShardQuestion.SURVEY,
+                        new QueueSurvey.Query(
+                                1, 2, List.of(), ByteBuffer.allocate(0), 0, arrivals, QueueSurvey.Subject.QUEUES)))) {
             assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
         }
         OutboxLoads loads = new OutboxLoads(List.of(new OutboxLoads.Load(1, 2, true, 3, 4)));
-        assertThat(roundTrip(RecordWire.OUTBOXES, loads)).isEqualTo(loads);
+        assertThat(roundTrip(registered("sluice.outboxes"), loads)).isEqualTo(loads);
     }
 
     @Test
     void aSurveyOfUnroutedMessagesArrivesAsItWasSent() {
-        ShardAsk sent = new ShardAsk.Surveying(new QueueSurvey.Query(
-                1, 2, List.of(), ByteBuffer.allocate(0), 3, List.of(), QueueSurvey.Subject.AT_RISK));
+        ShardAsk sent = new ShardAsk.Asking(
+                ShardQuestion.SURVEY,
+                new QueueSurvey.Query(
+                        1, 2, List.of(), ByteBuffer.allocate(0), 3, List.of(), QueueSurvey.Subject.AT_RISK));
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
     }
 
     @Test
     void aRequestForPoliciesArrivesAsItWasSent() {
-        ShardAsk sent = new ShardAsk.OfPolicies(new PolicyQuery(1, 2, 3, List.of(4L)));
+        ShardAsk sent = new ShardAsk.Asking(ShardQuestion.POLICIES, new PolicyQuery(1, 2, 3, List.of(4L)));
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
     }
 
     @Test
     void aRequestForBindingsArrivesAsItWasSent() {
-        ShardAsk sent = new ShardAsk.Routings(new RoutingPage.Wanted(1, true, 2, 3));
+        ShardAsk sent = new ShardAsk.Asking(ShardQuestion.ROUTING, new RoutingPage.Wanted(1, true, 2, 3));
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
     }
 
     @Test
     void bindingsArriveAsTheyWereSent() {
         RoutingPage sent = RoutingPage.of(Map.of(1L, new RoutingChange.Bind(BindingSpec.of("x", "q", "k"))));
-        assertThat(roundTrip("RoutingWire", RecordWire.ROUTING, sent)).isEqualTo(sent);
+        assertThat(roundTrip("RoutingWire", registered("sluice.routing"), sent)).isEqualTo(sent);
     }
 
     @Test
     void requestsAndFiguresArriveAsTheyWereSent() {
-        ShardAsk stats = new ShardAsk.Stats(List.of(new QueueId(1, 2), new QueueId(1, 3)));
+        ShardAsk stats = new ShardAsk.Asking(
+                ShardQuestion.STATS, new QueueReports.Query(List.of(new QueueId(1, 2), new QueueId(1, 3))));
         assertThat(roundTrip(new AskWire(), stats)).isEqualTo(stats);
         assertThat(roundTrip(new AskWire(), new ShardAsk.Versions())).isEqualTo(new ShardAsk.Versions());
         ShardAsk.Define define = new ShardAsk.Define(new DeleteQueueCommand(3, 4).forGroup(1, 2));
@@ -235,6 +248,49 @@ class WireTest {
         assertThat(new QueueReportsWire().read(bytes, 0)).isEqualTo(both);
     }
 
+    /** A node of another release looks a codec up by its name. */
+    @Test
+    void codecsKeepTheirNames() {
+        String names = "commands events ask report stats survey outboxes move-status move-progress peeked stream-page"
+                + " route routing locals consumer-groups usage-page expiry-page export subscriptions";
+        assertThat(BusCodecs.forms().keySet())
+                .containsAll(Stream.of(names.split(" "))
+                        .map(name -> "sluice." + name)
+                        .toList());
+    }
+
+    @Test
+    void questionsShareTheNameOfAnAnswerOnlyWithItsRecord() {
+        assertThat(ShardQuestion.all().stream()
+                        .map(each -> Map.entry(each.answerName(), each.answer()))
+                        .distinct())
+                .extracting(Map.Entry::getKey)
+                .doesNotHaveDuplicates();
+    }
+
+    /** The samples of the releases lack these. */
+    @Test
+    void furtherQueriesKeepTheBytesOfFormat4() {
+        String one = "0000000000000001";
+        String two = "0000000000000002";
+        String peek = "0106" + one + two + one + two + "0000000503";
+        Map<ShardAsk, String> samples = Map.of(
+                new ShardAsk.Asking(ShardQuestion.EXPIRY, new ExpiryPage.Query(1, 2)),
+                "011601" + one + two,
+                new ShardAsk.Asking(ShardQuestion.EXPORT, new ExportAsk(ExportAsk.Step.CAPTURE, 1, 2, List.of(), 1)),
+                "01150101" + one + two + "00000000" + one,
+                new ShardAsk.Asking(ShardQuestion.PEEK, new Peek(1, 2, 1, Peek.Part.LANES, 2, 5, false)),
+                peek + "00",
+                new ShardAsk.Asking(ShardQuestion.PEEK, new Peek(1, 2, 1, Peek.Part.LANES, 2, 5, true, true)),
+                peek + "02");
+        samples.forEach((ask, hex) -> {
+            Buffer bytes = Buffer.buffer();
+            new AskWire().write(bytes, ask);
+            assertThat(bytes.getBytes()).isEqualTo(HexFormat.of().parseHex(hex));
+            assertThat(new AskWire().read(bytes, 0)).isEqualTo(ask);
+        });
+    }
+
     @Test
     void anOrderOnTheWireMustNameEveryComponent() {
         assertThatThrownBy(() -> new RecordLayout<>(QueueId.class, "queueId", "queueId"))
@@ -243,10 +299,10 @@ class WireTest {
 
     @Test
     void questionsAboutOneQueueArriveAsTheyWereSent() {
-        ShardAsk look = new ShardAsk.Look(new Peek(1, 2, 3, Peek.Part.UNACKED, 4, 5, true));
+        ShardAsk look = new ShardAsk.Asking(ShardQuestion.PEEK, new Peek(1, 2, 3, Peek.Part.UNACKED, 4, 5, true));
         assertThat(roundTrip(new AskWire(), look)).isEqualTo(look);
-        ShardAsk list = new ShardAsk.Subscriptions(1, 2, "south", 3);
-        ShardAsk wide = new ShardAsk.Subscriptions(1, 2, "süd", 3);
+        ShardAsk list = new ShardAsk.Asking(ShardQuestion.SUBSCRIPTIONS, new SubscriptionList.Query(1, 2, "south", 3));
+        ShardAsk wide = new ShardAsk.Asking(ShardQuestion.SUBSCRIPTIONS, new SubscriptionList.Query(1, 2, "süd", 3));
         Buffer bytes = Buffer.buffer();
         new AskWire().write(bytes, wide);
         assertThat(new AskWire().read(bytes, 0)).isEqualTo(wide);
@@ -278,12 +334,13 @@ class WireTest {
     void movesArriveAsTheyWereSent() {
         ShardAsk move = new ShardAsk.Move(new MoveOrder(1, 2, 3, 4));
         assertThat(roundTrip(new AskWire(), move)).isEqualTo(move);
-        ShardAsk state = new ShardAsk.MoveState(1, 2);
+        ShardAsk state = new ShardAsk.Asking(ShardQuestion.MOVE_STATUS, new MoveStatus.Query(1, 2));
         assertThat(roundTrip(new AskWire(), state)).isEqualTo(state);
         MoveStatus status = new MoveStatus(MoveStatus.Stage.ARRIVING, 5, 6);
-        assertThat(roundTrip("MoveStatusWire", RecordWire.MOVE_STATUS, status)).isEqualTo(status);
+        assertThat(roundTrip("MoveStatusWire", registered("sluice.move-status"), status))
+                .isEqualTo(status);
         MoveProgress progress = new MoveProgress(MoveProgress.State.CALLED_OFF, "größer");
-        assertThat(roundTrip("MoveProgressWire", RecordWire.MOVE_PROGRESS, progress))
+        assertThat(roundTrip("MoveProgressWire", registered("sluice.move-progress"), progress))
                 .isEqualTo(progress);
     }
 
@@ -291,7 +348,8 @@ class WireTest {
     void reportsArriveAsTheyWereSent() {
         LoopReport report = new LoopReport(
                 ORIGIN, List.of(new ConsumerAsk(1, 2, 3, 4, ConsumerAsk.NO_TAG), new ConsumerAsk(5, 6, 7, 8, 9)));
-        assertThat(roundTrip("LoopReportWire", RecordWire.LOOP_REPORT, report)).isEqualTo(report);
+        assertThat(roundTrip("LoopReportWire", registered("sluice.report"), report))
+                .isEqualTo(report);
     }
 
     @Test
@@ -304,9 +362,9 @@ class WireTest {
                 new AskWire(),
                 new StatsWire(),
                 new QueueReportsWire(),
-                RecordWire.LOOP_REPORT,
-                RecordWire.MOVE_STATUS,
-                RecordWire.MOVE_PROGRESS)) {
+                registered("sluice.report"),
+                registered("sluice.move-status"),
+                registered("sluice.move-progress"))) {
             assertThatThrownBy(() -> form.read(bytes, 0))
                     .as(form.getClass().getSimpleName())
                     .isInstanceOf(IllegalArgumentException.class)
@@ -360,6 +418,12 @@ class WireTest {
         }
         List<PublishCommand.Section> sections = List.of(new PublishCommand.Section(6, count, count * 14, 0));
         return new PublishCommand(1, firstSequence, false, sections, messages.flip()).from(3, 5, 0, sender);
+    }
+
+    /** The form that the bus uses under this name. */
+    @SuppressWarnings("unchecked")
+    static LocalCodec.WireForm<Object> registered(String name) {
+        return (LocalCodec.WireForm<Object>) BusCodecs.forms().get(name);
     }
 
     private static <T> T roundTrip(LocalCodec.WireForm<T> form, T value) {

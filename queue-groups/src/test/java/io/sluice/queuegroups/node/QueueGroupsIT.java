@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.bus.ShardAsk;
@@ -70,8 +71,8 @@ class QueueGroupsIT {
             node.define(0);
             publish(node.client(0), 0, 30, 30);
 
-            UsagePage page =
-                    TestNode.await(node.groups.router().usage(0, UsagePage.Query.counts(0, 0, Long.MAX_VALUE)));
+            UsagePage page = TestNode.await(
+                    node.groups.router().ask(0, ShardQuestion.USAGE, UsagePage.Query.counts(0, 0, Long.MAX_VALUE)));
             assertThat(page.rows()).extracting(row -> row.counts().published()).containsExactly(30L);
         }
     }

@@ -15,7 +15,9 @@ import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.UsageListener;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -95,7 +97,7 @@ final class TestNode implements AutoCloseable {
 
     QueueStats stats(long offset) throws Exception {
         QueueId queue = new QueueId(GROUP + offset, QUEUE + offset);
-        return await(groups.router().stats(0, List.of(queue)))
+        return await(groups.router().ask(0, ShardQuestion.STATS, new QueueReports.Query(List.of(queue))))
                 .byQueue()
                 .get(queue.queueId())
                 .details()

@@ -7,6 +7,7 @@ import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ConsumerGroupPage.Commit;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
@@ -48,7 +49,10 @@ public record ConsumerLags(ControlState state, DataShards shards) {
         if (!state.has(FormatFeature.KAFKA)) {
             return Future.succeededFuture(new Page(List.of(), "", 0));
         }
-        return shards.consumerGroups(home.shard(), new ConsumerGroupPage.Query(home.id(), onlyId, after, most, true))
+        return shards.ask(
+                        home.shard(),
+                        ShardQuestion.CONSUMER_GROUPS,
+                        new ConsumerGroupPage.Query(home.id(), onlyId, after, most, true))
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .compose(stored -> withEnds(new Streams(tenant, home), stored));
     }

@@ -5,6 +5,7 @@ import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.QueueSurvey.Arriving;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -56,7 +57,7 @@ record Arrivals(Map<Long, Arriving> byQueue) {
         List<Future<OutboxLoads>> answers = new ArrayList<>();
         for (int shard : all) {
             GroupRecord group = used.get(shard);
-            Future<OutboxLoads> answer = shards.outboxes(shard, query);
+            Future<OutboxLoads> answer = shards.ask(shard, ShardQuestion.OUTBOXES, query);
             answers.add(
                     group == null
                             ? answer.timeout(OTHER_SHARD_WAIT_MS, TimeUnit.MILLISECONDS)

@@ -8,6 +8,7 @@ import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.admission.OpenOperations;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -253,8 +254,10 @@ public final class ClientQueues implements QueueAdmin {
 
     private Future<ConsumerGroupList> consumerGroupsAfter(
             GroupView home, String after, List<ConsumerGroupList.Row> rows) {
-        return shards.consumerGroups(
-                        home.shard(), new ConsumerGroupPage.Query(home.groupId(), "", after, Integer.MAX_VALUE, false))
+        return shards.ask(
+                        home.shard(),
+                        ShardQuestion.CONSUMER_GROUPS,
+                        new ConsumerGroupPage.Query(home.groupId(), "", after, Integer.MAX_VALUE, false))
                 .compose(page -> {
                     page.rows()
                             .forEach(row -> rows.add(

@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
@@ -94,15 +95,17 @@ public final class ContentCounter {
 
     private Future<TenantContents> addLocals(TenantContents before, GroupRecord group, String after) {
         LocalsPage.Query query = new LocalsPage.Query(group.id(), false, after, 0, QUEUES_A_QUESTION);
-        return shards.locals(group.shard(), query).map(LocalsPage::queues).compose(rows -> {
-            TenantContents sum = before;
-            for (LocalsPage.LocalQueueRow row : rows) {
-                sum = sum.plus(row.waiting() + row.unacked(), row.bytes());
-            }
-            return rows.size() < QUEUES_A_QUESTION
-                    ? Future.succeededFuture(sum)
-                    : addLocals(sum, group, rows.get(rows.size() - 1).name());
-        });
+        return shards.ask(group.shard(), ShardQuestion.LOCALS, query)
+                .map(LocalsPage::queues)
+                .compose(rows -> {
+                    TenantContents sum = before;
+                    for (LocalsPage.LocalQueueRow row : rows) {
+                        sum = sum.plus(row.waiting() + row.unacked(), row.bytes());
+                    }
+                    return rows.size() < QUEUES_A_QUESTION
+                            ? Future.succeededFuture(sum)
+                            : addLocals(sum, group, rows.get(rows.size() - 1).name());
+                });
     }
 
     static long messages(QueueDetails queue) {

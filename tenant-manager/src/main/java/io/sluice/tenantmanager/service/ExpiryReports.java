@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -59,7 +60,8 @@ public final class ExpiryReports {
     }
 
     private Future<Void> collect(Scope scope, long afterQueueId, Collection<ExpiryPage.Row> rows) {
-        return shards.expiry(scope.group.shard(), new ExpiryPage.Query(scope.group.id(), afterQueueId))
+        return shards.ask(
+                        scope.group.shard(), ShardQuestion.EXPIRY, new ExpiryPage.Query(scope.group.id(), afterQueueId))
                 .compose(page -> {
                     page.rows().stream()
                             .filter(row -> scope.queueId == 0 || row.queueId() == scope.queueId)

@@ -8,6 +8,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.RoutingPage;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -108,7 +109,11 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
     private static Future<List<PolicySpec>> pages(
             DataShards shards, GroupRecord group, long afterId, List<PolicySpec> found) {
         return PartitionCalls.inTime(
-                        group, shards.policies(group.shard(), new PolicyQuery(group.id(), afterId, AT_ONCE, List.of())))
+                        group,
+                        shards.ask(
+                                group.shard(),
+                                ShardQuestion.POLICIES,
+                                new PolicyQuery(group.id(), afterId, AT_ONCE, List.of())))
                 .map(RoutingPage::items)
                 .compose(items -> {
                     items.forEach(item -> found.add(((RoutingChange.PutPolicy) item.decoded()).policy()));

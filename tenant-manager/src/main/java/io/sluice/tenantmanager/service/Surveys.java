@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -90,7 +91,10 @@ public record Surveys(ControlState state, DataShards shards) {
         if (!state.has(FormatFeature.KAFKA) || presenceId < 1) {
             return Future.succeededFuture(false);
         }
-        return inTime(shards.locals(group.shard(), new LocalsPage.Query(group.id(), true, "", presenceId - 1, 1)))
+        return inTime(shards.ask(
+                        group.shard(),
+                        ShardQuestion.LOCALS,
+                        new LocalsPage.Query(group.id(), true, "", presenceId - 1, 1)))
                 .map(page -> page.presences().stream()
                         .anyMatch(
                                 row -> row.id() == presenceId && row.keyName().equals(ConsumerGroupEntries.KEY_NAME)));
@@ -121,7 +125,7 @@ public record Surveys(ControlState state, DataShards shards) {
                 queueIds.stream().map(QueueSurvey.Proposed::unchanged).toList();
         var query =
                 new QueueSurvey.Query(group.id(), 0, queues, ByteBuffer.wrap(change), presenceId, List.of(), subject);
-        return inTime(shards.survey(group.shard(), query)).map(QueueSurvey::messages);
+        return inTime(shards.ask(group.shard(), ShardQuestion.SURVEY, query)).map(QueueSurvey::messages);
     }
 
     private Future<QueueSurvey> pages(
@@ -129,8 +133,9 @@ public record Surveys(ControlState state, DataShards shards) {
         return arrivals(group)
                 .map(Arrivals::all)
                 .compose(arriving -> Future.future(done -> nextPage(
-                        afterId -> shards.survey(
+                        afterId -> shards.ask(
                                 group.shard(),
+                                ShardQuestion.SURVEY,
                                 new QueueSurvey.Query(
                                         group.id(),
                                         afterId,
@@ -220,8 +225,10 @@ public record Surveys(ControlState state, DataShards shards) {
         if (!state.has(FormatFeature.LOCAL_QUEUES)) {
             return Future.succeededFuture(QueueSurvey.EMPTY);
         }
-        return inTime(shards.locals(
-                        group.shard(), new LocalsPage.Query(group.id(), false, after, 0, QUEUES_A_QUESTION)))
+        return inTime(shards.ask(
+                        group.shard(),
+                        ShardQuestion.LOCALS,
+                        new LocalsPage.Query(group.id(), false, after, 0, QUEUES_A_QUESTION)))
                 .map(LocalsPage::queues)
                 .compose(rows -> {
                     QueueSurvey page = new QueueSurvey(

@@ -2,28 +2,20 @@ package io.sluice.tenantmanager.spi;
 
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.RoutingChange;
-import io.sluice.queuegroups.api.ConsumerGroupPage;
-import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.ExportAsk;
-import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.ForeignImage;
-import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
-import io.sluice.queuegroups.api.OutboxLoads;
-import io.sluice.queuegroups.api.Peek;
-import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueReports.Report;
-import io.sluice.queuegroups.api.QueueSurvey;
-import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.TenantCounts;
-import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -80,8 +72,13 @@ public interface DataShards {
     /** The move was called off: what arrived is released. */
     Future<Void> forgetImport(int shard, long tenantId, long groupId, long moveId);
 
+    /** Asks a shard's leader. Nothing is logged. */
+    <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query);
+
     /** Figures of some queues of a shard, by queue id; those that it does not know are missing. */
-    Future<Map<Long, Report>> stats(int shard, List<QueueId> queues);
+    default Future<Map<Long, Report>> stats(int shard, List<QueueId> queues) {
+        return ask(shard, ShardQuestion.STATS, new QueueReports.Query(queues)).map(QueueReports::byQueue);
+    }
 
     /** Figures of one queue; fails where its shard does not know it. */
     default Future<Report> stats(int shard, long groupId, long queueId) {
@@ -94,7 +91,11 @@ public interface DataShards {
      *
      * @param after name of the last one that was seen, empty to begin
      */
-    Future<List<SubscriptionStats>> subscriptions(int shard, long groupId, long queueId, String after, int most);
+    default Future<List<SubscriptionStats>> subscriptions(
+            int shard, long groupId, long queueId, String after, int most) {
+        return ask(shard, ShardQuestion.SUBSCRIPTIONS, new SubscriptionList.Query(groupId, queueId, after, most))
+                .map(SubscriptionList::subscriptions);
+    }
 
     /**
      * Drops what waits for a subscription, or all of it with the subscription. Completes with false if it is unknown.
@@ -105,27 +106,6 @@ public interface DataShards {
     /** Pauses or resumes a subscription. Completes with false if it is unknown. */
     Future<Boolean> pauseSubscription(
             int shard, long tenantId, long groupId, long queueId, String subscription, boolean paused);
-
-    /** Messages of a queue for somebody who only looks: nothing is given out, counted or changed. */
-    Future<PeekedMessages> peek(int shard, Peek peek);
-
-    /** What queues hold, and what a change would drop. Only from format version 4 on. */
-    Future<QueueSurvey> survey(int shard, QueueSurvey.Query query);
-
-    /** What waits in a tenant's outboxes. Only from format version 5 on. */
-    Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query);
-
-    /** Presences or local queues of a group. */
-    Future<LocalsPage> locals(int shard, LocalsPage.Query query);
-
-    /** Kafka's consumer groups in a group. Only from format version 4 on. */
-    Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query);
-
-    /** What is past its time in a group. Only from format version 4 on. */
-    Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query);
-
-    /** Rows for the usage records. Only from format version 3 on. */
-    Future<UsagePage> usage(int shard, UsagePage.Query query);
 
     /**
      * Moves a subscription of a stream.
@@ -143,25 +123,13 @@ public interface DataShards {
     /** Sends a change of exchanges, bindings or policies once. */
     Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command);
 
-    /** Where a message would go. Only from format version 4 on. */
-    Future<RouteProbe.Result> route(int shard, RouteProbe probe);
-
-    /** Exchanges or bindings of a group. */
-    Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted);
-
-    /** Policies of a group. Only from format version 4 on. */
-    Future<RoutingPage> policies(int shard, PolicyQuery query);
-
     /** The policy of each of these queues that has one, by queue id. Only from format version 4 on. */
     default Future<Map<Long, PolicySpec>> policiesOf(int shard, long groupId, List<Long> queueIds) {
-        return policies(shard, new PolicyQuery(groupId, 0, 0, queueIds))
+        return ask(shard, ShardQuestion.POLICIES, new PolicyQuery(groupId, 0, 0, queueIds))
                 .map(page -> page.items().stream()
                         .collect(Collectors.toMap(
                                 RoutingPage.Item::id, item -> ((RoutingChange.PutPolicy) item.decoded()).policy())));
     }
-
-    /** One step of an export. */
-    Future<ExportPart> export(int shard, ExportAsk step);
 
     /** Returns the image for this cluster. Blocks. @throws RuntimeException if it is not valid */
     ForeignImage.Localized localize(ForeignImage image);

@@ -11,6 +11,7 @@ import io.sluice.queuegroups.api.ExportAsk.Step;
 import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.ExportPart.CapturedGroup;
 import io.sluice.queuegroups.api.ExportPart.CapturedQueue;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -188,7 +189,8 @@ final class TenantExport implements AutoCloseable {
     private Future<ExportPart> ask(List<GroupRecord> groups, Step step, long position) {
         List<ExportAsk.GroupRef> ids =
                 groups.stream().map(group -> new ExportAsk.GroupRef(group.id())).toList();
-        return shards.export(groups.get(0).shard(), new ExportAsk(step, exportId, tenantId, ids, position));
+        return shards.ask(
+                groups.get(0).shard(), ShardQuestion.EXPORT, new ExportAsk(step, exportId, tenantId, ids, position));
     }
 
     /** A shard that misses this ends the export after a timeout. */

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.usage;
 
 import io.sluice.config.ShardNumbers;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -33,7 +34,7 @@ record ShardCounts(DataShards shards) {
         UsagePage.Query query = first;
         UsagePage page;
         do {
-            page = UsageUnavailable.unless(shards.usage(shard, query), SILENT);
+            page = UsageUnavailable.unless(shards.ask(shard, ShardQuestion.USAGE, query), SILENT);
             for (UsagePage.Row each : page.rows()) {
                 UsageRow row = UsageRow.of(query.stored() ? UsageRow.SAMPLED : page.source(), each);
                 // The local queues of a group share an id.

@@ -15,8 +15,6 @@ import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.ExportAsk;
-import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.LocalsPage;
@@ -37,6 +35,7 @@ import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -311,7 +310,46 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public Future<PeekedMessages> peek(int shard, Peek peek) {
+    public <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query) {
+        return answer(shard, query).map(question.answer()::cast);
+    }
+
+    private Future<?> answer(int shard, Record query) {
+        if (query instanceof Peek peek) {
+            return peek(peek);
+        } else if (query instanceof UsagePage.Query usage) {
+            return Future.succeededFuture(UsagePage.empty(usage));
+        } else if (query instanceof ConsumerGroupPage.Query) {
+            return unless(shard == failingShard, consumerGroups);
+        } else if (query instanceof ExpiryPage.Query) {
+            return Future.succeededFuture(ExpiryPage.EMPTY);
+        } else if (query instanceof OutboxLoads.Query) {
+            return unless(failing, OutboxLoads.EMPTY);
+        } else if (query instanceof QueueSurvey.Query) {
+            return unless(failing, QueueSurvey.EMPTY);
+        } else if (query instanceof LocalsPage.Query) {
+            return Future.succeededFuture(LocalsPage.EMPTY);
+        } else if (query instanceof PolicyQuery) {
+            return Future.succeededFuture(RoutingPage.of(Map.of(
+                    0L,
+                    new RoutingChange.PutPolicy(PolicySpec.of("short", "^p", "all", 0, Map.of("message-ttl", 5))))));
+        } else if (query instanceof RouteProbe) {
+            return Future.succeededFuture(new RouteProbe.Result(List.of(), List.of(), "", 0));
+        } else if (query instanceof RoutingPage.Wanted wanted) {
+            return Future.succeededFuture(RoutingPage.of(Map.of(
+                    1L,
+                    wanted.ofBindings()
+                            ? new RoutingChange.Bind(BindingSpec.of("events", "paid", "#"))
+                            : new RoutingChange.DeclareExchange(ExchangeSpec.of("events", ExchangeType.TOPIC)))));
+        }
+        throw new UnsupportedOperationException("these shards have no answer to " + query);
+    }
+
+    private static Future<Record> unless(boolean away, Record answer) {
+        return away ? Future.failedFuture("shard has no leader") : Future.succeededFuture(answer);
+    }
+
+    private Future<PeekedMessages> peek(Peek peek) {
         ByteBuf content = Unpooled.buffer();
         MessageWriter.write(stored, content);
         ByteBuffer shown = peek.content() ? content.nioBuffer() : ByteBuffer.allocate(0);
@@ -325,38 +363,6 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public Future<UsagePage> usage(int shard, UsagePage.Query query) {
-        return Future.succeededFuture(UsagePage.empty(query));
-    }
-
-    @Override
-    public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
-        return shard == failingShard
-                ? Future.failedFuture("shard has no leader")
-                : Future.succeededFuture(consumerGroups);
-    }
-
-    @Override
-    public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
-        return Future.succeededFuture(ExpiryPage.EMPTY);
-    }
-
-    @Override
-    public Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query) {
-        return failing ? Future.failedFuture("shard has no leader") : Future.succeededFuture(OutboxLoads.EMPTY);
-    }
-
-    @Override
-    public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
-        return failing ? Future.failedFuture("shard has no leader") : Future.succeededFuture(QueueSurvey.EMPTY);
-    }
-
-    @Override
-    public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
-        return Future.succeededFuture(LocalsPage.EMPTY);
-    }
-
-    @Override
     public Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command) {
         return Future.succeededFuture(Optional.empty());
     }
@@ -364,31 +370,6 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command) {
         return Future.succeededFuture(RoutingDoor.Answer.applied(true));
-    }
-
-    @Override
-    public Future<RoutingPage> policies(int shard, PolicyQuery query) {
-        return Future.succeededFuture(RoutingPage.of(Map.of(
-                0L, new RoutingChange.PutPolicy(PolicySpec.of("short", "^p", "all", 0, Map.of("message-ttl", 5))))));
-    }
-
-    @Override
-    public Future<RouteProbe.Result> route(int shard, RouteProbe probe) {
-        return Future.succeededFuture(new RouteProbe.Result(List.of(), List.of(), "", 0));
-    }
-
-    @Override
-    public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
-        return Future.succeededFuture(RoutingPage.of(Map.of(
-                1L,
-                wanted.ofBindings()
-                        ? new RoutingChange.Bind(BindingSpec.of("events", "paid", "#"))
-                        : new RoutingChange.DeclareExchange(ExchangeSpec.of("events", ExchangeType.TOPIC)))));
-    }
-
-    @Override
-    public Future<ExportPart> export(int shard, ExportAsk step) {
-        throw new UnsupportedOperationException("these shards have no images");
     }
 
     @Override

@@ -109,7 +109,7 @@ class UsageRecordsIT {
             return 1;
         } else if (silent) {
             return Future.failedFuture("no leader");
-        } else if (arguments[1] instanceof UsagePage.Query query) {
+        } else if (method.equals("ask") && arguments[2] instanceof UsagePage.Query query) {
             Stream<UsagePage.Row> rows = query.stored()
                     ? Stream.of(new UsagePage.Row(query.hour(), 1, 1, "t1/g/q1", UsagePage.Counts.NONE, storedBytes))
                             .filter(row -> row.storedBytes() > 0)

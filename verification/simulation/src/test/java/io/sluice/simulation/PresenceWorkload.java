@@ -15,6 +15,7 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.PresenceChanged;
 import io.sluice.protocol.frame.PresenceLost;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.ShardQuestion;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -126,8 +127,8 @@ final class PresenceWorkload implements Workload {
     }
 
     private Stream<String> left(boolean presences) {
-        LocalsPage page = cluster.control.await(
-                router -> router.locals(group.shard, new LocalsPage.Query(group.id, presences, "", 0, 3)));
+        LocalsPage page = cluster.control.await(router ->
+                router.ask(group.shard, ShardQuestion.LOCALS, new LocalsPage.Query(group.id, presences, "", 0, 3)));
         return page.total() == 0 ? Stream.empty() : Stream.of("left behind by ended connections: " + page);
     }
 

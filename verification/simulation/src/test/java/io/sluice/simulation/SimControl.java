@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
 import io.sluice.queuegroups.api.command.LeaveGroupCommand;
@@ -123,7 +124,8 @@ final class SimControl {
     /** Says so if the queue is not empty. */
     Stream<String> leftIn(SimGroup group, String queue) {
         long queueId = group.queueId(queue);
-        QueueReports reports = await(router -> router.stats(group.shard, List.of(new QueueId(group.id, queueId))));
+        QueueReports reports = await(router -> router.ask(
+                group.shard, ShardQuestion.STATS, new QueueReports.Query(List.of(new QueueId(group.id, queueId)))));
         QueueStats stats = reports.byQueue().get(queueId).details().stats();
         long count = stats.ready() + stats.delayed() + stats.unacked();
         return count == 0 ? Stream.empty() : Stream.of(queue + " still holds " + count + " messages");

@@ -15,7 +15,9 @@ import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -105,7 +107,8 @@ final class ShardsNode implements AutoCloseable {
     }
 
     QueueStats stats() throws IOException {
-        return await(groups.router().stats(0, List.of(new QueueId(GROUP, QUEUE))))
+        return await(groups.router()
+                        .ask(0, ShardQuestion.STATS, new QueueReports.Query(List.of(new QueueId(GROUP, QUEUE)))))
                 .byQueue()
                 .get(QUEUE)
                 .details()

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.MoveStatus.Stage;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
@@ -81,7 +82,7 @@ final class GroupMove {
 
     private Future<MoveProgress> bring() {
         return here.router()
-                .moveStatus(order.toShard(), order.groupId(), order.moveId())
+                .ask(order.toShard(), ShardQuestion.MOVE_STATUS, new MoveStatus.Query(order.groupId(), order.moveId()))
                 .compose(there -> switch (there.stage()) {
                     case ADOPTED -> adopted();
                     case FORGOTTEN -> callOff("shard " + order.toShard() + " gave it up");

@@ -233,7 +233,7 @@ class ShardLeaderTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {ShardRouter.class},
                 (proxy, method, arguments) ->
-                        Future.succeededFuture(method.getName().equals("moveStatus") ? hasAllMessages : null));
+                        Future.succeededFuture(method.getName().equals("ask") ? hasAllMessages : null));
 
         assertThat(shard.move(target, toShard).state()).isEqualTo(end);
     }

@@ -4,6 +4,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -67,7 +68,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
                 group.id(), ofPresences, name, afterId, request.intParameter("limit", DEFAULT_LIMIT) + 1);
         Future<LocalsPage> found = !state.has(FormatFeature.LOCAL_QUEUES)
                 ? Future.succeededFuture(LocalsPage.EMPTY)
-                : shards.locals(group.shard(), query);
+                : shards.ask(group.shard(), ShardQuestion.LOCALS, query);
         await(request, group, found.map(view).compose(page -> withPolicies(group, page)))
                 .onSuccess(page -> request.answer(200, page));
     }

@@ -4,6 +4,7 @@ import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.service.PartitionCalls;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -62,7 +63,8 @@ final class PeekWalk {
                 wanted.whole());
         PartitionCalls.named(
                         part.group(),
-                        shards.peek(part.group().shard(), peek).timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                        shards.ask(part.group().shard(), ShardQuestion.PEEK, peek)
+                                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS))
                 .onFailure(page::fail)
                 .onSuccess(read -> {
                     for (InspectedMessage message : read.messages()) {

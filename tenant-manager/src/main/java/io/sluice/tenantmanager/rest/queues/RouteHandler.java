@@ -4,6 +4,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.queuegroups.api.RouteProbe;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -41,8 +42,9 @@ public record RouteHandler(ControlState state, AdmissionControl admission, DataS
             request.refuse(Problem.invalid("", invalid));
             return;
         }
-        shards.route(
+        shards.ask(
                         group.shard(),
+                        ShardQuestion.ROUTE,
                         new RouteProbe(group.id(), body.getString("exchange"), MessageWriter.toBuffer(message)))
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .onFailure(

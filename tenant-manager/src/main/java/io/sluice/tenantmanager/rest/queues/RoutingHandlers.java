@@ -10,6 +10,7 @@ import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.RoutingPage;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -72,9 +73,12 @@ public final class RoutingHandlers {
             return Future.succeededFuture(new RoutingPage(List.of()));
         }
         return ofPolicies
-                ? shards.policies(group.shard(), new PolicyQuery(group.id(), afterId, most, List.of()))
-                : shards.routing(
-                        group.shard(), new RoutingPage.Wanted(group.id(), kind.equals("bindings"), afterId, most));
+                ? shards.ask(
+                        group.shard(), ShardQuestion.POLICIES, new PolicyQuery(group.id(), afterId, most, List.of()))
+                : shards.ask(
+                        group.shard(),
+                        ShardQuestion.ROUTING,
+                        new RoutingPage.Wanted(group.id(), kind.equals("bindings"), afterId, most));
     }
 
     /** The views of the items. A delayed exchange tells how many messages it holds. */

@@ -5,6 +5,7 @@ import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
@@ -58,7 +59,8 @@ record ManagedQueues(DataShards shards, Admission admission) {
             return Future.succeededFuture(List.of());
         }
         LocalsPage.Query query = new LocalsPage.Query(group.id(), false, after, 0, most);
-        return call.await(group, shards.locals(group.shard(), query)).map(LocalsPage::queues);
+        return call.await(group, shards.ask(group.shard(), ShardQuestion.LOCALS, query))
+                .map(LocalsPage::queues);
     }
 
     Future<?> list(ManagementCall call) {

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.rest.request;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -64,7 +65,7 @@ public final class LocalQueueWalk {
 
     private static Future<List<LocalsPage.LocalQueueRow>> page(
             DataShards shards, GroupRecord group, String after, int most) {
-        return shards.locals(group.shard(), new LocalsPage.Query(group.id(), false, after, 0, most))
+        return shards.ask(group.shard(), ShardQuestion.LOCALS, new LocalsPage.Query(group.id(), false, after, 0, most))
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .map(LocalsPage::queues);
     }
