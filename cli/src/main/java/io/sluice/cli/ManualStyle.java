@@ -1,7 +1,10 @@
 package io.sluice.cli;
 
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.ReleaseVersion;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
@@ -23,6 +26,7 @@ final class ManualStyle {
                 UsageMessageSpec.SECTION_KEY_HEADER,
                 help -> "NAME%n  %s - %s%n".formatted(help.commandSpec().qualifiedName(), summary(help)));
         sections.put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, ManualStyle::description);
+        sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> help.optionList() + queueOptions(help));
         line.setHelpSectionMap(sections);
         describe(line);
     }
@@ -38,10 +42,30 @@ final class ManualStyle {
 
     private static String description(Help help) {
         String rest = text(help).substring(summary(help).length()).replaceFirst("^\\. *", "");
-        return rest.isEmpty()
-                ? ""
-                : "%nDESCRIPTION%n".formatted()
-                        + rest.replaceAll("(.{1,110})(?: +|$)", "  $1" + System.lineSeparator());
+        return rest.isEmpty() ? "" : section("DESCRIPTION", rest);
+    }
+
+    /** For the commands that set options of queues. */
+    private static String queueOptions(Help help) {
+        if (help.commandSpec().options().stream()
+                .noneMatch(option -> option.paramLabel().contains("OPTION=VALUE"))) {
+            return "";
+        }
+        Map<Boolean, String> names = QueueOption.ALL.stream()
+                .sorted(Comparator.comparing(QueueOption::label))
+                .collect(Collectors.partitioningBy(
+                        QueueOption.COMPATIBILITY::contains,
+                        Collectors.mapping(QueueOption::label, Collectors.joining(", "))));
+        return section("QUEUE OPTIONS", names.get(false) + ". See docs/reference/queue-options.md.")
+                + section(
+                        "COMPATIBILITY",
+                        "These queue options imitate another broker or an older release, and a new application needs"
+                                + " none: " + names.get(true) + ". `queue get` shows what their defaults mean for a"
+                                + " queue, under inForce.");
+    }
+
+    private static String section(String heading, String text) {
+        return "%n%s%n".formatted(heading) + text.replaceAll("(.{1,110})(?: +|$)", "  $1" + System.lineSeparator());
     }
 
     private static void describe(CommandLine line) {

@@ -61,6 +61,16 @@ class ManualTest {
     }
 
     @Test
+    void helpListsTheQueueOptionsForCompatibilityApart() {
+        for (String command : List.of("queue put", "tenant put")) {
+            String[] parts = usageOf(command).split("\nQUEUE OPTIONS\n|\nCOMPATIBILITY\n");
+            assertThat(parts[1]).contains("maxMessages", "partitions").doesNotContain("fifoRule");
+            assertThat(parts[2]).contains("fifoRule", "suspectRule").doesNotContain("maxMessages");
+        }
+        assertThat(usageOf("queue get")).doesNotContain("COMPATIBILITY");
+    }
+
+    @Test
     void buildsAllCommandsOnlyForHelpAndSuggestions() {
         assertThat(Main.commandLine("publish").getSubcommands()).containsOnlyKeys("publish");
         assertThat(Main.commandLine("help").getSubcommands()).containsKeys("publish", "tenant");

@@ -104,21 +104,21 @@ public final class ConsoleFiles {
     private final Map<String, ConsoleFile> files = new TreeMap<>();
     private final @Nullable Path folder;
 
-    private ConsoleFiles(@Nullable Path folder, String refusedOptions) {
+    private ConsoleFiles(@Nullable Path folder, String optionRules) {
         this.folder = folder;
-        files.put(RULES, file(RULES, ("export const REFUSED = " + refusedOptions + ";").getBytes(UTF_8)));
+        files.put(RULES, file(RULES, ("export const RULES = " + optionRules + ";").getBytes(UTF_8)));
         OWN.forEach(name -> files.put(name, file(name, trimmed(name, read(name)))));
         LIBRARIES.forEach((name, path) -> files.put(name, file(name, read(WEBJARS + path))));
     }
 
-    /** @param refusedOptions a JSON object: the options that each form of queue refuses */
-    public static ConsoleFiles load(String refusedOptions) {
-        return new ConsoleFiles(null, refusedOptions);
+    /** @param optionRules JSON: the options that each form of queue refuses, and those for compatibility */
+    public static ConsoleFiles load(String optionRules) {
+        return new ConsoleFiles(null, optionRules);
     }
 
     /** Reads our own files from a folder each time, for who works on the pages. */
-    public static ConsoleFiles of(Path folder, String refusedOptions) {
-        return new ConsoleFiles(folder, refusedOptions);
+    public static ConsoleFiles of(Path folder, String optionRules) {
+        return new ConsoleFiles(folder, optionRules);
     }
 
     /** @param path without a slash in front; empty for the page itself */

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Something that can be set for a queue. A new option is a constant here and an entry of {@link #ALL}.
+ * Something that can be set for a queue. A new option is a constant here and an entry of {@link #ALL}. It must be
+ * useful in its own right: see {@link #COMPATIBILITY}.
  *
  * <p>The tag stands for the option in the log, the label in JSON; neither is ever used again for something else.
  *
@@ -264,6 +265,24 @@ public final class QueueOption<T> {
             COMPACT,
             TOMBSTONE_MS,
             COMPACTION_LAG_MS);
+
+    /**
+     * The options that only imitate another broker or an older format. The console, the help and the manual show them
+     * apart. This list is closed: a protocol's peculiarity belongs in its adapter.
+     */
+    public static final List<QueueOption<?>> COMPATIBILITY = List.of(
+            FIFO_RULE,
+            ABSENT_SESSIONS,
+            TTL_RULE,
+            BOUNDS,
+            PRIORITY_FOR,
+            REFUSAL,
+            MAX_BYTES_OF,
+            POISON,
+            SUSPECT_RULE,
+            STICKY_KEYS,
+            OUTCOME_RULE,
+            PRIORITY_RULE);
 
     private final int since;
     private final int tag;

@@ -46,6 +46,18 @@ class QueueOptionsTest {
     }
 
     @Test
+    void noFurtherOptionImitatesAnotherBrokerOrFormat() {
+        assertThat(QueueOption.COMPATIBILITY.stream().map(QueueOption::label).sorted())
+                .containsExactly(
+                        ("absentSessions bounds fifoRule maxBytesOf outcomeRule poison priorityFor priorityRule"
+                                        + " refusal stickyKeys suspectRule ttlRule")
+                                .split(" "));
+        assertThat(QueueOption.ALL)
+                .as("a new option must be useful in its own right, see CONTRIBUTING.md; if it is, count it here")
+                .hasSize(46);
+    }
+
+    @Test
     void allOptionsAreListedByAscendingTag() throws IllegalAccessException {
         List<Object> constants = new ArrayList<>();
         for (Field field : QueueOption.class.getFields()) {

@@ -3769,153 +3769,244 @@ components:
       enum: [shared, exclusive, single]
     Queue:
       type: object
-      additionalProperties: false
+      allOf:
+        - $ref: "#/components/schemas/QueueOptions"
+        - $ref: "#/components/schemas/QueueOptionLimits"
+      unevaluatedProperties: false
       required: [name]
       properties:
         name:
           $ref: "#/components/schemas/QueueName"
-        form:
-          $ref: "#/components/schemas/Form"
         labels:
           $ref: "#/components/schemas/Labels"
+        inForce:
+          $ref: "#/components/schemas/InForce"
+    QueueOptions:
+      description: The options of a queue, in requests and in answers.
+      type: object
+      properties:
+        form:
+          $ref: "#/components/schemas/Form"
         maxMessages:
           type: integer
-          minimum: 0
-          maximum: 1000000000000
           description: Most messages held; 0 for no bound. Of a topic, for each filter.
         maxBytes:
           type: integer
-          minimum: 0
-          maximum: 1000000000000000
           description: Most message bytes held; 0 for no bound. Of a topic, for each filter.
         overflow:
+          type: string
+          enum: [reject, drop-oldest, dead-letter]
           description: >-
             What happens when a publish exceeds a bound: it is rejected, or the oldest waiting messages are dropped, or
             moved to the dead-letter queue. A dead letter that exceeds a bound of its queue displaces others under
             drop-oldest only; else it stays where it was. A topic has reject and drop-oldest, which is its default.
-          type: string
-          enum: [reject, drop-oldest, dead-letter]
         maxDeliveries:
           type: integer
-          minimum: 1
-          maximum: 1000000
           description: >-
             Failures after which a message is dead-lettered. Without a dead-letter queue it stays, and waits longer each
             time. 20 if not given.
         deadLetterQueue:
           type: string
-          pattern: "^([A-Za-z0-9_-][A-Za-z0-9._-]{0,79})?$"
           description: A queue of the same group, or empty for none.
         ttlMs:
           type: integer
-          minimum: 0
-          maximum: 31536000000000
           description: Time to live of messages without one of their own; 0 for no limit. 7 days for a new topic.
         orderByKey:
           type: boolean
         consumerMode:
           $ref: "#/components/schemas/ConsumerMode"
         redeliveryDelayMs:
-          description: Wait after the first failure that names no delay; doubles with each, up to maxRedeliveryDelayMs.
           type: integer
-          minimum: 0
-          maximum: 86400000
+          description: Wait after the first failure that names no delay; doubles with each, up to maxRedeliveryDelayMs.
         maxRedeliveryDelayMs:
           type: integer
-          minimum: 0
-          maximum: 86400000
         delayMs:
-          $ref: "#/components/schemas/DelayMs"
+          type: integer
+          description: Wait before the first delivery of messages that name no delay; 0 for none.
         subscriptions:
+          type: object
+          additionalProperties:
+            type: string
           description: >-
             Of a topic: subscriptions that it has before a consumer comes, and keeps without one. The value is the
             filter for the messages' keys, as `orders.*.created` or `orders.#`; `#` matches every message. One that is
             taken out stays until it is deleted.
-          type: object
-          maxProperties: 100
-          additionalProperties:
-            type: string
-            minLength: 1
-            maxLength: 255
         selectors:
           $ref: "#/components/schemas/Selectors"
         dedupeHeader:
-          $ref: "#/components/schemas/DedupeHeader"
+          type: string
+          description: >-
+            Name of a header. A message with the same value as one before it, within dedupeWindowMs, is confirmed and
+            not stored again. Empty for none.
         dedupeWindowMs:
-          $ref: "#/components/schemas/DedupeWindowMs"
+          type: integer
+          description: How long after a message its repeats are found; five minutes if not given.
         dedupeScope:
           $ref: "#/components/schemas/DedupeScope"
         fairBy:
-          $ref: "#/components/schemas/FairBy"
+          type: string
+          description: >-
+            Lets messages take turns by their key (`key`) or by a header (`header:NAME`), so that nobody waits behind
+            another one's backlog. Empty for the order of publishing. Not together with orderByKey or priority.
         priority:
           $ref: "#/components/schemas/Priority"
         priorityFor:
-          $ref: "#/components/schemas/PriorityFor"
+          type: string
+          description: >-
+            Whether the priority of `all` messages counts, or of `keyless` ones only. The others then count as 4.
         partitions:
-          $ref: "#/components/schemas/PartitionCount"
+          type: integer
+          description: Into how many partitions the queue is divided. It never falls. Bounds hold for each partition.
         maxPriority:
-          $ref: "#/components/schemas/MaxPriority"
+          type: integer
+          description: Higher priorities count as this one; 9 if not given. Only AMQP clients send priorities above 9.
         priorityRule:
-          $ref: "#/components/schemas/PriorityRule"
+          type: string
+          description: >-
+            With `age`, waiting messages gain priority. With `strict`, they do not. With `share`, priorities above 4
+            form one level, which gets two turns of three.
         priorityAgeMs:
-          $ref: "#/components/schemas/PriorityAgeMs"
+          type: integer
+          description: >-
+            A message goes before one of the next higher priority that was published so much later. So none waits
+            without end. Ten seconds if not given.
         ackTimeoutMs:
-          $ref: "#/components/schemas/AckTimeoutMs"
+          type: integer
+          description: >-
+            Time that a consumer has for the oldest of its messages; then that one returns as failed. 0 for no limit.
         paused:
           $ref: "#/components/schemas/Paused"
         maxAgeMs:
-          $ref: "#/components/schemas/MaxAgeMs"
+          type: integer
+          description: How long a stream keeps a message. 0 for no limit.
         compact:
           $ref: "#/components/schemas/Compact"
         tombstoneMs:
-          $ref: "#/components/schemas/TombstoneMs"
+          type: integer
+          description: How long a tombstone stays after compaction has removed the older messages of its key.
         compactionLagMs:
-          $ref: "#/components/schemas/CompactionLagMs"
+          type: integer
+          description: How old a message must be before compaction looks at it.
         defaultSubscription:
           $ref: "#/components/schemas/DefaultSubscription"
         alias:
-          $ref: "#/components/schemas/Alias"
+          type: string
+          description: The name that clients of another protocol use. The name of the queue must be derived from it.
         stickyKeys:
           $ref: "#/components/schemas/StickyKeys"
         outcomeRule:
-          $ref: "#/components/schemas/OutcomeRule"
+          type: string
+          description: >-
+            With `jms`, a message that a receiver of AMQP 1.0 gives up stays, and repeated releases are failures.
         orderBy:
-          $ref: "#/components/schemas/OrderBy"
+          type: string
+          description: With `header:NAME`, that header takes the place of the key in `orderByKey`. It cannot change.
         poison:
-          $ref: "#/components/schemas/Poison"
+          type: string
+          description: >-
+            With `dead-letter`, messages that fail too often and have no other place go to `amq.dead-letters`.
         suspectRule:
-          $ref: "#/components/schemas/SuspectRule"
+          type: string
+          description: How long a message that may have crashed a consumer keeps other messages from its next one.
         fifoRule:
-          $ref: "#/components/schemas/FifoRule"
+          type: string
+          description: With `sqs` and `orderByKey`, clients of SQS get batches by key, as from a FIFO queue of Amazon.
         ttlRule:
-          $ref: "#/components/schemas/TtlRule"
+          type: string
+          description: Whether a message's `own` time to live holds, or the `least` of that and `ttlMs`.
         bounds:
-          $ref: "#/components/schemas/Bounds"
+          type: string
+          description: Whether `all` messages of a work queue count towards its bounds, or `ready` ones only.
         maxBytesOf:
-          $ref: "#/components/schemas/MaxBytesOf"
+          type: string
+          description: >-
+            With bounds `ready`, whether maxBytes counts `bodies` or whole `messages`. `auto` is `bodies`, but
+            `messages` for a queue that was made before format version 4.
         refusal:
-          $ref: "#/components/schemas/CopyRefusal"
+          type: string
+          description: >-
+            What a full queue refuses of a message from an exchange: its own `copy`, or the `message` for all queues.
+            With `dead-letter`, the refused copy goes to the deadLetterExchange. `auto` is `copy`, but `message` for a
+            queue that was made before format version 4.
         deadLetterExchange:
-          $ref: "#/components/schemas/DeadLetterExchange"
+          type: string
+          description: >-
+            The exchange that gets the failed, discarded, expired and pushed-out messages of a work queue. Empty for
+            none.
         deadLetterKey:
-          $ref: "#/components/schemas/DeadLetterKey"
+          type: string
+          description: The routing key of those messages. Empty if they keep theirs.
         absentSessions:
-          $ref: "#/components/schemas/AbsentSessions"
+          type: string
+          description: >-
+            What waits for MQTT clients that are not connected. `bound`: no message of QoS 0, and a bounded backlog of
+            the others. `keep` or empty: every message. A new topic with `keySyntax` `mqtt` gets `bound`.
         keySyntax:
-          $ref: "#/components/schemas/KeySyntax"
+          type: string
+          description: >-
+            How a topic reads keys and filters: `a.*.#` or `a/+/#`. With `mqtt` it keeps retained messages. Cannot
+            change.
+    QueueOptionLimits:
+      description: What a request may set. Answers have no such limits, since other protocols make queues too.
+      type: object
+      properties:
+        maxMessages: {type: integer, minimum: 0, maximum: 1000000000000}
+        maxBytes: {type: integer, minimum: 0, maximum: 1000000000000000}
+        maxDeliveries: {type: integer, minimum: 1, maximum: 1000000}
+        deadLetterQueue: {type: string, pattern: "^([A-Za-z0-9_-][A-Za-z0-9._-]{0,79})?$"}
+        ttlMs: {type: integer, minimum: 0, maximum: 31536000000000}
+        redeliveryDelayMs: {type: integer, minimum: 0, maximum: 86400000}
+        maxRedeliveryDelayMs: {type: integer, minimum: 0, maximum: 86400000}
+        delayMs: {$ref: "#/components/schemas/DelayMs"}
+        subscriptions:
+          type: object
+          maxProperties: 100
+          additionalProperties: {type: string, minLength: 1, maxLength: 255}
+        dedupeHeader: {$ref: "#/components/schemas/DedupeHeader"}
+        dedupeWindowMs: {$ref: "#/components/schemas/DedupeWindowMs"}
+        fairBy: {$ref: "#/components/schemas/FairBy"}
+        priorityFor: {$ref: "#/components/schemas/PriorityFor"}
+        partitions: {$ref: "#/components/schemas/PartitionCount"}
+        maxPriority: {$ref: "#/components/schemas/MaxPriority"}
+        priorityRule: {$ref: "#/components/schemas/PriorityRule"}
+        priorityAgeMs: {$ref: "#/components/schemas/PriorityAgeMs"}
+        ackTimeoutMs: {$ref: "#/components/schemas/AckTimeoutMs"}
+        maxAgeMs: {$ref: "#/components/schemas/MaxAgeMs"}
+        tombstoneMs: {$ref: "#/components/schemas/TombstoneMs"}
+        compactionLagMs: {$ref: "#/components/schemas/CompactionLagMs"}
+        alias: {$ref: "#/components/schemas/Alias"}
+        outcomeRule: {$ref: "#/components/schemas/OutcomeRule"}
+        orderBy: {$ref: "#/components/schemas/OrderBy"}
+        poison: {$ref: "#/components/schemas/Poison"}
+        suspectRule: {$ref: "#/components/schemas/SuspectRule"}
+        fifoRule: {$ref: "#/components/schemas/FifoRule"}
+        ttlRule: {$ref: "#/components/schemas/TtlRule"}
+        bounds: {$ref: "#/components/schemas/Bounds"}
+        maxBytesOf: {$ref: "#/components/schemas/MaxBytesOf"}
+        refusal: {$ref: "#/components/schemas/CopyRefusal"}
+        deadLetterExchange: {$ref: "#/components/schemas/DeadLetterExchange"}
+        deadLetterKey: {$ref: "#/components/schemas/DeadLetterKey"}
+        absentSessions: {$ref: "#/components/schemas/AbsentSessions"}
+        keySyntax: {$ref: "#/components/schemas/KeySyntax"}
+    InForce:
+      description: >-
+        The values that hold for the options whose defaults depend on when the queue was made, also under its policy.
+        Shown for a single queue, from format version 5 on. A request may send it back, which changes nothing.
+      type: object
+      properties:
+        refusal:
+          type: string
+        maxBytesOf:
+          type: string
+        suspectRule:
+          type: string
     Alias:
-      description: The name that clients of another protocol use. The name of the queue must be derived from it.
       type: string
       maxLength: 255
     AbsentSessions:
-      description: >-
-        What waits for MQTT clients that are not connected. `bound`: no message of QoS 0, and a bounded backlog of the
-        others. `keep` or empty: every message. A new topic with `keySyntax` `mqtt` gets `bound`.
       type: string
       enum: ["", keep, bound]
     KeySyntax:
-      description: >-
-        How a topic reads keys and filters: `a.*.#` or `a/+/#`. With `mqtt` it keeps retained messages. Cannot change.
       type: string
       enum: [dots, mqtt]
     Exchange:
@@ -4085,48 +4176,31 @@ components:
     Poison:
       type: string
       enum: [stay, dead-letter]
-      description: With `dead-letter`, messages that fail too often and have no other place go to `amq.dead-letters`.
     SuspectRule:
       type: string
       enum: ["", timed, settled]
-      description: How long a message that may have crashed a consumer keeps other messages from its next one.
     FifoRule:
       type: string
       enum: [strict, sqs]
-      description: With `sqs` and `orderByKey`, clients of SQS get batches by key, as from a FIFO queue of Amazon.
     TtlRule:
-      description: Whether a message's `own` time to live holds, or the `least` of that and `ttlMs`.
       type: string
       enum: [own, least]
     Bounds:
-      description: Whether `all` messages of a work queue count towards its bounds, or `ready` ones only.
       type: string
       enum: [all, ready]
     MaxBytesOf:
-      description: >-
-        With bounds `ready`, whether maxBytes counts `bodies` or whole `messages`. `auto` is `bodies`, but `messages` for
-        a queue that was made before format version 4.
       type: string
       enum: [auto, bodies, messages]
     CopyRefusal:
-      description: >-
-        What a full queue refuses of a message from an exchange: its own `copy`, or the `message` for all queues. With
-        `dead-letter`, the refused copy goes to the deadLetterExchange. `auto` is `copy`, but `message` for a queue that
-        was made before format version 4.
       type: string
       enum: [auto, copy, message, dead-letter]
     DeadLetterExchange:
-      description: >-
-        The exchange that gets the failed, discarded, expired and pushed-out messages of a work queue. Empty for none.
       type: string
       maxLength: 255
     DeadLetterKey:
-      description: The routing key of those messages. Empty if they keep theirs.
       type: string
       maxLength: 255
     AckTimeoutMs:
-      description: >-
-        Time that a consumer has for the oldest of its messages; then that one returns as failed. 0 for no limit.
       type: integer
       minimum: 0
       maximum: 86400000
@@ -4136,24 +4210,19 @@ components:
     OutcomeRule:
       type: string
       enum: [plain, jms]
-      description: With `jms`, a message that a receiver of AMQP 1.0 gives up stays, and repeated releases are failures.
     OrderBy:
-      description: With `header:NAME`, that header takes the place of the key in `orderByKey`. It cannot change.
       type: string
       maxLength: 255
     MaxAgeMs:
-      description: How long a stream keeps a message. 0 for no limit.
       type: integer
       minimum: 0
     Compact:
       description: Whether a stream removes each message that a later one of its key has replaced.
       type: boolean
     TombstoneMs:
-      description: How long a tombstone stays after compaction has removed the older messages of its key.
       type: integer
       minimum: 0
     CompactionLagMs:
-      description: How old a message must be before compaction looks at it.
       type: integer
       minimum: 0
     DefaultSubscription:
@@ -4165,7 +4234,6 @@ components:
       description: Whether the queue takes messages and gives none out.
       type: boolean
     DelayMs:
-      description: Wait before the first delivery of messages that name no delay; 0 for none.
       type: integer
       minimum: 0
       maximum: 315360000000
@@ -4178,13 +4246,9 @@ components:
       additionalProperties:
         type: ["string", "null"]
     DedupeHeader:
-      description: >-
-        Name of a header. A message with the same value as one before it, within dedupeWindowMs, is confirmed and not
-        stored again. Empty for none.
       type: string
       maxLength: 256
     DedupeWindowMs:
-      description: How long after a message its repeats are found; five minutes if not given.
       type: integer
       minimum: 1
       maximum: 604800000
@@ -4203,9 +4267,6 @@ components:
       type: string
       enum: [queue, key]
     FairBy:
-      description: >-
-        Lets messages take turns by their key (`key`) or by a header (`header:NAME`), so that nobody waits behind
-        another one's backlog. Empty for the order of publishing. Not together with orderByKey or priority.
       type: string
       maxLength: 256
     Priority:
@@ -4213,7 +4274,6 @@ components:
         orderByKey it needs priorityFor `keyless`.
       type: boolean
     PriorityFor:
-      description: Whether the priority of `all` messages counts, or of `keyless` ones only. The others then count as 4.
       type: string
       enum: [all, keyless]
     PartitionCount:
@@ -4222,155 +4282,27 @@ components:
       maximum: 256
       description: Into how many partitions the queue is divided. It never falls. Bounds hold for each partition.
     MaxPriority:
-      description: Higher priorities count as this one; 9 if not given. Only AMQP clients send priorities above 9.
       type: integer
       minimum: 1
       maximum: 255
     PriorityRule:
-      description: With `age`, waiting messages gain priority. With `strict`, they do not. With `share`, priorities
-        above 4 form one level, which gets two turns of three.
       type: string
       enum: [age, strict, share]
     PriorityAgeMs:
-      description: >-
-        A message goes before one of the next higher priority that was published so much later. So none waits without
-        end. Ten seconds if not given.
       type: integer
       minimum: 1
       maximum: 315360000000
     QueuePut:
       type: object
-      additionalProperties: false
+      allOf:
+        - $ref: "#/components/schemas/QueueOptions"
+        - $ref: "#/components/schemas/QueueOptionLimits"
+      unevaluatedProperties: false
       properties:
-        form:
-          $ref: "#/components/schemas/Form"
         labels:
           $ref: "#/components/schemas/Labels"
-        maxMessages:
-          type: integer
-          minimum: 0
-          maximum: 1000000000000
-          description: Most messages held; 0 for no bound. Of a topic, for each filter.
-        maxBytes:
-          type: integer
-          minimum: 0
-          maximum: 1000000000000000
-          description: Most message bytes held; 0 for no bound. Of a topic, for each filter.
-        overflow:
-          description: >-
-            What happens when a publish exceeds a bound: it is rejected, or the oldest waiting messages are dropped, or
-            moved to the dead-letter queue. A dead letter that exceeds a bound of its queue displaces others under
-            drop-oldest only; else it stays where it was. A topic has reject and drop-oldest, which is its default.
-          type: string
-          enum: [reject, drop-oldest, dead-letter]
-        maxDeliveries:
-          type: integer
-          minimum: 1
-          maximum: 1000000
-          description: >-
-            Failures after which a message is dead-lettered. Without a dead-letter queue it stays, and waits longer each
-            time. 20 if not given.
-        deadLetterQueue:
-          type: string
-          pattern: "^([A-Za-z0-9_-][A-Za-z0-9._-]{0,79})?$"
-          description: A queue of the same group, or empty for none.
-        ttlMs:
-          type: integer
-          minimum: 0
-          maximum: 31536000000000
-          description: Time to live of messages without one of their own; 0 for no limit. 7 days for a new topic.
-        orderByKey:
-          type: boolean
-        consumerMode:
-          $ref: "#/components/schemas/ConsumerMode"
-        redeliveryDelayMs:
-          description: Wait after the first failure that names no delay; doubles with each, up to maxRedeliveryDelayMs.
-          type: integer
-          minimum: 0
-          maximum: 86400000
-        maxRedeliveryDelayMs:
-          type: integer
-          minimum: 0
-          maximum: 86400000
-        delayMs:
-          $ref: "#/components/schemas/DelayMs"
-        subscriptions:
-          description: >-
-            Of a topic: subscriptions that it has before a consumer comes, and keeps without one. The value is the
-            filter for the messages' keys, as `orders.*.created` or `orders.#`; `#` matches every message. One that is
-            taken out stays until it is deleted.
-          type: object
-          maxProperties: 100
-          additionalProperties:
-            type: string
-            minLength: 1
-            maxLength: 255
-        selectors:
-          $ref: "#/components/schemas/Selectors"
-        dedupeHeader:
-          $ref: "#/components/schemas/DedupeHeader"
-        dedupeWindowMs:
-          $ref: "#/components/schemas/DedupeWindowMs"
-        dedupeScope:
-          $ref: "#/components/schemas/DedupeScope"
-        fairBy:
-          $ref: "#/components/schemas/FairBy"
-        priority:
-          $ref: "#/components/schemas/Priority"
-        priorityFor:
-          $ref: "#/components/schemas/PriorityFor"
-        partitions:
-          $ref: "#/components/schemas/PartitionCount"
-        maxPriority:
-          $ref: "#/components/schemas/MaxPriority"
-        priorityRule:
-          $ref: "#/components/schemas/PriorityRule"
-        priorityAgeMs:
-          $ref: "#/components/schemas/PriorityAgeMs"
-        ackTimeoutMs:
-          $ref: "#/components/schemas/AckTimeoutMs"
-        paused:
-          $ref: "#/components/schemas/Paused"
-        maxAgeMs:
-          $ref: "#/components/schemas/MaxAgeMs"
-        compact:
-          $ref: "#/components/schemas/Compact"
-        tombstoneMs:
-          $ref: "#/components/schemas/TombstoneMs"
-        compactionLagMs:
-          $ref: "#/components/schemas/CompactionLagMs"
-        defaultSubscription:
-          $ref: "#/components/schemas/DefaultSubscription"
-        alias:
-          $ref: "#/components/schemas/Alias"
-        stickyKeys:
-          $ref: "#/components/schemas/StickyKeys"
-        outcomeRule:
-          $ref: "#/components/schemas/OutcomeRule"
-        orderBy:
-          $ref: "#/components/schemas/OrderBy"
-        poison:
-          $ref: "#/components/schemas/Poison"
-        suspectRule:
-          $ref: "#/components/schemas/SuspectRule"
-        fifoRule:
-          $ref: "#/components/schemas/FifoRule"
-        ttlRule:
-          $ref: "#/components/schemas/TtlRule"
-        bounds:
-          $ref: "#/components/schemas/Bounds"
-        maxBytesOf:
-          $ref: "#/components/schemas/MaxBytesOf"
-        refusal:
-          $ref: "#/components/schemas/CopyRefusal"
-        deadLetterExchange:
-          $ref: "#/components/schemas/DeadLetterExchange"
-        deadLetterKey:
-          $ref: "#/components/schemas/DeadLetterKey"
-        absentSessions:
-          $ref: "#/components/schemas/AbsentSessions"
-        keySyntax:
-          $ref: "#/components/schemas/KeySyntax"
+        inForce:
+          $ref: "#/components/schemas/InForce"
     KeyRotation:
       type: object
       additionalProperties: false
@@ -5100,137 +5032,23 @@ components:
               const: true
         - $ref: "#/components/schemas/Changes"
     QueueDefinition:
-      description: The options have the meaning that `Queue` describes.
-      type: object
-      required:
-        - name
-        - status
-        - form
-        - maxMessages
-        - maxBytes
-        - overflow
-        - maxDeliveries
-        - deadLetterQueue
-        - ttlMs
-        - orderByKey
-        - consumerMode
-        - redeliveryDelayMs
-        - maxRedeliveryDelayMs
-        - delayMs
-        - subscriptions
-        - dedupeHeader
-        - dedupeWindowMs
-        - dedupeScope
-        - fairBy
-        - priority
-        - priorityAgeMs
-        - ackTimeoutMs
-        - paused
-      properties:
-        name:
-          $ref: "#/components/schemas/QueueName"
-        status:
-          $ref: "#/components/schemas/ReadyStatus"
-        form:
-          $ref: "#/components/schemas/Form"
-        labels:
-          description: Missing where there are none.
-          type: object
-          additionalProperties:
-            type: string
-        maxMessages:
-          type: integer
-        maxBytes:
-          type: integer
-        overflow:
-          type: string
-          enum: [reject, drop-oldest, dead-letter]
-        maxDeliveries:
-          type: integer
-        deadLetterQueue:
-          type: string
-        ttlMs:
-          type: integer
-        orderByKey:
-          type: boolean
-        consumerMode:
-          $ref: "#/components/schemas/ConsumerMode"
-        redeliveryDelayMs:
-          type: integer
-        maxRedeliveryDelayMs:
-          type: integer
-        delayMs:
-          type: integer
-        subscriptions:
-          type: object
-          additionalProperties:
-            type: string
-        selectors:
-          $ref: "#/components/schemas/Selectors"
-        dedupeHeader:
-          type: string
-        dedupeWindowMs:
-          type: integer
-        dedupeScope:
-          $ref: "#/components/schemas/DedupeScope"
-        fairBy:
-          type: string
-        priority:
-          type: boolean
-        priorityFor:
-          type: string
-        partitions:
-          type: integer
-        maxPriority:
-          type: integer
-        priorityRule:
-          type: string
-        priorityAgeMs:
-          type: integer
-        ackTimeoutMs:
-          type: integer
-        paused:
-          type: boolean
-        maxAgeMs:
-          type: integer
-        compact:
-          type: boolean
-        tombstoneMs:
-          type: integer
-        compactionLagMs:
-          type: integer
-        defaultSubscription:
-          type: string
-        alias:
-          type: string
-        stickyKeys:
-          type: boolean
-        outcomeRule:
-          type: string
-        orderBy:
-          type: string
-        poison:
-          type: string
-        suspectRule:
-          type: string
-        fifoRule:
-          type: string
-        ttlRule:
-          type: string
-        bounds:
-          type: string
-        maxBytesOf:
-          type: string
-        refusal:
-          type: string
-        deadLetterExchange:
-          type: string
-        deadLetterKey:
-          type: string
-        absentSessions:
-          type: string
-        keySyntax:
-          type: string
+      allOf:
+        - $ref: "#/components/schemas/QueueOptions"
+        - type: object
+          required:
+            [name, status, form, maxMessages, maxBytes, overflow, maxDeliveries, deadLetterQueue, ttlMs, orderByKey,
+             consumerMode, redeliveryDelayMs, maxRedeliveryDelayMs, delayMs, subscriptions, dedupeHeader,
+             dedupeWindowMs, dedupeScope, fairBy, priority, priorityAgeMs, ackTimeoutMs, paused]
+          properties:
+            name:
+              $ref: "#/components/schemas/QueueName"
+            status:
+              $ref: "#/components/schemas/ReadyStatus"
+            labels:
+              description: Missing where there are none.
+              type: object
+              additionalProperties:
+                type: string
     QueueFigures:
       type: object
       properties:
@@ -5320,6 +5138,8 @@ components:
         policy:
           description: The name of the policy that holds for the queue, if there is one.
           type: string
+        inForce:
+          $ref: "#/components/schemas/InForce"
         policyOptions:
           description: The options that this policy changes, with the values that hold.
           type: object
@@ -5380,6 +5200,9 @@ components:
           type: integer
         nextOffset:
           type: integer
+        inForce:
+          description: Only if it differs from that of partition 0.
+          $ref: "#/components/schemas/InForce"
     Lane:
       type: object
       required: [position, oldestAgeMs, ready, unacked]

@@ -4,12 +4,14 @@ import io.sluice.console.ConsoleFile;
 import io.sluice.console.ConsoleFiles;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OptionRules;
+import io.sluice.protocol.QueueOption;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Serves the web console under {@code /console/}. The pages hold no secret: what they show, they get from the API with
@@ -28,11 +30,15 @@ final class ConsoleRoutes {
 
     /** @param folder to read our own files from each time, or empty */
     ConsoleRoutes(String folder) {
-        JsonObject rules = new JsonObject();
+        JsonObject refused = new JsonObject();
         for (GroupForm form : GroupForm.values()) {
-            rules.put(form.label(), OptionRules.refusedBy(form));
+            refused.put(form.label(), OptionRules.refusedBy(form));
         }
-        files = folder.isEmpty() ? ConsoleFiles.load(rules.encode()) : ConsoleFiles.of(Path.of(folder), rules.encode());
+        List<String> compatibility =
+                QueueOption.COMPATIBILITY.stream().map(QueueOption::label).toList();
+        String rules = JsonObject.of("refused", refused, "compatibility", compatibility)
+                .encode();
+        files = folder.isEmpty() ? ConsoleFiles.load(rules) : ConsoleFiles.of(Path.of(folder), rules);
     }
 
     /** Answers if the path is the console's. */

@@ -3,7 +3,7 @@
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 // @ts-expect-error The node makes this module from its table of options.
-import { REFUSED } from "../option-rules.js";
+import { RULES } from "../option-rules.js";
 import { mayWith } from "../api.js";
 import * as ui from "../ui.js";
 import { redeploy } from "./redeploy.js";
@@ -55,13 +55,16 @@ const OPTIONS = [
 
 /** @param {string} address @param {string} path @param {Record<string, any>} queue */
 export function settings(address, path, queue) {
-  const fits = (/** @type {string} */ setting) => !REFUSED[queue.form]?.includes(setting);
+  const fits = (/** @type {string} */ setting) => !RULES.refused[queue.form]?.includes(setting);
   const options = OPTIONS.map(([name, meaning, blank, needs]) => {
     const all = Array.isArray(blank) ? blank : blank === false ? ["false", "true"] : undefined;
     const choices = all?.filter((one) => fits(`${name}=${one}`));
     const value = queue[name] ?? (Array.isArray(blank) ? blank[0] : blank);
-    return { name, meaning, value, choices, applies: fits(needs ?? name) && choices?.length !== 1 };
+    const applies = fits(needs ?? name) && choices?.length !== 1;
+    return { name, meaning, value, choices, applies, inForce: queue.inForce?.[name] };
   });
+  const fieldsOf = (/** @type {boolean} */ compatibility) => options
+    .filter(({ name, applies }) => applies && RULES.compatibility.includes(name) === compatibility).map(field);
   const form = `settings ${path}`;
   const submit = ui.act(form, (/** @type {Record<string, string>} */ fields) => {
     const edited = options.filter(({ name, value, applies }) => applies && fields[name] !== String(value));
@@ -72,7 +75,11 @@ export function settings(address, path, queue) {
   const mayEdit = mayWith("manage", address);
   return html`<details class="aside settings"><summary>Settings</summary>
     <form @submit=${submit}>
-      <fieldset ?disabled=${!mayEdit}>${options.map((option) => (option.applies ? field(option) : nothing))}</fieldset>
+      <fieldset ?disabled=${!mayEdit}>${fieldsOf(false)}</fieldset>
+      <details class="aside compatibility"><summary>Compatibility</summary>
+        <p class="faint">These options imitate another broker or an older release. A new application needs none.</p>
+        <fieldset ?disabled=${!mayEdit}>${fieldsOf(true)}</fieldset>
+      </details>
       ${mayEdit ? html`<p class="buttons"><button ?disabled=${ui.busy(form)}>Save settings…</button>
         <span class="faint">Times are in ms. A lower bound or time to live can drop waiting messages.</span></p>`
         : nothing}
@@ -86,13 +93,14 @@ function typed(text, like) {
   return typeof like === "boolean" ? text === "true" : text.trim();
 }
 
-/** @param {{name: string, meaning: string, value: unknown, choices?: string[]}} option */
-function field({ name, meaning, value, choices }) {
+/** @param {{name: string, meaning: string, value: unknown, choices?: string[], inForce?: string}} option */
+function field({ name, meaning, value, choices, inForce }) {
   const isNumber = typeof value === "number";
   return html`<label>${meaning} <code class="faint">${name}</code>
     ${choices
       ? html`<select name=${name}>${choices.map((one) => html`
-          <option value=${one} .selected=${one === String(value)}>${one || "not set"}</option>`)}</select>`
+          <option value=${one} .selected=${one === String(value)}>${one || "not set"}${
+            inForce && one === value && one !== inForce ? ` (in force: ${inForce})` : ""}</option>`)}</select>`
       : html`<input name=${name} type=${isNumber ? "number" : "text"} min="0" ?required=${isNumber}
           .value=${String(value)} autocomplete="off">`}
   </label>`;

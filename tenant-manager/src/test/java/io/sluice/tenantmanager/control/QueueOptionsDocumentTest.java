@@ -27,9 +27,17 @@ final class QueueOptionsDocumentTest {
     private static final Pattern SETTING = Pattern.compile("`(\\w+)=([^`]+)`");
 
     @Test
-    void everyOptionIsExplained() throws IOException {
-        String firstTable = Files.readString(PAGE).split("\n## ")[0];
-        QueueOption.ALL.forEach(option -> assertThat(firstTable).contains("`" + option.label() + "`"));
+    void everyOptionIsExplainedAndThoseForCompatibilityApart() throws IOException {
+        String page = Files.readString(PAGE);
+        String firstTable = page.split("\n## ")[0];
+        String compatibility = page.split("\n## Compatibility\n")[1].split("\n#")[0];
+        for (QueueOption<?> option : QueueOption.ALL) {
+            boolean apart = QueueOption.COMPATIBILITY.contains(option);
+            assertThat(firstTable.contains("`" + option + "`")).as("%s", option).isEqualTo(!apart);
+            assertThat(compatibility.contains("\n| `" + option + "`"))
+                    .as("%s", option)
+                    .isEqualTo(apart);
+        }
     }
 
     @Test

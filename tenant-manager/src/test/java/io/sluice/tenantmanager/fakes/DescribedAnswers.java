@@ -193,7 +193,7 @@ public final class DescribedAnswers {
         }
     }
 
-    /** Joins the parts of {@code allOf}. */
+    /** Joins the parts of {@code allOf}, and the fields beside it. */
     private JsonObject flat(JsonObject schema) {
         if (!schema.containsKey("allOf")) {
             return schema;
@@ -206,6 +206,8 @@ public final class DescribedAnswers {
             fields.mergeIn(one.getJsonObject("properties"));
             one.getJsonArray("required", new JsonArray()).forEach(required::add);
         }
+        fields.mergeIn(schema.getJsonObject("properties", new JsonObject()));
+        schema.getJsonArray("required", new JsonArray()).forEach(required::add);
         return joined.put("properties", fields).put("required", required);
     }
 

@@ -66,6 +66,7 @@ class DailyWorkIT {
         browser.click("Pause queue");
         browser.sees("Resume queue");
         browser.click("Settings");
+        browser.click("Compatibility");
         assertThat(browser.barriers()).isEmpty();
         assertThat(browser.first(".settings").getText())
                 .contains("ttlMs", "drop-oldest")
@@ -100,6 +101,10 @@ class DailyWorkIT {
         browser.sees("Resume queue");
         browser.click("Settings");
         assertThat(browser.first("[name=maxPriority]").getDomProperty("value")).isEqualTo("9");
+        assertThat(browser.first(".settings").getText()).contains("maxPriority").doesNotContain("poison");
+        browser.click("Compatibility");
+        assertThat(browser.first(".compatibility").getText()).contains("poison").doesNotContain("maxPriority");
+        browser.fitsAPhone("queue-settings");
         browser.first("[name=poison] [value=dead-letter]").click();
         browser.first("[name=suspectRule] [value=settled]").click();
         browser.click("Save settings");
@@ -110,7 +115,9 @@ class DailyWorkIT {
         assertThat(cluster.node(0).admin("GET", path, ""))
                 .contains("\"poison\":\"dead-letter\"", "\"suspectRule\":\"settled\"")
                 .contains("\"outcomeRule\":\"jms\"", "\"refusal\":\"copy\"", "\"paused\":true")
-                .doesNotContain("stickyKeys", "maxBytesOf");
+                .doesNotContain("stickyKeys");
+        assertThat(new JsonObject(cluster.node(0).admin("GET", path, "")).fieldNames())
+                .doesNotContain("maxBytesOf");
     }
 
     @Test

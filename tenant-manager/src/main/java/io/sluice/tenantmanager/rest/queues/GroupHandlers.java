@@ -134,8 +134,7 @@ public final class GroupHandlers {
         QueueRecord queue = at.queue();
         Future<Map<Long, PolicySpec>> policies = PolicyViews.find(state, shards, at.group(), List.of(queue.id()));
         shards.stats(at.group().shard(), at.group().id(), queue.id())
-                .compose(stats -> policies.map(
-                        found -> PolicyViews.addTo(Views.queue(queue, stats), queue.options(), found.get(queue.id()))))
+                .compose(stats -> policies.map(found -> PolicyViews.queue(queue, stats, found.get(queue.id()))))
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .onSuccess(view -> request.answer(200, view))
                 .onFailure(failure -> at.shardFailed(request, failure));

@@ -4,8 +4,11 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -34,16 +37,18 @@ final class PolicyViews {
                 : Future.succeededFuture(Map.of());
     }
 
-    /** Adds to the view of a queue its policy, and the options that this changes. */
-    static JsonObject addTo(JsonObject queue, QueueOptions own, @Nullable PolicySpec policy) {
+    /** A queue with its figures, its values in force, its policy, and the options that this changes. */
+    static JsonObject queue(QueueRecord queue, Report stats, @Nullable PolicySpec policy) {
+        QueueOptions own = queue.options();
+        QueueOptions merged = policy == null ? own : policy.over(own);
+        JsonObject view = Views.withInForce(Views.queue(queue, stats), merged, stats);
         if (policy == null) {
-            return queue;
+            return view;
         }
-        QueueOptions merged = policy.over(own);
         JsonObject changed = new JsonObject();
         QueueOption.ALL.stream()
                 .filter(option -> !merged.get(option).equals(own.get(option)))
                 .forEach(option -> changed.put(option.label(), merged.json(option)));
-        return queue.put("policy", policy.name()).put("policyOptions", changed);
+        return view.put("policy", policy.name()).put("policyOptions", changed);
     }
 }

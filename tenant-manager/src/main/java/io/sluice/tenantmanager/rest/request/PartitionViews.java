@@ -34,11 +34,15 @@ public final class PartitionViews {
 
     /** @param found by queue id, of the partitions that answered */
     public static JsonObject queue(List<QueuePart> parts, Map<Long, Report> found) {
-        return sums(Views.queue(parts.get(0).queue()), parts, found)
-                .put(
-                        "partitionFigures",
-                        Views.array(
-                                parts, part -> row(part, found.get(part.queue().id()))));
+        QueueRecord first = parts.get(0).queue();
+        JsonObject view = Views.withInForce(Views.queue(first), first.options(), found.get(first.id()));
+        return sums(view, parts, found).put("partitionFigures", Views.array(parts, part -> {
+            Report report = found.get(part.queue().id());
+            JsonObject row = Views.withInForce(row(part, report), first.options(), report);
+            // Only the later partitions of a queue from before format 4 differ.
+            row.getMap().remove("inForce", view.getValue("inForce"));
+            return row;
+        }));
     }
 
     /** Adds the sums to a view, or else marks it as incomplete. */

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** What the interface shows; numeric ids and log indexes stay inside. */
 public final class Views {
@@ -39,6 +40,9 @@ public final class Views {
 
     /** Later options are shown only if set: a script that sends all options back must work during an upgrade. */
     private static final int ALWAYS_SHOWN_VERSION = 2;
+
+    /** A figure that the shard reports as 0 or 1, from format version 5 on. It is shown as {@code inForce}. */
+    private static final String MADE_BEFORE_FORMAT_4 = "madeBeforeFormat4";
 
     private Views() {}
 
@@ -110,6 +114,12 @@ public final class Views {
         return figures(queue(queue), queue, stats);
     }
 
+    /** Adds what the options mean for this queue. They stay as they were set, so that a script can send them back. */
+    public static JsonObject withInForce(JsonObject view, QueueOptions options, @Nullable Report report) {
+        Long old = report == null ? null : report.details().figures().get(MADE_BEFORE_FORMAT_4);
+        return old == null ? view : view.put("inForce", new JsonObject(options.inForce(old != 0)));
+    }
+
     static JsonObject figures(JsonObject view, QueueRecord queue, Report report) {
         String cause = GrowingBacklogs.cause(queue, report);
         return figures(cause == null ? view : view.put("growing", cause), report);
@@ -135,6 +145,7 @@ public final class Views {
                 .put("outPerSecond", rounded(report.out()))
                 .put("stopped", report.stopped());
         details.figures().forEach(queue::put);
+        queue.remove(MADE_BEFORE_FORMAT_4);
         if (!details.lanes().isEmpty()) {
             queue.put("lanes", array(details.lanes(), Views::lane));
         }
