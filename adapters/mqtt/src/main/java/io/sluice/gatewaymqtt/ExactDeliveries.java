@@ -6,14 +6,13 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.frame.TagSettlement;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +30,6 @@ final class ExactDeliveries {
 
     /** Without {@link FormatFeature#SESSION_LINES}, the entries share their room with the filters. */
     private static final int FEW_IN_FLIGHT = 64;
-
-    private static final String STATE_PREFIX = SessionEntries.DELIVERY_PREFIX;
-
-    /** Lower marks stand for the client's packet ids. */
-    private static final long FIRST_MARK = OutboundMessages.LAST_PACKET_ID + 1L;
 
     private static final int NAME_CHARS = 10;
     private static final int FLIGHT_BYTES = 130;
@@ -89,14 +83,9 @@ final class ExactDeliveries {
                 + source.name.substring(Math.max(0, source.name.length() - NAME_CHARS));
     }
 
-    void restore(Map<String, String> state) {
+    void restore(StoredMqttSession stored) {
         List<Flight> all = new ArrayList<>();
-        state.forEach((name, identity) -> {
-            long id = name.startsWith(STATE_PREFIX) ? SessionEntries.number(name.substring(STATE_PREFIX.length())) : -1;
-            if (id > 0 && id < FIRST_MARK) {
-                all.add(new Flight((int) id, identity));
-            }
-        });
+        stored.readDeliveries((identity, packetId) -> all.add(new Flight(packetId, identity)));
         all.sort(Comparator.comparing(flight -> flight.identity));
         // Some never get their message again, since it expired or was dropped.
         int mostRestored = mostInFlight * 3 / 2;
@@ -104,17 +93,13 @@ final class ExactDeliveries {
             Flight flight = all.get(i);
             flights.put(flight.packetId, flight);
             charge();
-            if (state.containsKey(markName(flight.packetId)) || i < all.size() - mostRestored) {
+            if (stored.isReceived(flight.packetId) || i < all.size() - mostRestored) {
                 release(flight);
             } else {
                 flight.step = Step.RESTORED;
                 restoredCount++;
             }
         }
-    }
-
-    private static String markName(int packetId) {
-        return PresenceState.markName(FIRST_MARK + packetId);
     }
 
     boolean isFull() {
@@ -167,7 +152,7 @@ final class ExactDeliveries {
         int bytes = packet.readableBytes();
         savingCount++;
         context.link().peer().holdUnsent(bytes);
-        context.save(Map.of(STATE_PREFIX + packetId, identity), () -> {
+        context.save(StoredMqttSession.delivery(packetId, identity), () -> {
             savingCount--;
             context.writer().deliver(packet);
             context.link().peer().holdUnsent(-bytes);
@@ -200,7 +185,7 @@ final class ExactDeliveries {
     private void commit(Flight flight) {
         DeliverySource source = Objects.requireNonNull(flight.source);
         flight.step = Step.ACKING;
-        TagSettlement mark = TagSettlement.mark(FIRST_MARK + flight.packetId);
+        TagSettlement mark = TagSettlement.mark(StoredMqttSession.receivedMark(flight.packetId));
         AdapterPublisher.Outcome listener = refusal -> {
             if (refusal == null) {
                 release(flight);
@@ -237,7 +222,7 @@ final class ExactDeliveries {
     private void forget(int packetId) {
         flights.remove(packetId);
         charge();
-        context.save(Map.of(STATE_PREFIX + packetId, "", markName(packetId), ""), () -> {});
+        context.save(StoredMqttSession.deliveryRemoval(packetId), () -> {});
     }
 
     private void charge() {

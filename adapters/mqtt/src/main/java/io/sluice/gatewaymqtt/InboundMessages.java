@@ -12,11 +12,10 @@ import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
-import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.TagSettlement;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.TopicRules;
 import java.nio.ByteBuffer;
@@ -103,13 +102,8 @@ final class InboundMessages {
         }
     }
 
-    void restore(Map<String, String> state) {
-        for (String name : state.keySet()) {
-            long mark = name.startsWith(PresenceState.MARK_PREFIX) ? SessionEntries.number(name.substring(1)) : -1;
-            if (mark > 0 && mark <= OutboundMessages.LAST_PACKET_ID) {
-                note((int) mark, true);
-            }
-        }
+    void restore(StoredMqttSession stored) {
+        stored.readUnreleased(packetId -> note(packetId, true));
     }
 
     private void note(int packetId, boolean waits) {
@@ -260,8 +254,7 @@ final class InboundMessages {
 
     /** PUBREL. After PUBCOMP the client uses the id again, so the mark must be gone by then. */
     void release(int packetId) {
-        Map<String, String> removal =
-                unreleased.get(packetId) ? Map.of(PresenceState.markName(packetId), "") : Map.of();
+        Map<String, String> removal = unreleased.get(packetId) ? StoredMqttSession.release(packetId) : Map.of();
         note(packetId, false);
         context.save(removal, () -> context.writer().reply(MqttMessageType.PUBCOMP, packetId));
     }

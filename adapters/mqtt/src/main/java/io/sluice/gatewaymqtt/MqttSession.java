@@ -11,6 +11,7 @@ import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +39,12 @@ final class MqttSession {
 
     /** Continues from the stored state. @param accept writes the CONNACK */
     void resume(Map<String, String> state, Runnable accept) {
-        inbound.restore(state);
+        StoredMqttSession stored = new StoredMqttSession(state);
+        inbound.restore(stored);
         outbound.hold(true);
-        filters.restore(state).onSuccess(done -> {
+        filters.restore(stored).onSuccess(done -> {
             accept.run();
-            exact.restore(state);
+            exact.restore(stored);
             outbound.hold(false);
         });
     }

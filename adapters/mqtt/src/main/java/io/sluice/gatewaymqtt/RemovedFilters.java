@@ -1,7 +1,7 @@
 package io.sluice.gatewaymqtt;
 
 import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.SessionEntries;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.tenantmanager.api.QueueView;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * the {@link SessionStream} still need a filter's QoS and options.
  */
 final class RemovedFilters {
-    /** Followed by the filter. The value has its number in the order of removal, a comma, and its options. */
-    private static final String STATE_PREFIX = "u:";
-
     /** The marks of QoS 2 need the rest of a presence's state. */
     private static final int MOST_BYTES = 12_000;
 
@@ -33,16 +30,13 @@ final class RemovedFilters {
         this.context = context;
     }
 
-    void restore(Map<String, String> state) {
-        state.forEach((name, value) -> {
-            int comma = name.startsWith(STATE_PREFIX) ? value.indexOf(',') : -1;
-            if (comma > 0) {
-                SessionFilter filter = new SessionFilter(context, name.substring(STATE_PREFIX.length()));
-                filter.removalNumber = SessionEntries.number(value.substring(0, comma));
-                filter.options = Math.max(0, SessionEntries.number(value.substring(comma + 1)));
-                if (filter.problem() == null && byNumber.putIfAbsent(filter.removalNumber, filter) == null) {
-                    table().add(filter);
-                }
+    void restore(StoredMqttSession stored) {
+        stored.readUnsubscribed(each -> {
+            SessionFilter filter = new SessionFilter(context, each.filter());
+            filter.removalNumber = each.number();
+            filter.options = each.options();
+            if (filter.problem() == null && byNumber.putIfAbsent(filter.removalNumber, filter) == null) {
+                table().add(filter);
             }
         });
     }
@@ -71,12 +65,12 @@ final class RemovedFilters {
         }
         byNumber.put(filter.removalNumber, filter);
         table().add(filter);
-        Map<String, String> changes = new HashMap<>();
-        changes.put(STATE_PREFIX + filter.text, filter.removalNumber + "," + filter.options);
+        Map<String, String> changes =
+                new HashMap<>(StoredMqttSession.unsubscribed(filter.text, filter.removalNumber, filter.options));
         while (table().bytes(ENTRY_BYTES) > MOST_BYTES) {
             SessionFilter oldest = byNumber.firstEntry().getValue();
             forget(oldest);
-            changes.put(STATE_PREFIX + oldest.text, "");
+            changes.putAll(StoredMqttSession.unsubscribedRemoval(oldest.text));
         }
         return context.isKept() ? changes : Map.of();
     }

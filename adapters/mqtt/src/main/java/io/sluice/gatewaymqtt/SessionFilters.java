@@ -11,8 +11,8 @@ import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.KeySyntax;
-import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -84,21 +84,20 @@ final class SessionFilters {
                 packet.idAndPropertiesVariableHeader().properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER, absent);
     }
 
-    Future<?> restore(Map<String, String> state) {
-        stream.restore(state);
-        removed.restore(state);
+    Future<?> restore(StoredMqttSession stored) {
+        stream.restore(stored);
+        removed.restore(stored);
         List<SessionFilter> lost = new ArrayList<>();
         List<SessionFilter> kept = new ArrayList<>();
-        state.forEach((name, value) -> {
-            if (name.startsWith(SessionEntries.FILTER_PREFIX)) {
-                SessionFilter filter =
-                        new SessionFilter(context, name.substring(SessionEntries.FILTER_PREFIX.length()));
-                filter.options = Math.max(0, SessionEntries.number(value));
-                filter.resumed = true;
-                table.add(filter);
-                (filter.problem() == null && context.access().maySubscribe(filter) ? kept : lost).add(filter);
-            }
-        });
+        stored.readFilters(
+                (text, options) -> {
+                    SessionFilter filter = new SessionFilter(context, text);
+                    filter.options = Math.max(0, options);
+                    filter.resumed = true;
+                    table.add(filter);
+                    (filter.problem() == null && context.access().maySubscribe(filter) ? kept : lost).add(filter);
+                },
+                none -> {});
         lost.forEach(filter -> context.link()
                 .report(
                         ReasonCode.NOT_AUTHORIZED,
@@ -277,8 +276,7 @@ final class SessionFilters {
      */
     private Future<Void> remove(SessionFilter filter, Map<String, String> notes) {
         table.remove(filter);
-        Map<String, String> removal =
-                Map.of(SessionEntries.FILTER_PREFIX + filter.text, "", PresenceState.DISOWN_PREFIX + filter.name(), "");
+        Map<String, String> removal = StoredMqttSession.filterRemoval(filter.text, filter.name());
         Future<?> closed = stream.serves(filter) && !table.hasOwn() && removed.isEmpty()
                 ? stream.end()
                 : filter.source == null ? Future.succeededFuture() : filter.source.close();
@@ -293,10 +291,10 @@ final class SessionFilters {
     private Future<?> save(SessionFilter filter, boolean changed, boolean retained) {
         Map<String, String> entries = new HashMap<>();
         if (changed) {
-            entries.put(SessionEntries.FILTER_PREFIX + filter.text, Long.toString(filter.options));
+            entries.putAll(StoredMqttSession.filter(filter.text, filter.options));
         }
         if (retained) {
-            entries.put(SessionEntries.RETAINED_PREFIX + filter.text, "");
+            entries.putAll(StoredMqttSession.retainedRequest(filter.text));
         }
         return entries.isEmpty() ? Future.succeededFuture() : context.tryToChange(entries);
     }

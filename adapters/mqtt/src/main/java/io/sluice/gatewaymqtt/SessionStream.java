@@ -1,9 +1,9 @@
 package io.sluice.gatewaymqtt;
 
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.tenantmanager.api.Limits;
 import io.vertx.core.Future;
 import java.util.Map;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one subscription that serves all filters of a session, except shared ones and work queues. It exists while the
- * session has such a filter, or {@link RemovedFilters}. The shard learns the filters from the {@link SessionEntries}.
+ * session has such a filter, or {@link RemovedFilters}. The shard learns the filters from the stored entries.
  */
 final class SessionStream {
     /** Absent sessions may hold this part of the storage quota. */
@@ -21,7 +21,7 @@ final class SessionStream {
     private final OutboundMessages outbound;
     private DeliverySource source = new DeliverySource(null);
     private @Nullable Future<?> opened;
-    private String absentBytes = "";
+    private long absentBytes = -1;
     private boolean known;
 
     SessionStream(SessionContext context, OutboundMessages outbound) {
@@ -29,10 +29,10 @@ final class SessionStream {
         this.outbound = outbound;
     }
 
-    void restore(Map<String, String> state) {
-        absentBytes = state.getOrDefault(SessionEntries.ABSENT_BYTES, "");
+    void restore(StoredMqttSession stored) {
+        absentBytes = stored.absentBytes().orElse(-1);
         // Another node may have learned of the version before this one.
-        known = !absentBytes.isEmpty()
+        known = stored.absentBytes().isPresent()
                 || FormatFeature.SESSION_LINES.isIn(
                         context.link().loop.directory.version());
     }
@@ -58,10 +58,10 @@ final class SessionStream {
     /** Never fails: a session must open also if its state may not grow. */
     private Future<?> tellAbsentBytes() {
         long quota = context.limit(Limits::storageBytes);
-        String wanted = Long.toString(quota < 0 ? 0 : Math.max(1, quota / ABSENT_PART));
-        return wanted.equals(absentBytes)
+        long wanted = quota < 0 ? 0 : Math.max(1, quota / ABSENT_PART);
+        return wanted == absentBytes
                 ? Future.succeededFuture()
-                : context.tryToChange(Map.of(SessionEntries.ABSENT_BYTES, wanted))
+                : context.tryToChange(StoredMqttSession.absentBytes(wanted))
                         .onSuccess(done -> absentBytes = wanted)
                         .otherwiseEmpty();
     }
@@ -71,8 +71,7 @@ final class SessionStream {
         DeliverySource ending = source;
         source = new DeliverySource(null);
         opened = null;
-        Map<String, String> disown =
-                Map.of(PresenceState.DISOWN_PREFIX + SessionEntries.subscription(context.id()), "");
+        Map<String, String> disown = StoredMqttSession.disowning(SessionEntries.subscription(context.id()));
         return ending.close().compose(done -> Future.future(ended -> context.change(disown, ended::complete)));
     }
 }

@@ -85,6 +85,15 @@ final class Documents {
                 .toList();
     }
 
+    /** Returns the simple names of the shipped classes in whose source the pattern is found. */
+    List<String> mainClassesWith(Pattern pattern) {
+        return texts.entrySet().stream()
+                .filter(file -> file.getKey().toString().contains("/src/main/java/"))
+                .filter(file -> pattern.matcher(file.getValue()).find())
+                .map(file -> file.getKey().getFileName().toString().replace(".java", ""))
+                .toList();
+    }
+
     /** Returns the pages beside this index to which it has no link. */
     List<String> missingFrom(String index) {
         Path page = root.resolve(index);

@@ -61,6 +61,16 @@ final class LayeringTest {
     }
 
     @Test
+    void adaptersSeeOnlyStoredEntriesOfQueueGroups() {
+        Ours.obey(noClasses()
+                .that()
+                .resideInAnyPackage("io.sluice.gatewaymqtt..", "io.sluice.gatewaykafka..")
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.sluice.queuegroups..")
+                        .and(resideOutsideOfPackage("io.sluice.queuegroups.api.presence"))));
+    }
+
+    @Test
     void gatewaySpiHoldsNoImplementation() {
         Ours.obey(classes()
                 .that()

@@ -6,7 +6,6 @@ import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.ClaimMode;
-import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MessageValidator;
@@ -22,6 +21,7 @@ import io.sluice.protocol.frame.PresenceChanged;
 import io.sluice.protocol.frame.PresenceLost;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Verdict;
@@ -77,7 +77,7 @@ final class PresenceSession {
     }
 
     private boolean isCoordinator() {
-        return scope.principal.keyName().equals(ConsumerGroupEntries.KEY_NAME);
+        return StoredConsumerGroup.isCoordinator(scope.principal.keyName());
     }
 
     private static String none(String group) {

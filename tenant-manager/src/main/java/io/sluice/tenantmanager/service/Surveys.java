@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.service;
 
-import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
@@ -13,6 +12,7 @@ import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -96,8 +96,7 @@ public record Surveys(ControlState state, DataShards shards) {
                         ShardQuestion.LOCALS,
                         new LocalsPage.Query(group.id(), true, "", presenceId - 1, 1)))
                 .map(page -> page.presences().stream()
-                        .anyMatch(
-                                row -> row.id() == presenceId && row.keyName().equals(ConsumerGroupEntries.KEY_NAME)));
+                        .anyMatch(row -> row.id() == presenceId && StoredConsumerGroup.isCoordinator(row.keyName())));
     }
 
     Future<Long> messagesOfPresence(GroupRecord group, long presenceId) {

@@ -4,10 +4,9 @@ import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ConsumerGroupPage.Commit;
 import io.sluice.queuegroups.api.ConsumerGroupPage.Row;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the presences that are consumer groups. Changes nothing. */
@@ -23,8 +22,7 @@ public final class ConsumerGroupPages {
         if (query.onlyId().isEmpty()) {
             return page(group.presences(), query);
         }
-        Presence only =
-                group.presences().find(ConsumerGroupEntries.clientId(query.onlyId()), ConsumerGroupEntries.KEY_NAME);
+        Presence only = group.presences().findConsumerGroup(ConsumerGroupEntries.clientId(query.onlyId()));
         Row row = only == null ? null : row(only, query.withOffsets());
         return row == null ? ConsumerGroupPage.EMPTY : new ConsumerGroupPage(List.of(row), "");
     }
@@ -50,17 +48,19 @@ public final class ConsumerGroupPages {
     }
 
     private static @Nullable Row row(Presence presence, boolean withOffsets) {
-        Map<String, String> state = presence.stateView();
-        ConsumerGroupEntries.Head head = ConsumerGroupEntries.head(state);
+        StoredConsumerGroup stored = presence.asConsumerGroup();
+        ConsumerGroupEntries.Head head = stored.head();
         if (head == null) {
             return null;
         }
-        List<Commit> commits = ConsumerGroupEntries.offsets(withOffsets ? state : Collections.emptySortedMap()).stream()
-                .map(each ->
-                        new Commit(each.queue(), each.partition(), each.topicId(), each.offset(), each.committedMs()))
-                .toList();
+        List<Commit> commits = !withOffsets
+                ? List.of()
+                : stored.offsets().stream()
+                        .map(each -> new Commit(
+                                each.queue(), each.partition(), each.topicId(), each.offset(), each.committedMs()))
+                        .toList();
         return new Row(
-                ConsumerGroupEntries.groupId(presence.clientId, state),
+                ConsumerGroupEntries.groupId(presence.clientId, stored.entries()),
                 head.protocolType(),
                 presence.client == null ? 0 : head.memberCount(),
                 commits);

@@ -4,6 +4,8 @@ import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -14,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,25 +70,22 @@ final class Presence {
 
     /** No log before {@link FormatFeature#KAFKA} has this key. */
     boolean isConsumerGroup() {
-        return keyName.equals(ConsumerGroupEntries.KEY_NAME);
+        return StoredConsumerGroup.isCoordinator(keyName);
+    }
+
+    StoredConsumerGroup asConsumerGroup() {
+        return new StoredConsumerGroup(Collections.unmodifiableNavigableMap(state));
     }
 
     /** A consumer group without members is also claimed to read its offsets, which must not keep it from expiring. */
     boolean isUsedByConnection() {
-        ConsumerGroupEntries.Head head = isConsumerGroup() ? ConsumerGroupEntries.head(state) : null;
+        ConsumerGroupEntries.Head head = isConsumerGroup() ? asConsumerGroup().head() : null;
         return head == null || head.memberCount() > 0;
-    }
-
-    /** The next value of {@link ConsumerGroupEntries#CLAIM}. No earlier presence of this client id has had it. */
-    String nextClaim() {
-        String last = state.get(ConsumerGroupEntries.CLAIM);
-        return id + ":" + (last == null ? 1 : Long.parseLong(last.substring(last.indexOf(':') + 1)) + 1);
     }
 
     /** A repeated claim may win a consumer group back, while its coordinator has the state of the first one. */
     boolean isOutdated(Map<String, String> entries) {
-        String claim = isConsumerGroup() ? entries.get(ConsumerGroupEntries.CLAIM) : null;
-        return claim != null && !claim.equals(state.get(ConsumerGroupEntries.CLAIM));
+        return isConsumerGroup() && asConsumerGroup().fencesOff(entries);
     }
 
     long endMs() {
@@ -105,13 +105,9 @@ final class Presence {
         return new TreeMap<>(state);
     }
 
-    Map<String, String> stateView() {
-        return Collections.unmodifiableMap(state);
-    }
-
     /** Whether these entries leave the state within the bound, or no larger than it is. */
     boolean fits(Map<String, String> entries, int maxBytes) {
-        long more = growth(entries, "");
+        long more = growth(entries, name -> true);
         return more <= 0 || stateBytes + more <= maxBytes;
     }
 
@@ -126,9 +122,9 @@ final class Presence {
         if (!shard.has(FormatFeature.SESSION_LINES)) {
             return fits(entries, PresenceState.MAX_BYTES) ? null : FULL;
         }
-        long filters = growth(entries, SessionEntries.FILTER_PREFIX);
-        long deliveries = growth(entries, SessionEntries.DELIVERY_PREFIX);
-        long others = growth(entries, "") - filters - deliveries;
+        long filters = growth(entries, StoredMqttSession::isFilter);
+        long deliveries = growth(entries, StoredMqttSession::isDelivery);
+        long others = growth(entries, name -> true) - filters - deliveries;
         if (filterBytes + filters > SessionEntries.MAX_FILTER_BYTES) {
             return "the filters of a session take at most " + SessionEntries.MAX_FILTER_BYTES
                     + " bytes: use wildcards, or a second session";
@@ -141,18 +137,18 @@ final class Presence {
 
     /** Whether nothing grows but the entries of deliveries, without which a session cannot ack. */
     boolean onlyDelivers(Map<String, String> entries) {
-        return growth(entries, "") <= growth(entries, SessionEntries.DELIVERY_PREFIX);
+        return growth(entries, name -> true) <= growth(entries, StoredMqttSession::isDelivery);
     }
 
     int entryCount() {
         return state.size();
     }
 
-    private long growth(Map<String, String> entries, String prefix) {
+    private long growth(Map<String, String> entries, Predicate<String> counted) {
         long bytes = 0;
         for (Map.Entry<String, String> entry : entries.entrySet()) {
             String name = entry.getKey();
-            if (name.startsWith(prefix)) {
+            if (counted.test(name)) {
                 bytes += PresenceState.entryBytes(name, entry.getValue())
                         - PresenceState.entryBytes(name, state.getOrDefault(name, ""));
             }
@@ -161,9 +157,9 @@ final class Presence {
     }
 
     void set(Map<String, String> entries) {
-        stateBytes += growth(entries, "");
-        filterBytes += growth(entries, SessionEntries.FILTER_PREFIX);
-        deliveryBytes += growth(entries, SessionEntries.DELIVERY_PREFIX);
+        stateBytes += growth(entries, name -> true);
+        filterBytes += growth(entries, StoredMqttSession::isFilter);
+        deliveryBytes += growth(entries, StoredMqttSession::isDelivery);
         entries.forEach((name, value) -> state.compute(name, (same, old) -> value.isEmpty() ? null : value));
     }
 

@@ -1,14 +1,14 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
-import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
@@ -24,7 +24,6 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,14 +108,19 @@ public final class Presences {
 
     /** Consumer groups have names of their own, so that clients may take any id. */
     private Map<String, Long> namesOf(String keyName) {
-        return keyName.equals(ConsumerGroupEntries.KEY_NAME) ? consumerGroups : byClientId;
+        return StoredConsumerGroup.isCoordinator(keyName) ? consumerGroups : byClientId;
     }
 
     /** The consumer group with the next greater client id. */
     @Nullable
     Presence after(String clientId) {
         String next = consumerGroups.higherKey(clientId);
-        return next == null ? null : find(next, ConsumerGroupEntries.KEY_NAME);
+        return next == null ? null : findConsumerGroup(next);
+    }
+
+    @Nullable
+    Presence findConsumerGroup(String clientId) {
+        return find(consumerGroups.getOrDefault(clientId, 0L));
     }
 
     /** A connection must be attached next. */
@@ -142,7 +146,7 @@ public final class Presences {
         presence.serial = 0;
         presence.will = will;
         if (presence.isConsumerGroup()) {
-            set(presence, Collections.singletonMap(ConsumerGroupEntries.CLAIM, presence.nextClaim()));
+            set(presence, presence.asConsumerGroup().nextClaim(presence.id));
         }
         index(presence);
     }
@@ -221,18 +225,14 @@ public final class Presences {
     void set(Presence presence, Map<String, String> entries) {
         heapBytes -= presence.heapBytes();
         presence.set(entries);
-        if (presence.isConsumerGroup() && !entries.keySet().stream().allMatch(ConsumerGroupEntries.CLAIM::equals)) {
+        if (presence.isConsumerGroup() && !StoredConsumerGroup.isOnlyFence(entries)) {
             presence.sinceMs = context.nowMs();
             presence.idleSinceMs = context.idle().nowMs();
         }
         if (hasSessionLines()) {
             owned.steerSession(presence, entries);
         }
-        for (String name : entries.keySet()) {
-            if (name.startsWith(PresenceState.DISOWN_PREFIX)) {
-                disown(presence, name.substring(PresenceState.DISOWN_PREFIX.length()));
-            }
-        }
+        new StoredMqttSession(entries).disownedSubscriptions().forEach(name -> disown(presence, name));
         heapBytes += presence.heapBytes();
     }
 

@@ -1,13 +1,12 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.PresenceState;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.TransactionParts.Pushed;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.subscription.Subscriber;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +45,7 @@ final class PushedSettlements {
     /** If so, {@link #apply} will set the mark. One transaction has one at most. */
     private boolean canMark(Presences presences, long origin, Pushed pushed) {
         Presence presence = presences.find(new ClientKey(origin, pushed.consumer()));
-        Map<String, String> entry = Collections.singletonMap(
-                PresenceState.markName(pushed.settlement().firstTag()), "1");
+        Map<String, String> entry = StoredMqttSession.mark(pushed.settlement().firstTag());
         if (presence == null || !marks.isEmpty() || !presences.fits(presence, entry)) {
             return false;
         }

@@ -9,13 +9,13 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.PresenceState;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.api.GroupView;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +39,7 @@ public final class CoordinatedGroup {
     private final ConsumerGroupKey key;
     private final KafkaNode node;
     private final GroupPresence presence;
+    private final StoredConsumerGroup stored;
     private final GroupMembership members;
     private final HeapCharge membersHeap;
     private long lingerMs;
@@ -51,7 +52,8 @@ public final class CoordinatedGroup {
         this.key = key;
         this.node = node;
         this.presence = presence;
-        this.members = new GroupMembership(new MemberStore(), presence.entries());
+        this.stored = presence.stored();
+        this.members = new GroupMembership(new MemberStore(), stored);
         this.membersHeap = presence.heap().part(members.heapBytes());
     }
 
@@ -60,7 +62,7 @@ public final class CoordinatedGroup {
     }
 
     public boolean exists() {
-        return !members.isIdle() || presence.entries().containsKey(ConsumerGroupEntries.HEAD);
+        return !members.isIdle() || stored.head() != null;
     }
 
     public Future<Void> commit(MemberIdentity who, int generation, List<CommittedOffset> offsets) {
@@ -69,11 +71,7 @@ public final class CoordinatedGroup {
         if (error != KafkaError.NONE) {
             return GroupRefusal.of(error);
         }
-        Map<String, String> changes = new LinkedHashMap<>();
-        if (!presence.entries().containsKey(ConsumerGroupEntries.HEAD)) {
-            putHead(members.head(), changes);
-        }
-        offsets.forEach(offset -> changes.put(offset.name(), offset.value()));
+        Map<String, String> changes = stored.commit(key.groupId(), members.head(), offsets);
         lingerMs = LINGER_MS;
         if (fits(changes)) {
             return presence.write(changes);
@@ -88,7 +86,7 @@ public final class CoordinatedGroup {
         for (Map.Entry<String, String> each : changes.entrySet()) {
             String name = each.getKey();
             moreBytes += PresenceState.entryBytes(name, each.getValue())
-                    - PresenceState.entryBytes(name, presence.entries().getOrDefault(name, ""));
+                    - PresenceState.entryBytes(name, stored.entries().getOrDefault(name, ""));
         }
         return moreBytes <= 0 || presence.offsetBytes() + moreBytes <= MAX_OFFSET_BYTES;
     }
@@ -99,7 +97,7 @@ public final class CoordinatedGroup {
         GroupView home = key.homeIfCoordinatedBy(node);
         if (home != null && mayPrune) {
             mayPrune = false;
-            for (CommittedOffset offset : ConsumerGroupEntries.offsets(presence.entries())) {
+            for (CommittedOffset offset : stored.offsets()) {
                 if (OffsetValidity.of(offset, home.queues().get(offset.queue()), node) == OffsetValidity.VOID) {
                     removal.put(offset.name(), "");
                 }
@@ -108,29 +106,15 @@ public final class CoordinatedGroup {
         return removal;
     }
 
-    private void putHead(ConsumerGroupEntries.Head head, Map<String, String> changes) {
-        if (ConsumerGroupEntries.isLong(key.groupId())) {
-            changes.put(ConsumerGroupEntries.LONG_ID, key.groupId());
-        }
-        changes.put(ConsumerGroupEntries.HEAD, head.value());
-    }
-
     /** Void ones are among them. @param names of their entries; null for all */
     public Future<List<CommittedOffset>> offsets(@Nullable Set<String> names) {
-        Map<String, String> entries = presence.entries();
+        Map<String, String> entries = stored.entries();
         long storedBytes = names == null
                 ? presence.offsetBytes()
                 : names.stream()
                         .mapToLong(name -> entries.getOrDefault(name, "").length())
                         .sum();
-        return presence.read(
-                storedBytes,
-                () -> names == null
-                        ? ConsumerGroupEntries.offsets(entries)
-                        : names.stream()
-                                .filter(entries::containsKey)
-                                .map(name -> CommittedOffset.of(name, Objects.requireNonNull(entries.get(name))))
-                                .toList());
+        return presence.read(storedBytes, () -> names == null ? stored.offsets() : stored.offsets(names));
     }
 
     /**
@@ -157,16 +141,12 @@ public final class CoordinatedGroup {
         if (!exists() || members.phase() != GroupPhase.EMPTY) {
             return GroupRefusal.of(exists() ? KafkaError.NON_EMPTY_GROUP : KafkaError.GROUP_ID_NOT_FOUND);
         }
-        if (!ConsumerGroupEntries.offsets(presence.entries()).stream()
-                .map(CommittedOffset::queue)
-                .allMatch(permitted)) {
+        if (!stored.offsets().stream().map(CommittedOffset::queue).allMatch(permitted)) {
             return GroupRefusal.of(KafkaError.GROUP_AUTHORIZATION_FAILED);
         }
-        // Leaving would also succeed for a deposed coordinator. The head goes last, so that a retry finds the group.
-        Map<String, String> removal = presence.removalOf(ConsumerGroupEntries.OFFSET_PREFIX);
-        removal.put(ConsumerGroupEntries.HEAD, "");
+        // Leaving would also succeed for a deposed coordinator.
         deleted = true;
-        return presence.write(removal).onSuccess(done -> presence.release(0));
+        return presence.write(stored.deletion(presence.pendingNames())).onSuccess(done -> presence.release(0));
     }
 
     /** Asked after the claim, which may have taken so long that a request is outdated. */
@@ -181,7 +161,7 @@ public final class CoordinatedGroup {
         mayPrune = true;
         if (members.isIdle() && lingerMs <= 0 && !presence.isBusy()) {
             long retentionMs = presence.offsetBytes() > 0 ? GroupPresence.RETENTION_MS : RETENTION_WITHOUT_OFFSETS_MS;
-            presence.release(presence.entries().isEmpty() ? 0 : retentionMs);
+            presence.release(stored.entries().isEmpty() ? 0 : retentionMs);
         } else if (key.homeIfCoordinatedBy(node) == null) {
             presence.close();
         }
@@ -202,11 +182,7 @@ public final class CoordinatedGroup {
         }
 
         private Future<Void> write(ConsumerGroupEntries.Head head, Map<String, String> entries) {
-            Map<String, String> changes = presence.removalOf(ConsumerGroupEntries.MEMBER_PREFIX);
-            changes.keySet().removeAll(entries.keySet());
-            putHead(head, changes);
-            changes.putAll(entries);
-            return presence.write(changes);
+            return presence.write(stored.rebalance(key.groupId(), head, entries, presence.pendingNames()));
         }
 
         /** Charges an advance, which the next {@link #pass} corrects. */

@@ -18,6 +18,7 @@ import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.Claimed;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Frame;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -25,7 +26,6 @@ import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -95,9 +95,8 @@ final class GroupPresence implements AdapterClient {
                     if (answer.result() instanceof Claimed found) {
                         asking = false;
                         found.state().forEach(this::copy);
-                        fence = Map.of(
-                                ConsumerGroupEntries.CLAIM, entries.getOrDefault(ConsumerGroupEntries.CLAIM, ""));
-                        copy(ConsumerGroupEntries.CLAIM, "");
+                        fence = stored().fence();
+                        fence.keySet().forEach(name -> copy(name, ""));
                         claimed.complete();
                     } else {
                         report(answer.cause());
@@ -107,20 +106,13 @@ final class GroupPresence implements AdapterClient {
         return claimed.future();
     }
 
-    Map<String, String> entries() {
-        return entries;
+    StoredConsumerGroup stored() {
+        return new StoredConsumerGroup(entries);
     }
 
-    /** A write that removes all entries of the prefix, also those that are still on their way. */
-    Map<String, String> removalOf(String prefix) {
-        Map<String, String> removal = new LinkedHashMap<>();
-        Stream.concat(
-                        entries.tailMap(prefix).keySet().stream().takeWhile(name -> name.startsWith(prefix)),
-                        pieces.stream()
-                                .flatMap(piece -> piece.entries.keySet().stream())
-                                .filter(name -> name.startsWith(prefix)))
-                .forEach(name -> removal.put(name, ""));
-        return removal;
+    /** The names in the writes that are still on their way. */
+    Stream<String> pendingNames() {
+        return pieces.stream().flatMap(piece -> piece.entries.keySet().stream());
     }
 
     long offsetBytes() {
@@ -237,7 +229,7 @@ final class GroupPresence implements AdapterClient {
         long moreBytes =
                 PresenceState.entryBytes(name, value) - (old == null ? 0L : PresenceState.entryBytes(name, old));
         heap().add(moreBytes + (long) ENTRY_HEAP_BYTES * (entries.size() - countBefore));
-        if (name.startsWith(ConsumerGroupEntries.OFFSET_PREFIX)) {
+        if (StoredConsumerGroup.isOffset(name)) {
             offsetBytes += moreBytes;
         }
     }

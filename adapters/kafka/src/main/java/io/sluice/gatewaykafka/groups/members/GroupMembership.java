@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.groups.members;
 
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -62,10 +63,9 @@ public final class GroupMembership {
         String uniqueText();
     }
 
-    /** @param state the entries of the group's presence */
-    public GroupMembership(Host host, Map<String, String> state) {
+    public GroupMembership(Host host, StoredConsumerGroup stored) {
         this.host = host;
-        this.table = MemberEntries.read(state);
+        this.table = MemberEntries.read(stored);
         this.deadlineMs = table.rebalanceTimeoutMs();
     }
 

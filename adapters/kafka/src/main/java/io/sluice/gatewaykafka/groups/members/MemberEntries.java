@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.PresenceState;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -38,7 +39,7 @@ final class MemberEntries {
             if (whole && member.heapBytes() > PresenceState.MAX_BYTES) {
                 return Map.of();
             }
-            String name = ConsumerGroupEntries.MEMBER_PREFIX + member.id();
+            String name = StoredConsumerGroup.memberName(member.id());
             String value = encode(table, member, whole);
             int bytes = PresenceState.entryBytes(name, value);
             totalBytes += bytes;
@@ -76,20 +77,18 @@ final class MemberEntries {
         return Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(out));
     }
 
-    static MemberTable read(Map<String, String> state) {
+    static MemberTable read(StoredConsumerGroup stored) {
         MemberTable table = new MemberTable();
-        ConsumerGroupEntries.Head head = ConsumerGroupEntries.head(state);
+        ConsumerGroupEntries.Head head = stored.head();
         if (head == null) {
             return table;
         }
         table.generation = head.generation();
         table.protocolType = head.protocolType();
-        state.forEach((name, value) -> {
-            if (name.startsWith(ConsumerGroupEntries.MEMBER_PREFIX)) {
-                ByteBuf in = Unpooled.wrappedBuffer(Base64.getDecoder().decode(value));
-                if (in.readInt() == head.generation()) {
-                    table.add(decode(name.substring(ConsumerGroupEntries.MEMBER_PREFIX.length()), in, table));
-                }
+        stored.readMembers((id, value) -> {
+            ByteBuf in = Unpooled.wrappedBuffer(Base64.getDecoder().decode(value));
+            if (in.readInt() == head.generation()) {
+                table.add(decode(id, in, table));
             }
         });
         boolean complete =

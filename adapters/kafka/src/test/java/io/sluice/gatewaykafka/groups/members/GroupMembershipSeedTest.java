@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
@@ -27,10 +28,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class GroupMembershipSeedTest implements GroupMembership.Host {
     private final Random random = new Random();
-    private final Map<String, String> stored = new TreeMap<>();
+    private final TreeMap<String, String> stored = new TreeMap<>();
     private final ArrayDeque<Runnable> writes = new ArrayDeque<>();
     private final List<Future<?>> requests = new ArrayList<>();
-    private GroupMembership group = new GroupMembership(this, stored);
+    private GroupMembership group = new GroupMembership(this, new StoredConsumerGroup(stored));
     private int lastNumber;
 
     /** Each assignment of a leader has a number. This is the highest that a member has got. */
@@ -79,7 +80,7 @@ class GroupMembershipSeedTest implements GroupMembership.Host {
             case 4, 5 -> {
                 writes.clear();
                 group.close(KafkaError.NOT_COORDINATOR);
-                group = new GroupMembership(this, stored);
+                group = new GroupMembership(this, new StoredConsumerGroup(stored));
             }
             default -> {}
         }

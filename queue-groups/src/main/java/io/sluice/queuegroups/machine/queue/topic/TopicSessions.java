@@ -5,6 +5,7 @@ import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.queue.keyed.RetainedScan;
 import io.sluice.queuegroups.machine.state.WorkBudget;
@@ -109,39 +110,37 @@ public record TopicSessions(
         return of.feed;
     }
 
-    /** Follows the {@link SessionEntries} that the presence of that subscription has set or removed. */
+    /** Follows the entries that the presence of that subscription has set or removed. */
     public void change(long subscriptionId, Map<String, String> entries) {
         TopicSubscription to = Objects.requireNonNull(subscriptions.find(subscriptionId));
         if (to.line.session == null) {
             return;
         }
-        // By name, so a filter comes before the request for its retained messages.
-        new TreeMap<>(entries).forEach((name, value) -> {
-            if (name.startsWith(SessionEntries.FILTER_PREFIX)) {
-                setFilter(to, name.substring(SessionEntries.FILTER_PREFIX.length()), value);
-            } else if (name.startsWith(SessionEntries.RETAINED_PREFIX) && value.isEmpty()) {
-                String filter = name.substring(SessionEntries.RETAINED_PREFIX.length());
-                if (session(to).has(filter)) {
-                    beginScan(to, filter, retained.scan(filter));
-                }
-            } else if (name.equals(SessionEntries.ABSENT_BYTES)) {
-                Objects.requireNonNull(lines.sessions).allow(SessionEntries.number(value));
+        StoredMqttSession change = new StoredMqttSession(new TreeMap<>(entries));
+        change.absentBytes()
+                .ifPresent(bytes -> Objects.requireNonNull(lines.sessions).allow(bytes));
+        change.readFilters((filter, options) -> setFilter(to, filter, options), filter -> removeFilter(to, filter));
+        for (String filter : change.retainedRequests()) {
+            if (session(to).has(filter)) {
+                beginScan(to, filter, retained.scan(filter));
             }
-        });
+        }
         subscriptions.touch(to);
         changed.accept(to.line);
     }
 
-    private void setFilter(TopicSubscription to, String filter, String options) {
-        if (options.isEmpty()) {
-            session(to).remove(filter);
-            if (to.feed != null) {
-                to.feed.cancel(filter);
-            }
-        } else if (!filter.startsWith(SessionEntries.SHARE_PREFIX)
+    private void removeFilter(TopicSubscription to, String filter) {
+        session(to).remove(filter);
+        if (to.feed != null) {
+            to.feed.cancel(filter);
+        }
+    }
+
+    private void setFilter(TopicSubscription to, String filter, long options) {
+        if (!filter.startsWith(SessionEntries.SHARE_PREFIX)
                 && !filter.startsWith(SessionEntries.QUEUE_PREFIX)
                 && KeySyntax.sessionProblem(filter) == null) {
-            session(to).put(filter, (SessionEntries.number(options) & 3) != 0);
+            session(to).put(filter, (options & 3) != 0);
         }
     }
 

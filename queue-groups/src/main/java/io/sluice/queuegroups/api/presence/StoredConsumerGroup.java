@@ -1,0 +1,128 @@
+package io.sluice.queuegroups.api.presence;
+
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.protocol.ConsumerGroupEntries.Head;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the entries of a consumer group of Kafka, and makes changes to them, in which an empty value removes an entry.
+ * {@link ConsumerGroupEntries} has the released names, values and limits.
+ */
+public record StoredConsumerGroup(NavigableMap<String, String> entries) {
+    /** Whether the presences of this key are consumer groups. */
+    public static boolean isCoordinator(String keyName) {
+        return keyName.equals(ConsumerGroupEntries.KEY_NAME);
+    }
+
+    /** Counts a claim. No earlier presence of the same client id has had that value. */
+    public Map<String, String> nextClaim(long presenceId) {
+        String last = entries.get(ConsumerGroupEntries.CLAIM);
+        long count = last == null ? 1 : Long.parseLong(last.substring(last.indexOf(':') + 1)) + 1;
+        return Map.of(ConsumerGroupEntries.CLAIM, presenceId + ":" + count);
+    }
+
+    /** Goes with each change, and names the claim from which these entries stem. */
+    public Map<String, String> fence() {
+        return Map.of(ConsumerGroupEntries.CLAIM, entries.getOrDefault(ConsumerGroupEntries.CLAIM, ""));
+    }
+
+    /** Whether the change has the fence of another claim. */
+    public boolean fencesOff(Map<String, String> change) {
+        String claim = change.get(ConsumerGroupEntries.CLAIM);
+        return claim != null && !claim.equals(entries.get(ConsumerGroupEntries.CLAIM));
+    }
+
+    public static boolean isOnlyFence(Map<String, String> change) {
+        return change.keySet().stream().allMatch(ConsumerGroupEntries.CLAIM::equals);
+    }
+
+    public @Nullable Head head() {
+        return ConsumerGroupEntries.head(entries);
+    }
+
+    public static boolean isOffset(String name) {
+        return name.startsWith(ConsumerGroupEntries.OFFSET_PREFIX);
+    }
+
+    public List<CommittedOffset> offsets() {
+        return ConsumerGroupEntries.offsets(entries);
+    }
+
+    /** @param names each is a {@link CommittedOffset#name} */
+    public List<CommittedOffset> offsets(Set<String> names) {
+        return names.stream()
+                .filter(entries::containsKey)
+                .map(name -> CommittedOffset.of(name, Objects.requireNonNull(entries.get(name))))
+                .toList();
+    }
+
+    /** Sets the offsets, and the head if there is none. */
+    public Map<String, String> commit(String groupId, Head head, List<CommittedOffset> offsets) {
+        Map<String, String> change = new LinkedHashMap<>();
+        if (!entries.containsKey(ConsumerGroupEntries.HEAD)) {
+            putHead(groupId, head, change);
+        }
+        offsets.forEach(offset -> change.put(offset.name(), offset.value()));
+        return change;
+    }
+
+    public static String memberName(String memberId) {
+        return ConsumerGroupEntries.MEMBER_PREFIX + memberId;
+    }
+
+    /** @param reader gets each member's id and value */
+    public void readMembers(BiConsumer<String, String> reader) {
+        String prefix = ConsumerGroupEntries.MEMBER_PREFIX;
+        under(prefix).forEach((name, value) -> reader.accept(name.substring(prefix.length()), value));
+    }
+
+    /**
+     * Replaces the head and all members.
+     *
+     * @param members by {@link #memberName}
+     * @param pending the names in changes that are still on their way
+     */
+    public Map<String, String> rebalance(
+            String groupId, Head head, Map<String, String> members, Stream<String> pending) {
+        Map<String, String> change = removal(ConsumerGroupEntries.MEMBER_PREFIX, pending);
+        change.keySet().removeAll(members.keySet());
+        putHead(groupId, head, change);
+        change.putAll(members);
+        return change;
+    }
+
+    /** Removes the offsets and then the head, so that a retry finds the group. */
+    public Map<String, String> deletion(Stream<String> pending) {
+        Map<String, String> change = removal(ConsumerGroupEntries.OFFSET_PREFIX, pending);
+        change.put(ConsumerGroupEntries.HEAD, "");
+        return change;
+    }
+
+    private static void putHead(String groupId, Head head, Map<String, String> change) {
+        if (ConsumerGroupEntries.isLong(groupId)) {
+            change.put(ConsumerGroupEntries.LONG_ID, groupId);
+        }
+        change.put(ConsumerGroupEntries.HEAD, head.value());
+    }
+
+    private Map<String, String> removal(String prefix, Stream<String> pending) {
+        Map<String, String> change = new LinkedHashMap<>();
+        Stream.concat(under(prefix).keySet().stream(), pending.filter(name -> name.startsWith(prefix)))
+                .forEach(name -> change.put(name, ""));
+        return change;
+    }
+
+    /** A prefix ends with a colon, and the semicolon is the next character. */
+    private Map<String, String> under(String prefix) {
+        return entries.subMap(prefix, prefix.replace(':', ';'));
+    }
+}

@@ -1,0 +1,155 @@
+package io.sluice.queuegroups.api.presence;
+
+import io.sluice.protocol.PresenceState;
+import io.sluice.protocol.SessionEntries;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * Reads the entries of an MQTT session, or of one change to them, in their order. The static methods make changes, in
+ * which an empty value removes an entry. {@link SessionEntries} has the released names and limits.
+ */
+public record StoredMqttSession(Map<String, String> entries) {
+    /** Followed by a filter. The value has its number in the order of removal, a comma, and its options. */
+    private static final String UNSUBSCRIBED_PREFIX = "u:";
+
+    /** Marks up to this one stand for the client's packet ids, and higher ones for those of deliveries. */
+    private static final int LAST_PACKET_ID = 0xffff;
+
+    public record Unsubscribed(String filter, long number, long options) {}
+
+    public static boolean isFilter(String name) {
+        return name.startsWith(SessionEntries.FILTER_PREFIX);
+    }
+
+    /** @param set gets a filter and its options, which are -1 if the value is no number */
+    public void readFilters(ObjLongConsumer<String> set, Consumer<String> removed) {
+        under(SessionEntries.FILTER_PREFIX).forEach((filter, value) -> {
+            if (value.isEmpty()) {
+                removed.accept(filter);
+            } else {
+                set.accept(filter, SessionEntries.number(value));
+            }
+        });
+    }
+
+    public static Map<String, String> filter(String filter, long options) {
+        return Map.of(SessionEntries.FILTER_PREFIX + filter, Long.toString(options));
+    }
+
+    /** Also gives up that subscription. */
+    public static Map<String, String> filterRemoval(String filter, String subscription) {
+        return Map.of(SessionEntries.FILTER_PREFIX + filter, "", PresenceState.DISOWN_PREFIX + subscription, "");
+    }
+
+    /** The filters whose retained messages this change asks for. */
+    public List<String> retainedRequests() {
+        Map<String, String> requests = under(SessionEntries.RETAINED_PREFIX);
+        requests.values().removeIf(value -> !value.isEmpty());
+        return List.copyOf(requests.keySet());
+    }
+
+    public static Map<String, String> retainedRequest(String filter) {
+        return Map.of(SessionEntries.RETAINED_PREFIX + filter, "");
+    }
+
+    public Iterable<String> disownedSubscriptions() {
+        return under(PresenceState.DISOWN_PREFIX).keySet();
+    }
+
+    public static Map<String, String> disowning(String subscription) {
+        return Map.of(PresenceState.DISOWN_PREFIX + subscription, "");
+    }
+
+    public void readUnsubscribed(Consumer<Unsubscribed> reader) {
+        under(UNSUBSCRIBED_PREFIX).forEach((filter, value) -> {
+            int comma = value.indexOf(',');
+            if (comma > 0) {
+                long options = Math.max(0, SessionEntries.number(value.substring(comma + 1)));
+                reader.accept(new Unsubscribed(filter, SessionEntries.number(value.substring(0, comma)), options));
+            }
+        });
+    }
+
+    public static Map<String, String> unsubscribed(String filter, long number, long options) {
+        return Map.of(UNSUBSCRIBED_PREFIX + filter, number + "," + options);
+    }
+
+    public static Map<String, String> unsubscribedRemoval(String filter) {
+        return Map.of(UNSUBSCRIBED_PREFIX + filter, "");
+    }
+
+    public OptionalLong absentBytes() {
+        String value = entries.get(SessionEntries.ABSENT_BYTES);
+        return value == null ? OptionalLong.empty() : OptionalLong.of(SessionEntries.number(value));
+    }
+
+    public static Map<String, String> absentBytes(long bytes) {
+        return Map.of(SessionEntries.ABSENT_BYTES, Long.toString(bytes));
+    }
+
+    /** @param reader gets the packet id of each message of QoS 2 that waits for the client's PUBREL */
+    public void readUnreleased(Consumer<Integer> reader) {
+        readPacketIds(PresenceState.MARK_PREFIX, (value, packetId) -> reader.accept(packetId));
+    }
+
+    public static Map<String, String> mark(long number) {
+        return Map.of(PresenceState.markName(number), "1");
+    }
+
+    public static Map<String, String> release(int packetId) {
+        return Map.of(PresenceState.markName(packetId), "");
+    }
+
+    public static boolean isDelivery(String name) {
+        return name.startsWith(SessionEntries.DELIVERY_PREFIX);
+    }
+
+    /** @param reader gets the identity and the packet id of each delivery of QoS 2 */
+    public void readDeliveries(ObjIntConsumer<String> reader) {
+        readPacketIds(SessionEntries.DELIVERY_PREFIX, reader);
+    }
+
+    public static Map<String, String> delivery(int packetId, String identity) {
+        return Map.of(SessionEntries.DELIVERY_PREFIX + packetId, identity);
+    }
+
+    /** The mark that says that the client has answered a delivery with PUBREC. */
+    public static long receivedMark(int packetId) {
+        return LAST_PACKET_ID + 1L + packetId;
+    }
+
+    public boolean isReceived(int packetId) {
+        return entries.containsKey(PresenceState.markName(receivedMark(packetId)));
+    }
+
+    public static Map<String, String> deliveryRemoval(int packetId) {
+        String mark = PresenceState.markName(receivedMark(packetId));
+        return Map.of(SessionEntries.DELIVERY_PREFIX + packetId, "", mark, "");
+    }
+
+    private void readPacketIds(String prefix, ObjIntConsumer<String> reader) {
+        under(prefix).forEach((text, value) -> {
+            long packetId = SessionEntries.number(text);
+            if (packetId > 0 && packetId <= LAST_PACKET_ID) {
+                reader.accept(value, (int) packetId);
+            }
+        });
+    }
+
+    /** The entries whose names have the prefix, by the rest of their names. */
+    private Map<String, String> under(String prefix) {
+        Map<String, String> found = new LinkedHashMap<>();
+        entries.forEach((name, value) -> {
+            if (name.startsWith(prefix)) {
+                found.put(name.substring(prefix.length()), value);
+            }
+        });
+        return found;
+    }
+}
