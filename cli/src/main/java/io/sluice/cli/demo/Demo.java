@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The story that the demonstration tells, and whether it went as promised. */
 public final class Demo {
     private static final int STEADY_PER_SECOND = 500;
-    private static final int FLOOD_LIMIT = 1_000;
+    private static final long MOST_FLOOD_LIMIT = 1_000;
+    private static final long LEAST_FLOOD_LIMIT = 50;
 
     private final LocalNode node;
     private final PrintWriter out;
@@ -82,10 +83,12 @@ public final class Demo {
         try (FloodTraffic flood = new FloodTraffic(noisy)) {
             checks.measure(repeated ->
                     DemoChecks.isolation(repeated ? aloneAgain(steady, flood) : alone, watch(steady, flood)));
-            say("5. the operator sets publish.messagesPerSecond=" + FLOOD_LIMIT + " for noisy, live");
-            noisy.limit("{\"publish.messagesPerSecond\":{\"rate\":" + FLOOD_LIMIT + ",\"burst\":" + FLOOD_LIMIT + "}}");
+            // On a busy machine the flood may not even reach the usual limit, which then has nothing to throttle.
+            long limit = Math.max(LEAST_FLOOD_LIMIT, Math.min(MOST_FLOOD_LIMIT, flood.perSecond() / 4));
+            say("5. the operator sets publish.messagesPerSecond=" + limit + " for noisy, live");
+            noisy.limit("{\"publish.messagesPerSecond\":{\"rate\":" + limit + ",\"burst\":" + limit + "}}");
             Thread.sleep(2_000);
-            checks.measure(repeated -> limitedRate(steady, flood));
+            checks.measure(repeated -> limitedRate(steady, flood, limit));
             noisy.limit("{\"publish.messagesPerSecond\":null}");
             flood.settle();
             long held = noisy.depth() - before;
@@ -103,7 +106,8 @@ public final class Demo {
         return alone;
     }
 
-    private DemoChecks.Finding limitedRate(SteadyTraffic steady, FloodTraffic flood) throws InterruptedException {
+    private DemoChecks.Finding limitedRate(SteadyTraffic steady, FloodTraffic flood, long limit)
+            throws InterruptedException {
         long fromNs = System.nanoTime();
         long from = flood.confirmed();
         watch(steady, flood);
@@ -111,7 +115,7 @@ public final class Demo {
         String reason = flood.throttled();
         return new DemoChecks.Finding(
                 String.format(Locale.ROOT, "noisy now gets %.0f messages a second, and was told why: %s", rate, reason),
-                rate < FLOOD_LIMIT * 1.5 && rate > FLOOD_LIMIT * 0.5 && reason.equals("publish.messagesPerSecond"));
+                rate < limit * 1.5 && rate > limit * 0.5 && reason.equals("publish.messagesPerSecond"));
     }
 
     private void redeploy(DemoTenant acme, SteadyTraffic steady) throws IOException, InterruptedException {

@@ -19,6 +19,8 @@ final class FloodTraffic implements AutoCloseable {
     private final AtomicLong confirmed = new AtomicLong();
     private final AtomicReference<String> throttled = new AtomicReference<>("");
     private Thread sender;
+    private long startedNs;
+    private long confirmedAtStart;
 
     FloodTraffic(DemoTenant tenant) {
         client = tenant.connect(new ClientListener() {
@@ -33,6 +35,8 @@ final class FloodTraffic implements AutoCloseable {
 
     /** Also goes on after {@link #settle}. */
     void start() {
+        startedNs = System.nanoTime();
+        confirmedAtStart = confirmed.get();
         running.set(true);
         sender = new Thread(this::send, "demo-flood");
         sender.start();
@@ -53,6 +57,11 @@ final class FloodTraffic implements AutoCloseable {
 
     long confirmed() {
         return confirmed.get();
+    }
+
+    /** Confirmed messages a second since the last start. */
+    long perSecond() {
+        return Math.round((confirmed.get() - confirmedAtStart) * 1e9 / (System.nanoTime() - startedNs));
     }
 
     /** Name of the limit that the server said it is held back by, or an empty string. */
