@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,16 +33,17 @@ class ClusterCommandIT {
     Path dir;
 
     @Test
-    void nodesOfAClusterWithTlsFormItAndShowCertificatesThatNameThem() throws Exception {
+    void aClusterWithTlsNamesItsNodesAndSurvivesTheManualsKill() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/cmdline")), "the nodes' flags are read from /proc");
         Process command = start();
         try {
             BufferedReader out = command.inputReader(StandardCharsets.UTF_8);
+            List<String> ready = new ArrayList<>();
             for (String node : List.of("n1", "n2", "n3")) {
                 String line = String.valueOf(out.readLine());
                 assertThat(line).as(() -> errors()).startsWith("ready ");
-                assertThat(new JsonObject(line.substring("ready ".length())).getString("node"))
-                        .isEqualTo(node);
+                assertThat(field(line, "node")).isEqualTo(node);
+                ready.add(line);
             }
             Map<String, List<String>> nodes = nodes(command);
             assertThat(nodes).hasSize(3);
@@ -52,7 +54,9 @@ class ClusterCommandIT {
                     assertThat(shown.getIssuerX500Principal().getName()).isEqualTo("CN=Sluice CA");
                 }
             }
+            followTheManual(ready);
             List<ProcessHandle> left = command.children().toList();
+            assertThat(left).hasSize(2);
             command.destroyForcibly();
             for (ProcessHandle node : left) {
                 node.onExit().get(60, TimeUnit.SECONDS);
@@ -61,6 +65,26 @@ class ClusterCommandIT {
             command.destroy();
             assertThat(command.waitFor(60, TimeUnit.SECONDS)).isTrue();
         }
+    }
+
+    /** The newcomer's last two steps share this cluster, since its start costs more than they do. */
+    private void followTheManual(List<String> ready) throws Exception {
+        List<String> tcp = ready.stream().map(line -> field(line, "tcp")).toList();
+        List<String> http = ready.stream().map(line -> field(line, "http")).toList();
+        String httpPorts = String.join(",", http).replace("http://127.0.0.1:", "");
+        try (WarmCommands commands = new WarmCommands(dir);
+                ManualReader reader = new ManualReader(commands, http.get(0), tcp.get(0))) {
+            reader.replacing(":7620,127.0.0.1:7630", ":7620,127.0.0.1:7630?http=" + httpPorts)
+                    .replacing("127.0.0.1:7610", tcp.get(0))
+                    .replacing("127.0.0.1:7620", tcp.get(1))
+                    .replacing("127.0.0.1:7630", tcp.get(2))
+                    .started("./sluice cluster 3", ready)
+                    .follow(ManualReader.page("start/4-cluster.md") + ManualReader.page("start/5-failure.md"));
+        }
+    }
+
+    private static String field(String readyLine, String name) {
+        return new JsonObject(readyLine.substring("ready ".length())).getString(name);
     }
 
     private Process start() throws IOException {
@@ -72,7 +96,8 @@ class ClusterCommandIT {
                 + System.getProperty("sluice.node.classpath", System.getProperty("java.class.path")));
         line.addAll(List.of("io.sluice.cli.Main", "cluster", "3"));
         line.addAll(List.of("--port", "0"));
-        line.addAll(List.of("--tls", "--data", dir.resolve("data").toString()));
+        line.addAll(List.of(
+                "--tls", "--data", dir.toRealPath().resolve("data/cluster").toString()));
         line.add("--node-flag=--log-segment-bytes=16MB");
         line.add("--node-flag=--log-tail-cache-bytes=8MB");
         ProcessBuilder builder =

@@ -17,8 +17,6 @@ import io.sluice.systemtests.ClientScript.Language;
 import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,14 +25,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -280,17 +274,5 @@ class TransientIT {
         try (ClientScript script = new ClientScript(language, "replies", settings)) {
             assertThat(script.awaitEnd()).containsExactly("closed");
         }
-    }
-
-    @Test
-    @Tag("long")
-    void theExampleOfTheManualRuns(@TempDir Path dir) throws Exception {
-        Matcher example = Pattern.compile("```sh\n(.*?)```\n```text\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("..", "..", "docs", "concepts/transient.md")));
-        assertThat(example.find()).isTrue();
-        Cli cli = new Cli(dir, node, "manual", node.onboard("manual", new JsonObject()));
-        Cli.Ended ended = cli.run("set -e\n" + example.group(1).replace("./sluice", Cli.command("")) + "wait $!");
-        assertThat(ended.exitCode()).as(ended.err()).isZero();
-        assertThat(ended.out()).endsWith(example.group(2));
     }
 }

@@ -1,0 +1,119 @@
+package io.sluice.systemtests;
+
+import static io.sluice.systemtests.ManualReader.DOCS;
+import static io.sluice.systemtests.ManualReader.page;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sluice.local.LocalNode;
+import io.sluice.nodes.EmbeddedNodes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs each page of the manual that has {@code sh} blocks from top to bottom, in one tenant. {@link ClusterCommandIT}
+ * runs the pages that need three nodes.
+ */
+@Tag("long")
+@Timeout(300)
+class ManualIT {
+    private static final String QUEUES = "concepts/queues.md";
+    private static final String USES_QUEUES_TENANT = "(?s).*tenant\\s+of\\s+\\[Queues].*";
+
+    @RegisterExtension
+    static final EmbeddedNodes sluice = new EmbeddedNodes(1);
+
+    private static WarmCommands commands;
+    private static int tenantCount;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        commands = new WarmCommands(dir);
+    }
+
+    @AfterAll
+    static void end() {
+        commands.close();
+    }
+
+    @Test
+    void aNewcomerMakesATenantSendsMessagesAndIsThrottled() throws Exception {
+        LocalNode node = sluice.cluster().node(0);
+        String java = Cli.command("").replace("io.sluice.cli.Main", "");
+        Path program = DOCS.resolveSibling("examples/Binary.java").toRealPath();
+        try (ManualReader reader = ManualReader.beside(commands, node)
+                .started("./sluice up", List.of(node.readyLine()))
+                .replacing("java -cp 'lib/*:cli/target/dist/lib/*' examples/Binary.java", java + "'" + program + "'")) {
+            reader.follow(page("start/1-tenant.md") + page("start/2-client.md") + page("start/3-limit.md"));
+        }
+        String excerpt = page("start/2-client.md").split("```java\n|```\n\nThe program", -1)[1];
+        assertThat(Files.readString(program)).containsIgnoringWhitespaces(excerpt);
+    }
+
+    static List<String> pages() throws IOException {
+        List<String> pages = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(DOCS)) {
+            for (Path file : files.sorted().toList()) {
+                String name = DOCS.relativize(file).toString();
+                if (name.endsWith(".md")
+                        && !name.startsWith("start/")
+                        && page(name).contains("```sh\n")) {
+                    pages.add(name);
+                }
+            }
+        }
+        return pages;
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pages")
+    void aPageWorksInANewTenant(String name) throws Exception {
+        String page = page(name);
+        try (ManualReader reader = newReader()) {
+            reader.follow(page.matches(USES_QUEUES_TENANT) ? page(QUEUES).split("\n## ", -1)[0] + page : page);
+        }
+    }
+
+    @Test
+    void pagesThatShareATenantWorkOneAfterAnother() throws Exception {
+        try (ManualReader reader = newReader()) {
+            reader.follow(page(QUEUES));
+            for (String name : pages()) {
+                if (page(name).matches(USES_QUEUES_TENANT)) {
+                    reader.follow(page(name));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aWrongExampleIsNoticed() throws Exception {
+        try (ManualReader reader = newReader()) {
+            for (String wrong : List.of(
+                    "```sh\nseq 2\n```\n```text\n2\n```",
+                    "```sh\nseq 1\n```\n```text\n…\n2\n```",
+                    "```sh\nseq 1\n```\n```text\n1\nconsumed 1\n```",
+                    "```sh\n./sluice queue get acme no/such | cat\ntrue\n```\n",
+                    "```sh\necho 'sluice: no' >&2\n```\n```text\nsluice: no\n```")) {
+                assertThatThrownBy(() -> reader.follow(wrong), wrong).isInstanceOf(AssertionError.class);
+            }
+        }
+    }
+
+    private static ManualReader newReader() throws IOException {
+        return ManualReader.beside(commands, sluice.cluster().node(0)).replacing("acme", "acme" + ++tenantCount);
+    }
+}
