@@ -5,6 +5,7 @@ import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.config.SluiceConfig.TracingSettings;
 import io.sluice.gateway.api.FailedLogins;
 import io.sluice.gateway.api.NodeEndpoints;
+import io.sluice.gateway.api.dialect.DialectPort;
 import io.sluice.gateway.binary.BinaryProtocol;
 import io.sluice.gateway.json.JsonProtocol;
 import io.sluice.gateway.link.SocketLimits;
@@ -16,14 +17,13 @@ import io.sluice.gateway.session.ClientList;
 import io.sluice.gateway.session.GatewayMeters;
 import io.sluice.gateway.session.NodeServices;
 import io.sluice.gateway.session.ResumeTokens;
-import io.sluice.gateway.spi.DialectPort;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
 import io.sluice.gateway.spi.SpanSink;
 import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.metrics.Meters;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.GoAway;
 import io.sluice.queuegroups.api.DepartureListener;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
@@ -216,7 +216,7 @@ public final class Gateway {
      *     and clients that can resume stay until another node takes them.
      */
     public void turnAway(String reason, List<String> others, boolean othersServe) {
-        GoAway away = new GoAway(ErrorCode.UNAVAILABLE, reason, others);
+        Dismissal away = new Dismissal(ErrorCode.UNAVAILABLE, reason, others);
         loops.forEach(loop -> loop.divert(diversion -> diversion.begin(away, othersServe)));
     }
 
@@ -232,7 +232,7 @@ public final class Gateway {
      * @param waitMs most time for clients to go by themselves
      */
     public Future<Void> drain(long waitMs) {
-        GoAway reason = new GoAway(ErrorCode.UNAVAILABLE, "the node shuts down", parts.endpoints.all());
+        Dismissal reason = new Dismissal(ErrorCode.UNAVAILABLE, "the node shuts down", parts.endpoints.all());
         List<Future<?>> draining = new ArrayList<>();
         loops.forEach(loop -> draining.add(loop.drain(reason, waitMs + CLOSE_MS)));
         return Future.all(draining)

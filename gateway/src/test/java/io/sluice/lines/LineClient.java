@@ -6,23 +6,20 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Ack;
-import io.sluice.protocol.frame.Deliver;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Ranges;
-import io.sluice.protocol.frame.Subscribe;
 import io.sluice.tenantmanager.api.Credential;
 import java.nio.charset.StandardCharsets;
 
@@ -73,7 +70,10 @@ final class LineClient implements ClientLink, WireReceiver, HeldPublishers.Answe
                                 0,
                                 false,
                                 MessageWriter.toBuffer(Message.of(words[2]))));
-            case "consume" -> connection.accept(new Subscribe(1, 10, 0, words[1]));
+            case "consume" ->
+                connection
+                        .ask(session -> session.subscribe(words[1], SubscriptionSpec.NONE, 10, 0))
+                        .onComplete(granted -> write("consuming"), cause -> refused((Refusal) cause));
             default -> connection.broken("there is no command " + words[0]);
         }
     }
@@ -89,26 +89,29 @@ final class LineClient implements ClientLink, WireReceiver, HeldPublishers.Answe
     }
 
     @Override
-    public void send(Frame frame) {
-        if (!publishers.accept(frame)) {
-            switch (frame.type()) {
-                case CONNECTED -> write("welcome");
-                case SUBSCRIBED -> write("consuming");
-                case DELIVER -> deliver((Deliver) frame);
-                case ERROR -> write("error " + ((Failure) frame).code());
-                default -> {}
-            }
-        }
+    public LinkTraits traits() {
+        return LinkTraits.of("lines");
     }
 
-    private void deliver(Deliver deliver) {
+    @Override
+    public void loggedIn(Welcome welcome) {
+        write("welcome");
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        write("error " + refusal.code);
+    }
+
+    @Override
+    public void delivered(Run deliver) {
         int position = deliver.messages().position();
         for (int i = 0; i < deliver.count(); i++) {
             write("message " + new String(MessageReader.body(deliver.messages(), position), StandardCharsets.UTF_8));
             position += MessageFormat.sizeBytes(deliver.messages(), position);
         }
-        connection.accept(
-                new Ack(deliver.handle(), Ranges.of(deliver.firstTag(), deliver.firstTag() + deliver.count() - 1)));
+        Ranges tags = Ranges.of(deliver.firstTag(), deliver.firstTag() + deliver.count() - 1);
+        connection.run(session -> session.settle(deliver.handle(), null, 0, tags));
     }
 
     @Override
@@ -117,8 +120,8 @@ final class LineClient implements ClientLink, WireReceiver, HeldPublishers.Answe
     }
 
     @Override
-    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
-        write("rejected " + publish.id() + " " + code);
+    public void rejected(HeldPublish publish, Refusal refusal) {
+        write("rejected " + publish.id() + " " + refusal.code);
     }
 
     private void write(String text) {

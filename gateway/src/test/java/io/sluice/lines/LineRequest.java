@@ -4,17 +4,15 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Turn;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.FrameType;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -43,15 +41,20 @@ final class LineRequest implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
-    public void send(Frame frame) {
-        if (frame.type() == FrameType.CONNECTED) {
-            QueueAddress queue = QueueAddress.of(request.getParam("queue"));
-            Message message = Message.of(text);
-            publishers.publish(
-                    queue, "", new HeldPublish(null, queue.queue(), 0, false, MessageWriter.toBuffer(message)));
-        } else if (!publishers.accept(frame) && frame instanceof Failure failure) {
-            answer(403, failure.code().name());
-        }
+    public LinkTraits traits() {
+        return LinkTraits.of("lines");
+    }
+
+    @Override
+    public void loggedIn(Welcome welcome) {
+        QueueAddress queue = QueueAddress.of(request.getParam("queue"));
+        Message message = Message.of(text);
+        publishers.publish(queue, "", new HeldPublish(null, queue.queue(), 0, false, MessageWriter.toBuffer(message)));
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        answer(403, refusal.code.name());
     }
 
     @Override
@@ -61,8 +64,8 @@ final class LineRequest implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
-    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
-        answer(400, code.name());
+    public void rejected(HeldPublish publish, Refusal refusal) {
+        answer(400, refusal.code.name());
         turn.atEnd(connection::closed);
     }
 

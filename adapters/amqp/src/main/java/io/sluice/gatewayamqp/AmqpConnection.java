@@ -3,19 +3,20 @@ package io.sluice.gatewayamqp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.Footprint;
 import io.sluice.gateway.spi.FrameInput;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.gatewayamqp.wire.AmqpWriter;
 import io.sluice.gatewayamqp.wire.TypeCodec;
@@ -212,7 +213,7 @@ final class AmqpConnection implements AdapterClient, FrameInput.Framing {
     }
 
     private static ErrorCondition openError(Throwable cause) {
-        return GatewayRefusal.is(cause, ErrorCode.ALREADY_EXISTS)
+        return Refusal.is(cause, ErrorCode.ALREADY_EXISTS)
                 ? new ErrorCondition(
                         AmqpFault.INVALID_FIELD,
                         "another connection of this tenant has the client id: close it, or take another id",
@@ -268,18 +269,9 @@ final class AmqpConnection implements AdapterClient, FrameInput.Framing {
     }
 
     @Override
-    public Footprint footprint() {
-        return new Footprint(3_000, 500, 0);
-    }
-
-    @Override
-    public String protocol() {
-        return node.name();
-    }
-
-    @Override
-    public boolean commitsAnonymously() {
-        return true;
+    public LinkTraits traits() {
+        return LinkTraits.of(node.name(), Trait.CLOSES_WHEN_SENT_AWAY, Trait.COMMITS_ANONYMOUSLY)
+                .withHeap(3_000, 500, 0);
     }
 
     void publish(String group, HeldPublish publish) {
@@ -293,11 +285,6 @@ final class AmqpConnection implements AdapterClient, FrameInput.Framing {
             pausedForPublishes = !pausedForPublishes;
             input.pause(pausedForPublishes);
         }
-    }
-
-    @Override
-    public AdapterSession gateway() {
-        return gateway;
     }
 
     @Override

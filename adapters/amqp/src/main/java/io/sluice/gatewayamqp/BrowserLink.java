@@ -1,11 +1,10 @@
 package io.sluice.gatewayamqp;
 
+import io.sluice.gateway.spi.Operations.Page;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp.message.LeavingMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Browse;
-import io.sluice.protocol.frame.Browsed;
 import io.sluice.protocol.frame.Received;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
@@ -44,13 +43,13 @@ final class BrowserLink implements LinkRole {
             link.connection
                     .gateway
                     .requests
-                    .ask(Browsed.class, id -> new Browse(id, after, PAGE_COUNT, queue.toString(), where))
+                    .ask(session -> session.browse(queue.toString(), after, PAGE_COUNT, where))
                     .onSuccess(this::read)
                     .onFailure(cause -> link.fail(AmqpFault.of(cause)));
         }
     }
 
-    private void read(Browsed browsed) {
+    private void read(Page browsed) {
         if (link.role == null) {
             return;
         }

@@ -1,6 +1,8 @@
 package io.sluice.gatewayamqp;
 
+import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.DeliveryBuffer;
 import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
@@ -15,8 +17,6 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ConsumerClosed;
-import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Nack;
 import io.vertx.core.Future;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
@@ -100,7 +100,7 @@ final class ConsumerLink implements LinkRole {
                 });
     }
 
-    private void delivered(AdapterConsumer from, Deliver run) {
+    private void delivered(AdapterConsumer from, Run run) {
         if (prefetch != null) {
             prefetch.changed();
             held.add(from, run, this::pump);
@@ -133,7 +133,7 @@ final class ConsumerLink implements LinkRole {
     }
 
     private void send(Delivery<AdapterConsumer> next, Reservation room) {
-        Deliver run = next.run();
+        Run run = next.run();
         LeavingMessage message = new LeavingMessage(
                 run.messages(), next.at(), run.timestampMs(), run.deliveryCount() == 1, run.failureCount());
         if (terms.noLocal && message.isFrom(link.container.idHash)
@@ -206,20 +206,20 @@ final class ConsumerLink implements LinkRole {
         }
     }
 
-    private void ended(ConsumerClosed end) {
+    private void ended(Refusal end) {
         source = null;
         abandon();
-        if (!closing && end.code().retryable() && terms.keeping == Keeping.WHILE_ATTACHED) {
+        if (!closing && end.code.retryable() && terms.keeping == Keeping.WHILE_ATTACHED) {
             // Clients recover from a lost connection. JMS failover would not replace a detached link.
             connection.dismiss(
-                    "the subscription of " + queue + " has ended, and messages may be missing: " + end.message());
-        } else if (!closing && end.code().retryable()) {
+                    "the subscription of " + queue + " has ended, and messages may be missing: " + end.reason);
+        } else if (!closing && end.code.retryable()) {
             subscribe().onFailure(cause -> link.fail(AmqpFault.of(cause)));
         } else if (!closing) {
             link.fail(
-                    end.code() == ErrorCode.NOT_FOUND
-                            ? new AmqpFault("amqp:resource-deleted", end.message())
-                            : AmqpFault.of(end.code(), end.message()));
+                    end.code == ErrorCode.NOT_FOUND
+                            ? new AmqpFault("amqp:resource-deleted", end.reason)
+                            : AmqpFault.of(end.code, end.reason));
         }
     }
 
@@ -245,8 +245,8 @@ final class ConsumerLink implements LinkRole {
         return source == null
                 ? Future.succeededFuture()
                 : source.close(deleting)
-                        .compose(end -> deleting && end.code() != ErrorCode.NOT_FOUND
-                                ? Future.failedFuture(new AmqpFault(AmqpFault.LOCKED, end.message()))
+                        .compose(end -> deleting && end.code != ErrorCode.NOT_FOUND
+                                ? Future.failedFuture(new AmqpFault(AmqpFault.LOCKED, end.reason))
                                 : Future.succeededFuture());
     }
 

@@ -1,9 +1,12 @@
 package io.sluice.gatewayamqp;
 
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Operations.PresenceChange;
+import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.GatewayRequests;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueSpec;
@@ -14,14 +17,6 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ChangePresence;
-import io.sluice.protocol.frame.ChangeRouting;
-import io.sluice.protocol.frame.Claim;
-import io.sluice.protocol.frame.Claimed;
-import io.sluice.protocol.frame.Declare;
-import io.sluice.protocol.frame.Declared;
-import io.sluice.protocol.frame.PresenceChanged;
-import io.sluice.protocol.frame.RoutingChanged;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
@@ -78,18 +73,16 @@ final class Destinations {
     /** Completes with false if the key has no access to the group of client ids, or the tenant no room for it. */
     Future<Boolean> claim(String clientId) {
         return maker.makeGroup(group)
-                .compose(made ->
-                        requests.ask(Claimed.class, id -> new Claim(id, group, clientId, ClaimMode.REFUSE, 0, null)))
+                .compose(made -> requests.ask(session -> session.claim(group, clientId, ClaimMode.REFUSE, 0, null)))
                 .onSuccess(claimed -> present = true)
                 .map(true)
-                .recover(GatewayRefusal.on(ErrorCode.QUOTA_EXCEEDED, () -> Future.succeededFuture(false)))
-                .recover(GatewayRefusal.on(ErrorCode.FORBIDDEN, () -> Future.succeededFuture(false)));
+                .recover(Refusal.on(ErrorCode.QUOTA_EXCEEDED, () -> Future.succeededFuture(false)))
+                .recover(Refusal.on(ErrorCode.FORBIDDEN, () -> Future.succeededFuture(false)));
     }
 
     Future<Void> leave() {
         return present
-                ? requests.ask(PresenceChanged.class, id -> ChangePresence.leave(id, group, true, 0))
-                        .mapEmpty()
+                ? requests.ask(session -> session.changePresence(group, PresenceChange.END))
                 : Future.succeededFuture();
     }
 
@@ -111,15 +104,15 @@ final class Destinations {
             return Future.succeededFuture(FoundQueue.ofOthers(address));
         }
         return inspect(queue)
-                .recover(GatewayRefusal.on(
-                        ErrorCode.NOT_FOUND, () -> make(address, use).compose(made -> inspect(queue))))
+                .recover(
+                        Refusal.on(ErrorCode.NOT_FOUND, () -> make(address, use).compose(made -> inspect(queue))))
                 .compose(declared -> declared.local()
                         ? Future.succeededFuture(FoundQueue.of(
                                 address,
                                 declared.spec().options(),
                                 declared.spec().exclusive()))
                         : maker.awaitDefined(queue).compose(view -> resolve(address, use, view)))
-                .recover(cause -> sends && GatewayRefusal.is(cause, ErrorCode.CONFLICT)
+                .recover(cause -> sends && Refusal.is(cause, ErrorCode.CONFLICT)
                         ? Future.succeededFuture(FoundQueue.ofOthers(address))
                         : Future.failedFuture(cause));
     }
@@ -165,13 +158,14 @@ final class Destinations {
         return maker.make(address, form, labels);
     }
 
-    private Future<Declared> inspect(QueueAddress queue) {
-        return requests.ask(Declared.class, id -> Declare.inspect(id, queue.toString()));
+    private Future<QueueFacts> inspect(QueueAddress queue) {
+        return requests.ask(
+                session -> session.declare(DeclareAction.INSPECT, queue.toString(), 0, LocalQueueSpec.NONE));
     }
 
     /** Never fails: in doubt, the queue exists. */
     Future<Boolean> hasEnded(QueueAddress queue) {
-        return inspect(queue).map(false).otherwise(cause -> GatewayRefusal.is(cause, ErrorCode.NOT_FOUND));
+        return inspect(queue).map(false).otherwise(cause -> Refusal.is(cause, ErrorCode.NOT_FOUND));
     }
 
     /** Makes the subscription that a sender names, so that it keeps the messages for its first consumer. */
@@ -186,14 +180,13 @@ final class Destinations {
                 .subscribe(target.queue().toString(), new SubscriptionSpec(name, "", true), 0, 1)
                 .compose(consumer -> consumer.close(false))
                 .map(target)
-                .recover(GatewayRefusal.on(ErrorCode.ALREADY_EXISTS, () -> Future.succeededFuture(target)));
+                .recover(Refusal.on(ErrorCode.ALREADY_EXISTS, () -> Future.succeededFuture(target)));
     }
 
     Future<?> findExchange(String name) {
         return maker.makeGroup(group)
-                .compose(made -> requests.ask(
-                        RoutingChanged.class,
-                        id -> new ChangeRouting(id, group, new RoutingChange.FindExchange(name))));
+                .compose(made ->
+                        requests.ask(session -> session.changeRouting(group, new RoutingChange.FindExchange(name))));
     }
 
     Future<FoundQueue> makeTemporary(@Nullable GroupForm wanted) {
@@ -201,15 +194,15 @@ final class Destinations {
         AmqpAddress address = parse(MappedNames.generated(), form);
         LocalQueueSpec spec = new LocalQueueSpec(true, false, 0, maker.temporaryOptions(form), "");
         return maker.makeGroup(group)
-                .compose(made -> requests.ask(
-                        Declared.class, id -> Declare.make(id, address.queue().toString(), spec)))
+                .compose(made -> requests.ask(session ->
+                        session.declare(DeclareAction.MAKE, address.queue().toString(), 0, spec)))
                 .onSuccess(made -> present = true)
                 .map(FoundQueue.of(address, spec.options(), true));
     }
 
     /** Never fails: the queue ends with the connection at the latest. */
     Future<Void> deleteTemporary(QueueAddress queue) {
-        return requests.ask(Declared.class, id -> Declare.delete(id, queue.toString(), false, false))
+        return requests.ask(session -> session.declare(DeclareAction.DELETE, queue.toString(), 0, LocalQueueSpec.NONE))
                 .<Void>mapEmpty()
                 .otherwiseEmpty();
     }

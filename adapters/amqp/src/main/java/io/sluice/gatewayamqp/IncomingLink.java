@@ -2,8 +2,8 @@ package io.sluice.gatewayamqp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewayamqp.message.ArrivedMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.ErrorCode;
@@ -57,7 +57,7 @@ final class IncomingLink implements LinkRole {
         }
 
         @Override
-        public void answered(@Nullable GatewayRefusal refusal) {
+        public void answered(@Nullable Refusal refusal) {
             link.connection.pauseIfFull();
             if (refusal == null || toTemporary && refusal.code == ErrorCode.NOT_FOUND) {
                 settle(Accepted.getInstance());
@@ -161,7 +161,7 @@ final class IncomingLink implements LinkRole {
         averageBytes += (message.remaining() - averageBytes) / 8;
         try {
             target.accept(arrival, read(message));
-        } catch (AmqpFault | GatewayRefusal refusal) {
+        } catch (AmqpFault | Refusal refusal) {
             arrival.reject(AmqpFault.of(refusal));
         }
     }

@@ -1,8 +1,8 @@
 package io.sluice.gatewayamqp;
 
 import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterTransaction;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.ErrorCode;
@@ -98,13 +98,13 @@ final class LocalTransaction {
                 gathered.dropPublishes();
             }
             connection.publish(group, all);
-        } catch (GatewayRefusal tooLarge) {
+        } catch (Refusal tooLarge) {
             fail(discharge, tooLarge.reason);
         }
     }
 
     /** Nothing was stored. The commit is tried again if the missing queue was that of a caller. */
-    private void sendWithoutLateReplies(String group, IncomingLink.Arrival discharge, GatewayRefusal refusal) {
+    private void sendWithoutLateReplies(String group, IncomingLink.Arrival discharge, Refusal refusal) {
         int before = replyQueues.size();
         Future<?> checked = Future.succeededFuture();
         for (QueueAddress queue : List.copyOf(replyQueues)) {
@@ -148,7 +148,7 @@ final class LocalTransaction {
         }
     }
 
-    private void answered(IncomingLink.Arrival discharge, @Nullable GatewayRefusal refusal) {
+    private void answered(IncomingLink.Arrival discharge, @Nullable Refusal refusal) {
         connection.pauseIfFull();
         if (refusal == null) {
             deliveries.forEach(SentDelivery::committed);

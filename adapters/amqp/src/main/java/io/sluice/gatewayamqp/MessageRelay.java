@@ -1,7 +1,7 @@
 package io.sluice.gatewayamqp;
 
 import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewayamqp.message.ArrivedMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.GroupForm;
@@ -140,7 +140,7 @@ final class MessageRelay {
                     .gateway
                     .requests
                     .reply(address, stored)
-                    .onComplete(sent -> arrival.answered((GatewayRefusal) sent.cause()));
+                    .onComplete(sent -> arrival.answered((Refusal) sent.cause()));
         } else {
             arrival.settle(container.transactions.find(arrival.transactionId).reply(arrival.link(), address, stored));
         }

@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp;
 
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.GatewayRequests;
 import io.sluice.gatewayamqp.message.ArrivedMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
@@ -98,7 +98,7 @@ final class QueueMaker {
                 .compose(made -> create(queue, options, labels))
                 .compose(made ->
                         getsDeadLetters && known == null ? addDeadLetterQueue(queue, dead) : Future.succeededFuture())
-                .recover(GatewayRefusal.on(ErrorCode.ALREADY_EXISTS, Future::succeededFuture));
+                .recover(Refusal.on(ErrorCode.ALREADY_EXISTS, Future::succeededFuture));
     }
 
     /** Looking for repeats slows a queue down, so it begins with the first message that has a {@link #DUPLICATE_ID}. */
@@ -164,7 +164,7 @@ final class QueueMaker {
 
         return create(dead, Map.of(QueueOption.FORM.label(), "work"), Map.of())
                 .compose(made -> set(queue, QueueOption.DEAD_LETTER_QUEUE, JmsDefaults.DEAD_LETTER_QUEUE))
-                .recover(GatewayRefusal.on(ErrorCode.QUOTA_EXCEEDED, Future::succeededFuture));
+                .recover(Refusal.on(ErrorCode.QUOTA_EXCEEDED, Future::succeededFuture));
     }
 
     private Future<Void> create(QueueAddress queue, Map<String, Object> options, Map<String, @Nullable String> labels) {

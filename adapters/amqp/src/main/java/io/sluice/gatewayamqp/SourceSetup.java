@@ -136,7 +136,7 @@ final class SourceSetup {
         }
         return link.connection
                 .core
-                .findSubscription(name(), address.queue().toString())
+                .ask(session -> session.findSubscription(name(), address.queue().toString()))
                 .compose(found ->
                         found.map(old -> deleteIfChanged(old, address.queue())).orElseGet(Future::succeededFuture))
                 .compose(done -> consume(address.queue(), durable().withWhere(where), Keeping.UNTIL_CLOSED));
@@ -181,12 +181,15 @@ final class SourceSetup {
 
     /** An attach without a source asks for the durable subscription of that name, mostly to delete it. */
     private Future<LinkRole> reattach() {
-        return link.connection.core.findSubscription(name(), "").compose(found -> {
-            SubscriptionPlace place = found.orElseThrow(
-                    () -> new AmqpFault(AmqpFault.NOT_FOUND, "there is no durable subscription " + givenName()));
-            granted.setAddress(place.topic().toString());
-            return consume(place.topic(), durable(), Keeping.UNTIL_CLOSED);
-        });
+        return link.connection
+                .core
+                .ask(session -> session.findSubscription(name(), ""))
+                .compose(found -> {
+                    SubscriptionPlace place = found.orElseThrow(() ->
+                            new AmqpFault(AmqpFault.NOT_FOUND, "there is no durable subscription " + givenName()));
+                    granted.setAddress(place.topic().toString());
+                    return consume(place.topic(), durable(), Keeping.UNTIL_CLOSED);
+                });
     }
 
     private Future<LinkRole> consume(QueueAddress queue, SubscriptionSpec spec, Keeping keeping) {

@@ -1,7 +1,7 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterConsumer;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -122,11 +122,11 @@ final class ChannelConsumers {
                 .subscribe(session.host.address(queue), request.subscription(), count, bytes)
                 .recover(refusal -> request.firstOffset() > 0
                                 && !session.host.hasPartitions(queue)
-                                && GatewayRefusal.is(refusal, ErrorCode.FORBIDDEN)
+                                && Refusal.is(refusal, ErrorCode.FORBIDDEN)
                         ? session.gateway.subscribe(
                                 session.host.address(queue), request.beforeItsOffset(nowMs), count, bytes)
                         : Future.failedFuture(refusal))
-                .recover(GatewayRefusal.on(
+                .recover(Refusal.on(
                         ErrorCode.ALREADY_EXISTS,
                         () -> Future.failedFuture(
                                 ReplyCode.ACCESS_REFUSED.because(session.host.describe(queue) + " in exclusive use"))));
@@ -193,7 +193,7 @@ final class ChannelConsumers {
         session.gateway.atEndOfTurn(() -> subscribe(consumer.continuation()).onComplete(again -> {
             if (again.succeeded()) {
                 byTag.put(tag, again.result());
-            } else if (GatewayRefusal.is(again.cause(), ErrorCode.UNAVAILABLE)) {
+            } else if (Refusal.is(again.cause(), ErrorCode.UNAVAILABLE)) {
                 channel.fail(again.cause(), MethodId.NONE);
             } else {
                 cancelled(tag);

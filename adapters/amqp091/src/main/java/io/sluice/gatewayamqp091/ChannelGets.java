@@ -1,5 +1,8 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Operations.Pull;
+import io.sluice.gateway.spi.Operations.Pulled;
+import io.sluice.gateway.spi.Operations.QueueFacts;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.spi.session.TagOutcome;
@@ -7,10 +10,8 @@ import io.sluice.gatewayamqp091.UnackedTags.Unacked;
 import io.sluice.gatewayamqp091.codec.MethodId;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.message.RabbitMessage;
-import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Nack;
-import io.sluice.protocol.frame.ReceiptsSettled;
-import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.vertx.core.Future;
@@ -63,8 +64,8 @@ final class ChannelGets {
         if (channel.tags.isFull()) {
             throw ReplyCode.PRECONDITION_FAILED.because("the channel has too many unacked messages: ack some first");
         }
-        Future<Received> answer =
-                session.requests.ask(Received.class, id -> new Receive(id, 1, 0, 0, LEASE_MS, host.address(queue)));
+        Pull pull = new Pull(host.address(queue), SubscriptionSpec.NONE, 1, 0, 0, LEASE_MS);
+        Future<Pulled> answer = session.requests.ask(core -> core.receive(new Object(), pull));
         // Where a message is likely, the count shares a log entry with the receive.
         Future<Long> early = foundLast && !host.hasPartitions(queue) ? count(queue) : null;
         return host.about(queue, answer).compose(received -> {
@@ -79,7 +80,7 @@ final class ChannelGets {
     private Future<Long> count(String queue) {
         return Future.<Void>future(due -> session.gateway.atEndOfTurn(due::complete))
                 .compose(due -> session.queues.find(queue))
-                .map(Declared::messages)
+                .map(QueueFacts::messages)
                 .otherwise(0L);
     }
 
@@ -180,8 +181,7 @@ final class ChannelGets {
         List<Future<?>> answers = new ArrayList<>();
         for (int from = 0; from < receipts.size(); from += SettleReceipts.MAX_RECEIPTS) {
             List<byte[]> part = receipts.subList(from, Math.min(receipts.size(), from + SettleReceipts.MAX_RECEIPTS));
-            answers.add(
-                    session.requests.ask(ReceiptsSettled.class, id -> new SettleReceipts(id, action, delayMs, part)));
+            answers.add(session.requests.ask(core -> core.settleReceipts(action, delayMs, part)));
         }
         return Future.join(answers);
     }

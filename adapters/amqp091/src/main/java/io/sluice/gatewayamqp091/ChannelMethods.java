@@ -1,12 +1,12 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Operations.QueueFacts;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.MethodId;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.message.ReplyNames;
 import io.sluice.protocol.MappedNames;
-import io.sluice.protocol.frame.Declared;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,7 @@ final class ChannelMethods {
         boolean passive = flags.at(0);
         String queue = passive ? orLast(name) : name.isEmpty() ? MappedNames.generated() : name;
         lastQueue = queue;
-        Future<Declared> declared = passive || name.startsWith(ReplyNames.PSEUDO_QUEUE)
+        Future<QueueFacts> declared = passive || name.startsWith(ReplyNames.PSEUDO_QUEUE)
                 ? queues.find(queue)
                 : queues.declare(QueueDeclaration.of(queue, name.isEmpty(), flags, arguments)
                         .inVersion(channel.session.host.directory().version()));

@@ -1,8 +1,8 @@
 package io.sluice.gatewayamqp091;
 
 import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp091.codec.ContentProperties.Field;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -41,14 +41,14 @@ final class ChannelPublishes {
         private final @Nullable ByteBuffer stored;
 
         private boolean resolved;
-        private @Nullable GatewayRefusal refusal;
+        private @Nullable Refusal refusal;
 
         Pending(@Nullable ByteBuffer stored) {
             this.stored = stored;
         }
 
         @Override
-        public void answered(@Nullable GatewayRefusal why) {
+        public void answered(@Nullable Refusal why) {
             resolved = true;
             refusal = why;
             if (!scheduled) {
@@ -162,7 +162,7 @@ final class ChannelPublishes {
         resolvedNumber += confirming ? 1 : 0;
     }
 
-    private void refused(@Nullable ByteBuffer stored, GatewayRefusal refusal) {
+    private void refused(@Nullable ByteBuffer stored, Refusal refusal) {
         if (refusal.code == ErrorCode.NO_ROUTE && stored != null) {
             giveBack(stored);
             count();

@@ -1,8 +1,8 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.gateway.spi.session.AdapterTransaction;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp091.UnackedTags.Unacked;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -29,7 +29,7 @@ final class ChannelTransaction implements AdapterPublisher.Outcome {
     private final AdapterTransaction gathered;
     private final Map<TagOutcome, List<Unacked>> settled = new LinkedHashMap<>();
     private Promise<Void> stored = Promise.promise();
-    private @Nullable GatewayRefusal refusedReply;
+    private @Nullable Refusal refusedReply;
 
     ChannelTransaction(RabbitChannel channel) {
         this.channel = channel;
@@ -47,7 +47,7 @@ final class ChannelTransaction implements AdapterPublisher.Outcome {
         }
     }
 
-    private void replied(@Nullable GatewayRefusal refusal) {
+    private void replied(@Nullable Refusal refusal) {
         if (refusal != null && !AdapterTransaction.isCallerGone(refusal)) {
             refusedReply = refusal;
         }
@@ -109,7 +109,7 @@ final class ChannelTransaction implements AdapterPublisher.Outcome {
     }
 
     @Override
-    public void answered(@Nullable GatewayRefusal refusal) {
+    public void answered(@Nullable Refusal refusal) {
         if (refusal == null) {
             stored.complete();
         } else {

@@ -1,5 +1,6 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.session.GatewayRequests;
 import io.sluice.gateway.spi.session.PlainBodies;
@@ -7,9 +8,6 @@ import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp091.message.RabbitDecoder;
 import io.sluice.gatewayamqp091.message.RabbitMessage;
 import io.sluice.gatewayamqp091.message.ReplyNames;
-import io.sluice.protocol.frame.OpenReplies;
-import io.sluice.protocol.frame.Replied;
-import io.sluice.protocol.frame.RepliesOpened;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -33,6 +31,8 @@ final class DirectReplies {
     private String prefix = "";
     private long lastNumber;
 
+    record Replied(long number, ByteBuffer message) {}
+
     DirectReplies(GatewayRequests requests, RabbitDecoder decoder, Peer peer) {
         this.peer = peer;
         this.requests = requests;
@@ -42,8 +42,8 @@ final class DirectReplies {
     /** Returns the name to which replies for this consumer are published. */
     Future<String> open(Consumer<RabbitMessage> consumer) {
         if (prefix.isEmpty()) {
-            return requests.ask(RepliesOpened.class, OpenReplies::new).compose(opened -> {
-                prefix = prefix.isEmpty() ? ReplyNames.toName(opened.address()) + "." : prefix;
+            return requests.ask(Operations::openReplies).compose(address -> {
+                prefix = prefix.isEmpty() ? ReplyNames.toName(address) + "." : prefix;
                 return open(consumer);
             });
         }
@@ -66,16 +66,16 @@ final class DirectReplies {
     void received(Replied reply) {
         if (!waiting.isEmpty() || !deliver(reply)) {
             // A view would keep all that came with it on the heap.
-            ByteBuffer copy = ByteBuffer.allocate(reply.messages().remaining());
+            ByteBuffer copy = ByteBuffer.allocate(reply.message.remaining());
             waiting.add(new Replied(
-                    reply.number(), copy.put(reply.messages().duplicate()).flip()));
+                    reply.number(), copy.put(reply.message.duplicate()).flip()));
             peer.holdUnsent(WAITING_BYTES + copy.capacity());
         }
     }
 
     private void deliver() {
         while (!waiting.isEmpty() && deliver(waiting.element())) {
-            peer.holdUnsent(-WAITING_BYTES - waiting.remove().messages().capacity());
+            peer.holdUnsent(-WAITING_BYTES - waiting.remove().message.capacity());
         }
     }
 
@@ -84,7 +84,7 @@ final class DirectReplies {
         if (consumer == null) {
             return true;
         }
-        ByteBuffer stored = reply.messages();
+        ByteBuffer stored = reply.message;
         Reservation room = Reservation.forOutput(peer, PlainBodies.grownBytes(stored, stored.position()), deliver);
         if (room != null) {
             consumer.accept(decoder.decode(stored, room));

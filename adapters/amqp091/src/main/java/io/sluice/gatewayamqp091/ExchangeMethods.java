@@ -11,8 +11,6 @@ import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.RoutingChange;
-import io.sluice.protocol.frame.ChangeRouting;
-import io.sluice.protocol.frame.RoutingChanged;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;
@@ -119,7 +117,7 @@ final class ExchangeMethods {
     }
 
     private Future<MethodAnswer> apply(RoutingChange change, MethodId answer, boolean noWait) {
-        return requests.ask(RoutingChanged.class, id -> new ChangeRouting(id, host.group(), change))
+        return requests.ask(session -> session.changeRouting(host.group(), change))
                 .map(MethodAnswer.of(answer).unless(noWait));
     }
 }

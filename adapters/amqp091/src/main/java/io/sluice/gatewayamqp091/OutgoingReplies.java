@@ -1,7 +1,7 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewayamqp091.message.ReplyNames;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MessageFormat;
@@ -46,7 +46,7 @@ final class OutgoingReplies {
             ByteBuffer stored = waiting.element().stored;
             Future<Void> sent =
                     session.requests.reply(ReplyNames.toAddress(MessageFormat.key(stored, stored.position())), stored);
-            if (sent.cause() instanceof GatewayRefusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait()) {
+            if (sent.cause() instanceof Refusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait()) {
                 long pauseMs = Math.min(PATIENCE_MS, Math.max(LEAST_RETRY_MS, refusal.retryAfterMs));
                 waitedMs += pauseMs;
                 session.gateway.after(pauseMs, this::sendWaiting);
@@ -54,7 +54,7 @@ final class OutgoingReplies {
             }
             waitedMs = 0;
             AdapterPublisher.Outcome outcome = waiting.remove().outcome;
-            sent.onComplete(done -> outcome.answered((GatewayRefusal) done.cause()));
+            sent.onComplete(done -> outcome.answered((Refusal) done.cause()));
         }
     }
 

@@ -1,21 +1,20 @@
 package io.sluice.gatewayamqp091;
 
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Operations.PresenceChange;
+import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.GatewayRequests;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.MethodId;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.message.RabbitMessage;
 import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.ChangePresence;
-import io.sluice.protocol.frame.Declare;
-import io.sluice.protocol.frame.Declared;
-import io.sluice.protocol.frame.PresenceChanged;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.Verdict;
@@ -25,7 +24,7 @@ import java.util.function.Supplier;
 
 /** Declares, purges and deletes queues for one connection. */
 final class QueueMethods {
-    private static final Declared REPLY_QUEUE = new Declared(0, false, true, 0, 1, LocalQueueSpec.NONE);
+    private static final QueueFacts REPLY_QUEUE = new QueueFacts(false, true, 0, 1, LocalQueueSpec.NONE);
 
     private static final int MOST_REMEMBERED = 32;
 
@@ -48,11 +47,15 @@ final class QueueMethods {
         this.replies = replies;
     }
 
-    private Future<Declared> inspect(String queue) {
-        return requests.ask(Declared.class, id -> Declare.inspect(id, host.address(queue)));
+    private Future<QueueFacts> inspect(String queue) {
+        return ask(DeclareAction.INSPECT, queue, 0, LocalQueueSpec.NONE);
     }
 
-    Future<Declared> find(String queue) {
+    private Future<QueueFacts> ask(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {
+        return requests.ask(session -> session.declare(action, host.address(queue), conditions, spec));
+    }
+
+    Future<QueueFacts> find(String queue) {
         if (queue.startsWith(ReplyNames.PSEUDO_QUEUE)) {
             return replies.mayExist(queue)
                     ? Future.succeededFuture(REPLY_QUEUE)
@@ -61,7 +64,7 @@ final class QueueMethods {
         return host.about(queue, inspect(queue)).onSuccess(now -> remember(queue, now));
     }
 
-    private void remember(String queue, Declared now) {
+    private void remember(String queue, QueueFacts now) {
         countingLocals.remove(queue);
         if (now.local() && VirtualHost.tellsCounts(now.spec().options())) {
             countingLocals.add(queue);
@@ -85,18 +88,17 @@ final class QueueMethods {
     Future<?> checkOwner(String queue) {
         return queue.equals(lastOwned) || host.defined(queue) != null
                 ? Future.succeededFuture()
-                : host.about(
-                        queue, inspect(queue).recover(GatewayRefusal.on(ErrorCode.NOT_FOUND, Future::succeededFuture)));
+                : host.about(queue, inspect(queue).recover(Refusal.on(ErrorCode.NOT_FOUND, Future::succeededFuture)));
     }
 
-    Future<Declared> declare(QueueDeclaration wanted) {
+    Future<QueueFacts> declare(QueueDeclaration wanted) {
         String queue = wanted.name();
         boolean reserved = queue.startsWith("amq.") && !wanted.serverNamed();
         hasPresence |= wanted.spec().exclusive();
-        Future<Declared> declared = wanted.isLocal() && !reserved
-                ? requests.ask(Declared.class, id -> Declare.make(id, host.address(queue), wanted.spec()))
+        Future<QueueFacts> declared = wanted.isLocal() && !reserved
+                ? ask(DeclareAction.MAKE, queue, 0, wanted.spec())
                 : findOrMakeExpiring(wanted, reserved)
-                        .recover(GatewayRefusal.on(ErrorCode.NOT_FOUND, () -> define(wanted, reserved)));
+                        .recover(Refusal.on(ErrorCode.NOT_FOUND, () -> define(wanted, reserved)));
         return host.about(queue, declared)
                 .onSuccess(now -> remember(queue, now))
                 .map(now -> compared(wanted, now));
@@ -105,29 +107,29 @@ final class QueueMethods {
     /**
      * A policy with {@code expires} makes a new queue local, as {@code x-expires} does. Only the shard knows policies.
      */
-    private Future<Declared> findOrMakeExpiring(QueueDeclaration wanted, boolean reserved) {
+    private Future<QueueFacts> findOrMakeExpiring(QueueDeclaration wanted, boolean reserved) {
         String queue = wanted.name();
         boolean mayBeLocal = !reserved
                 && host.defined(queue) == null
                 && FormatFeature.POLICIES.isIn(host.directory().version())
                 && wanted.spec().problem(MappedNames.queue(queue)) == null;
         return mayBeLocal
-                ? requests.ask(Declared.class, id -> Declare.makeIfExpiring(id, host.address(queue), wanted.spec()))
+                ? ask(DeclareAction.INSPECT, queue, DeclareAction.MAKE_IF_EXPIRING, wanted.spec())
                 : inspect(queue);
     }
 
-    private Future<Declared> define(QueueDeclaration wanted, boolean reserved) {
+    private Future<QueueFacts> define(QueueDeclaration wanted, boolean reserved) {
         if (reserved) {
             throw ReplyCode.ACCESS_REFUSED.because(
                     "queue name '" + wanted.name() + "' contains reserved prefix 'amq.*'");
         }
         return requests.administer(() ->
                         admin.create(host.caller(), QueueAddress.of(host.address(wanted.name())), wanted.settings()))
-                .recover(GatewayRefusal.on(ErrorCode.ALREADY_EXISTS, Future::succeededFuture))
+                .recover(Refusal.on(ErrorCode.ALREADY_EXISTS, Future::succeededFuture))
                 .compose(made -> inspect(wanted.name()));
     }
 
-    private Declared compared(QueueDeclaration wanted, Declared now) {
+    private QueueFacts compared(QueueDeclaration wanted, QueueFacts now) {
         if (wanted.spec().exclusive() != now.spec().exclusive()) {
             throw host.locked(wanted.name());
         }
@@ -148,18 +150,17 @@ final class QueueMethods {
     }
 
     Future<MethodAnswer> purge(String queue, boolean noWait) {
-        return host.about(queue, requests.ask(Declared.class, id -> Declare.purge(id, host.address(queue))))
+        return host.about(queue, ask(DeclareAction.PURGE, queue, 0, LocalQueueSpec.NONE))
                 .map(purged ->
                         new MethodAnswer(MethodId.QUEUE_PURGE_OK, out -> out.u32(purged.messages())).unless(noWait));
     }
 
     Future<MethodAnswer> delete(String queue, FieldReader.Bits flags) {
-        boolean ifUnused = flags.at(0);
         boolean ifEmpty = flags.at(1);
+        int conditions = (flags.at(0) ? DeclareAction.IF_UNUSED : 0) | (ifEmpty ? DeclareAction.IF_EMPTY : 0);
         String address = host.address(queue);
         lastOwned = queue.equals(lastOwned) ? "" : lastOwned;
-        Supplier<Future<Declared>> check =
-                () -> requests.ask(Declared.class, id -> Declare.delete(id, address, ifUnused, ifEmpty));
+        Supplier<Future<QueueFacts>> check = () -> ask(DeclareAction.DELETE, queue, conditions, LocalQueueSpec.NONE);
         // A check keeps the queue empty for a few seconds only, so each attempt has its own.
         Supplier<Future<Verdict>> attempt = () -> (ifEmpty ? check.get() : Future.succeededFuture())
                 .compose(empty -> admin.delete(host.caller(), QueueAddress.of(address)));
@@ -167,15 +168,15 @@ final class QueueMethods {
                 .compose(found -> found.local()
                         ? Future.succeededFuture(found.messages())
                         : requests.administer(attempt).map(found.messages()))
-                .recover(GatewayRefusal.on(ErrorCode.NOT_FOUND, () -> Future.succeededFuture(0L)));
+                .recover(Refusal.on(ErrorCode.NOT_FOUND, () -> Future.succeededFuture(0L)));
         return host.about(queue, count)
                 .map(messages ->
                         new MethodAnswer(MethodId.QUEUE_DELETE_OK, out -> out.u32(messages)).unless(flags.at(2)));
     }
 
-    Future<PresenceChanged> dropExclusive() {
+    Future<Void> dropExclusive() {
         return hasPresence
-                ? requests.ask(PresenceChanged.class, id -> ChangePresence.leave(id, host.group(), true, 0))
+                ? requests.ask(session -> session.changePresence(host.group(), PresenceChange.END))
                 : Future.succeededFuture();
     }
 }

@@ -2,17 +2,18 @@ package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.Footprint;
 import io.sluice.gateway.spi.FrameInput;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.FrameLayout;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -20,10 +21,9 @@ import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.codec.ReplyException;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.frame.Close;
-import io.sluice.protocol.frame.Replied;
 import io.sluice.tenantmanager.api.Principal;
 import io.vertx.core.Future;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -177,7 +177,7 @@ final class RabbitConnection implements AdapterClient, FrameInput.Framing {
     }
 
     private static ReplyCode refusalCode(Throwable cause) {
-        return GatewayRefusal.is(cause, ErrorCode.UNAVAILABLE) ? ReplyCode.CONNECTION_FORCED : ReplyCode.NOT_ALLOWED;
+        return Refusal.is(cause, ErrorCode.UNAVAILABLE) ? ReplyCode.CONNECTION_FORCED : ReplyCode.NOT_ALLOWED;
     }
 
     private void tune() {
@@ -228,23 +228,10 @@ final class RabbitConnection implements AdapterClient, FrameInput.Framing {
     }
 
     @Override
-    public Footprint footprint() {
-        return new Footprint(2_500, 700, 0);
-    }
-
-    @Override
-    public int usualPrefetch() {
-        return ChannelConsumers.FIRST_PREFETCH_COUNT;
-    }
-
-    @Override
-    public String protocol() {
-        return node.name();
-    }
-
-    @Override
-    public AdapterSession gateway() {
-        return gateway;
+    public LinkTraits traits() {
+        return LinkTraits.of(node.name(), Trait.CLOSES_WHEN_SENT_AWAY)
+                .withHeap(2_500, 700, 0)
+                .withUsualPrefetch(ChannelConsumers.FIRST_PREFETCH_COUNT);
     }
 
     @Override
@@ -269,8 +256,8 @@ final class RabbitConnection implements AdapterClient, FrameInput.Framing {
     }
 
     @Override
-    public void replied(Replied reply) {
-        Objects.requireNonNull(session).replies.received(reply);
+    public void replied(long number, ByteBuffer message) {
+        Objects.requireNonNull(session).replies.received(new DirectReplies.Replied(number, message));
     }
 
     @Override
@@ -333,8 +320,8 @@ final class RabbitConnection implements AdapterClient, FrameInput.Framing {
     }
 
     static ReplyException replyTo(Throwable cause) {
-        if (cause instanceof GatewayRefusal refusal) {
-            // The adapter builds the gateway's frames, so a bad one means that the client gave a bad value.
+        if (cause instanceof Refusal refusal) {
+            // The adapter builds the gateway's requests, so a bad one means that the client gave a bad value.
             ReplyCode code =
                     refusal.code == ErrorCode.BAD_FRAME ? ReplyCode.PRECONDITION_FAILED : ReplyCode.of(refusal.code);
             return code.because(refusal.reason);
@@ -361,7 +348,7 @@ final class RabbitConnection implements AdapterClient, FrameInput.Framing {
     }
 
     private void closeSoon() {
-        gateway.linger(() -> core.accept(new Close()));
+        gateway.linger(core::logOut);
     }
 
     private void abandon() {

@@ -1,5 +1,6 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.AdapterTransaction;
 import io.sluice.gateway.spi.session.DeliveryBuffer;
@@ -11,7 +12,6 @@ import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.message.RabbitMessage;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
-import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Nack;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -58,7 +58,7 @@ final class RabbitConsumer {
         if (session.host.countsReturns(request.queue())) {
             source.failUnsettledAtEnd();
         }
-        source.listen(run -> held.add(source, run, deliver), end -> ended(end.code()));
+        source.listen(run -> held.add(source, run, deliver), end -> ended(end.code));
     }
 
     ConsumeRequest request() {
@@ -103,7 +103,7 @@ final class RabbitConsumer {
     }
 
     private void write(Delivery<?> next, Reservation room) {
-        Deliver run = next.run();
+        Run run = next.run();
         long offset = run.offsetOf(next.tag());
         if (offset > 0 && offset < request.firstOffset(run.partition())) {
             source.ackSoon(next.tag());

@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp091;
 
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.codec.ReplyException;
@@ -75,7 +75,7 @@ record VirtualHost(String name, String group, QueueAdmin.Caller caller, Director
 
     /** Gives the refusals of a request about a queue the codes and words that clients look for. */
     <T> Future<T> about(String queue, Future<T> answer) {
-        return answer.recover(GatewayRefusal.on(ErrorCode.NOT_FOUND, () -> Future.failedFuture(missing(queue))))
-                .recover(GatewayRefusal.on(ErrorCode.CONFLICT, () -> Future.failedFuture(locked(queue))));
+        return answer.recover(Refusal.on(ErrorCode.NOT_FOUND, () -> Future.failedFuture(missing(queue))))
+                .recover(Refusal.on(ErrorCode.CONFLICT, () -> Future.failedFuture(locked(queue))));
     }
 }

@@ -5,15 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.Backlog;
-import io.sluice.gateway.spi.Footprint;
 import io.sluice.gateway.spi.FrameInput;
 import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
@@ -222,7 +223,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
         openBytes += bytes;
         heap().add(bytes);
         if (refusal != null) {
-            failed(place.api, new GatewayRefusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0));
+            failed(place.api, new Refusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0));
         }
     }
 
@@ -258,7 +259,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     @Override
     public void failed(KafkaApi api, Throwable cause) {
-        if (cause instanceof MalformedRequest || cause instanceof GatewayRefusal) {
+        if (cause instanceof MalformedRequest || cause instanceof Refusal) {
             report("a connection was closed: a request " + api + " was refused: " + cause.getMessage());
         } else {
             LOG.error("request {} of client {} could not be served", api, wire.remoteHost(), cause);
@@ -388,18 +389,10 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     }
 
     @Override
-    public String protocol() {
-        return KafkaProtocol.NAME;
-    }
-
-    @Override
-    public int loginSteps() {
-        return LOGIN_STEPS;
-    }
-
-    @Override
-    public Footprint footprint() {
-        return new Footprint(800, 0, 0);
+    public LinkTraits traits() {
+        return LinkTraits.of(KafkaProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
+                .withHeap(800, 0, 0)
+                .withLoginSteps(LOGIN_STEPS);
     }
 
     @Override

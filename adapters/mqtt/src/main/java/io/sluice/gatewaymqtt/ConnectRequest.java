@@ -9,6 +9,8 @@ import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Operations.Presence;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
@@ -17,6 +19,7 @@ import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.TopicRules;
+import io.vertx.core.Future;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -122,9 +125,9 @@ record ConnectRequest(
         return new Login(credential, clientId, 1500 * keepAliveSeconds, 0, new byte[0]);
     }
 
-    Claim claim(int requestId, boolean takesOver) {
+    Future<Presence> claim(Operations session, boolean takesOver) {
         ClaimMode replace = takesOver ? ClaimMode.REPLACE : ClaimMode.REFUSE_OR_REPLACE;
         ClaimMode resume = takesOver ? ClaimMode.RESUME : ClaimMode.REFUSE;
-        return new Claim(requestId, TopicRules.QUEUE.group(), clientId, cleanStart ? replace : resume, expiryMs, will);
+        return session.claim(TopicRules.QUEUE.group(), clientId, cleanStart ? replace : resume, expiryMs, will);
     }
 }

@@ -1,8 +1,8 @@
 package io.sluice.gatewaymqtt;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.tenantmanager.api.TopicRules;
 import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +58,9 @@ final class DeliverySource {
     }
 
     /** MQTT cannot tell a client that a subscription has ended. It reconnects, and gets what still exists. */
-    private void closed(SessionContext context, ConsumerClosed end) {
+    private void closed(SessionContext context, Refusal end) {
         if (consumer != null) {
-            context.gateway().after(CLOSE_DELAY_MS, () -> context.link().fail(end.code(), end.message()));
+            context.gateway().after(CLOSE_DELAY_MS, () -> context.link().fail(end.code, end.reason));
         }
     }
 

@@ -6,8 +6,8 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
@@ -79,7 +79,7 @@ final class InboundMessages {
         }
 
         @Override
-        public void answered(@Nullable GatewayRefusal refusal) {
+        public void answered(@Nullable Refusal refusal) {
             if (refusal == null) {
                 end(ReasonCode.SUCCESS, "");
             } else {
@@ -88,7 +88,7 @@ final class InboundMessages {
         }
 
         @Override
-        public void refusedUnheard(GatewayRefusal refusal) {
+        public void refusedUnheard(Refusal refusal) {
             context.link().report(ReasonCode.of(refusal.code, ReasonCode.BAD_TOPIC), DROPPED, refusal.reason);
         }
 

@@ -6,15 +6,17 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.Footprint;
 import io.sluice.gateway.spi.FrameInput;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.gateway.spi.Operations.Presence;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
@@ -22,7 +24,6 @@ import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.PacketWriter;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Claimed;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -79,23 +80,10 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
     }
 
     @Override
-    public Footprint footprint() {
-        return new Footprint(1_200, 450, 0);
-    }
-
-    @Override
-    public int usualPrefetch() {
-        return SessionFilters.USUAL_PREFETCH;
-    }
-
-    @Override
-    public String protocol() {
-        return meters.link();
-    }
-
-    @Override
-    public boolean checksTopics() {
-        return true;
+    public LinkTraits traits() {
+        return LinkTraits.of(meters.link(), Trait.CLOSES_WHEN_SENT_AWAY, Trait.CHECKS_TOPICS)
+                .withHeap(1_200, 450, 0)
+                .withUsualPrefetch(SessionFilters.USUAL_PREFETCH);
     }
 
     @Override
@@ -188,8 +176,8 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
                 .onComplete(answer -> claimed(asked, access, answer), this::fail);
     }
 
-    private void claimed(ConnectRequest asked, MqttAccess access, Claimed claimed) {
-        session = new MqttSession(new SessionContext(this, writer, asked, access, claimed.presenceId()));
+    private void claimed(ConnectRequest asked, MqttAccess access, Presence claimed) {
+        session = new MqttSession(new SessionContext(this, writer, asked, access, claimed.id()));
         session.resume(claimed.state(), () -> accept(asked, claimed.resumed()));
     }
 
@@ -209,11 +197,6 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
         }
         Objects.requireNonNull(claim).endLogin();
         input.pause(false);
-    }
-
-    @Override
-    public AdapterSession gateway() {
-        return gateway;
     }
 
     @Override
@@ -243,9 +226,7 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
 
     /** @param cause of a failed request */
     void fail(Throwable cause) {
-        fail(
-                cause instanceof GatewayRefusal refusal ? refusal.code : ErrorCode.INTERNAL,
-                String.valueOf(cause.getMessage()));
+        fail(cause instanceof Refusal refusal ? refusal.code : ErrorCode.INTERNAL, String.valueOf(cause.getMessage()));
     }
 
     void fail(ErrorCode code, String why) {

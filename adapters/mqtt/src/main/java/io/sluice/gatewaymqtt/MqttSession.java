@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.frame.ChangePresence;
@@ -103,11 +104,10 @@ final class MqttSession {
         long expiryMs = ConnectRequest.expiryMs(header.properties(), ChangePresence.SAME_EXPIRY);
         PacketRefused.unless(
                 context.isKept() || expiryMs <= 0, "a session that began without an expiry cannot get one");
-        int flags = header.reasonCode() == 0 && context.request().will() != null ? ChangePresence.DROP_WILL : 0;
-        if (flags != 0 || expiryMs != ChangePresence.SAME_EXPIRY) {
-            context.gateway()
-                    .requests
-                    .askOnce(id -> new ChangePresence(id, SessionContext.GROUP, flags, expiryMs, Map.of()));
+        boolean dropWill = header.reasonCode() == 0 && context.request().will() != null;
+        PresenceChange last = new PresenceChange(Map.of(), dropWill, false, expiryMs);
+        if (dropWill || expiryMs != ChangePresence.SAME_EXPIRY) {
+            context.gateway().requests.askOnce(session -> session.changePresence(SessionContext.GROUP, last));
         }
         context.link().close();
     }

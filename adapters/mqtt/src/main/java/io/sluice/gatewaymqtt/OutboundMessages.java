@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.session.DeliveryBuffer;
 import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
 import io.sluice.gateway.spi.session.PlainBodies;
@@ -19,7 +20,6 @@ import io.sluice.protocol.Interchange;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Retain;
 import io.sluice.protocol.SessionEntries;
-import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.tenantmanager.api.Limits;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
@@ -102,7 +102,7 @@ final class OutboundMessages {
         pump();
     }
 
-    void add(DeliverySource source, Deliver run) {
+    void add(DeliverySource source, Run run) {
         waiting.add(source, run, pump);
     }
 

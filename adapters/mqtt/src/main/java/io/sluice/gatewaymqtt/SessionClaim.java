@@ -1,8 +1,8 @@
 package io.sluice.gatewaymqtt;
 
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Operations.Presence;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Claimed;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import org.jspecify.annotations.Nullable;
@@ -79,11 +79,11 @@ final class SessionClaim {
         }
     }
 
-    Future<Claimed> claim() {
+    Future<Presence> claim() {
         return turn.compose(due -> awaitBacklog())
                 .compose(due -> ask(!link.loop.hasBarrier()))
                 .recover(cause -> {
-                    if (cause instanceof GatewayRefusal refusal && refusal.code == ErrorCode.ALREADY_EXISTS) {
+                    if (cause instanceof Refusal refusal && refusal.code == ErrorCode.ALREADY_EXISTS) {
                         return Future.<Void>future(waited -> link.gateway.after(GRACE_MS, waited::complete))
                                 .compose(waited -> awaitBacklog())
                                 .compose(due -> takeOver());
@@ -92,7 +92,7 @@ final class SessionClaim {
                 });
     }
 
-    private Future<Claimed> takeOver() {
+    private Future<Presence> takeOver() {
         if (link.isAbandoned()) {
             // Its client gave up waiting here, and the other connection is likely its newer one.
             link.close();
@@ -100,7 +100,7 @@ final class SessionClaim {
         return ask(true);
     }
 
-    private Future<Claimed> ask(boolean takesOver) {
-        return link.gateway.requests.ask(Claimed.class, id -> request.claim(id, takesOver));
+    private Future<Presence> ask(boolean takesOver) {
+        return link.gateway.requests.ask(session -> request.claim(session, takesOver));
     }
 }

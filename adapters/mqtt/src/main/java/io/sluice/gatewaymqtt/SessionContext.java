@@ -1,10 +1,10 @@
 package io.sluice.gatewaymqtt;
 
+import io.sluice.gateway.spi.Operations.PresenceChange;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaymqtt.wire.PacketWriter;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.TopicRules;
@@ -45,10 +45,10 @@ record SessionContext(MqttLink link, PacketWriter writer, ConnectRequest request
     Future<?> tryToChange(Map<String, String> entries) {
         return gateway()
                 .requests
-                .askOnce(requestId -> ChangePresence.set(requestId, GROUP, entries))
+                .askOnce(session -> session.changePresence(GROUP, PresenceChange.set(entries)))
                 .recover(cause -> Future.failedFuture(
-                        cause instanceof GatewayRefusal refusal && refusal.code == ErrorCode.TOO_LARGE
-                                ? new GatewayRefusal(ErrorCode.QUOTA_EXCEEDED, refusal.reason, 0)
+                        cause instanceof Refusal refusal && refusal.code == ErrorCode.TOO_LARGE
+                                ? new Refusal(ErrorCode.QUOTA_EXCEEDED, refusal.reason, 0)
                                 : cause));
     }
 

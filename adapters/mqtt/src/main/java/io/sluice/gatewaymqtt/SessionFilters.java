@@ -5,7 +5,7 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
@@ -238,7 +238,7 @@ final class SessionFilters {
     }
 
     private void refused(Throwable cause, Promise<ReasonCode> opened) {
-        ErrorCode error = cause instanceof GatewayRefusal known ? known.code : ErrorCode.INTERNAL;
+        ErrorCode error = cause instanceof Refusal known ? known.code : ErrorCode.INTERNAL;
         ReasonCode code = error == ErrorCode.ALREADY_EXISTS
                 ? ReasonCode.QUOTA_EXCEEDED
                 : ReasonCode.of(error, ReasonCode.BAD_FILTER);

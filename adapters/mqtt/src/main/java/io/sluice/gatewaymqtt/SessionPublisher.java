@@ -40,7 +40,8 @@ final class SessionPublisher {
         MqttLink link = context.link();
         boolean transaction = publish.transaction() != null;
         if (!watching && !transaction && link.loop.isFleet(fleet)) {
-            shared = link.loop.services.sharedSender(context.request().credential(), link, publisher);
+            shared = link.loop.services.sharedSender(
+                    context.request().credential(), link.peer(), link.traits(), publisher);
         }
         used = true;
         watch();

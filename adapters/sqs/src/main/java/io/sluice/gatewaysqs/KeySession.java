@@ -1,25 +1,26 @@
 package io.sluice.gatewaysqs;
 
-import io.sluice.gateway.spi.Footprint;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.Fault.Code;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.CancelReceive;
-import io.sluice.protocol.frame.Frame;
 import io.sluice.tenantmanager.api.Credential;
+import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,19 +94,17 @@ final class KeySession implements AdapterClient {
         }
     }
 
-    /** @param frame makes the request with the id that it is given */
-    void request(IntFunction<Frame> frame, Consumer<Frame> received, Waiter waiter) {
+    <T> void request(Function<Operations, Future<T>> request, Consumer<T> received, Waiter waiter) {
         if (admits(waiter, waiting.size() < MAX_WAITING ? over : TOO_MANY)) {
             gateway.requests
-                    .askOnce(frame)
+                    .askOnce(request)
                     .onComplete(done -> answered(waiter, done.cause(), () -> received.accept(done.result())));
         }
     }
 
-    void cancelReceive(int id, Waiter waiter) {
+    void cancelReceive(Waiter waiter) {
         if (waiting.remove(waiter)) {
-            gateway.requests.forget(id);
-            gateway.core.accept(new CancelReceive(id));
+            gateway.core.run(session -> session.cancelReceive(waiter));
             closeWhenDone();
         }
     }
@@ -125,17 +124,12 @@ final class KeySession implements AdapterClient {
         if (!waiting.remove(waiter)) {
             return;
         }
-        if (cause instanceof GatewayRefusal refusal) {
-            waiter.failed(Fault.of(refusal.code, refusal.reason), (int) refusal.retryAfterMs);
+        if (cause instanceof Refusal refusal) {
+            waiter.failed(Fault.of(refusal.code, refusal.reason), refusal.retryAfterMs);
         } else {
             succeeded.run();
         }
         closeWhenDone();
-    }
-
-    @Override
-    public String protocol() {
-        return "sqs";
     }
 
     @Override
@@ -144,28 +138,8 @@ final class KeySession implements AdapterClient {
     }
 
     @Override
-    public boolean isInternal() {
-        return true;
-    }
-
-    @Override
-    public Footprint footprint() {
-        return new Footprint(1_500, 0, 2_500);
-    }
-
-    @Override
-    public boolean hasVisibilityTimeouts() {
-        return true;
-    }
-
-    @Override
-    public AdapterSession gateway() {
-        return gateway;
-    }
-
-    @Override
-    public boolean closesOnGoAway() {
-        return false;
+    public LinkTraits traits() {
+        return LinkTraits.of("sqs", Trait.INTERNAL, Trait.VISIBILITY_TIMEOUTS).withHeap(1_500, 0, 2_500);
     }
 
     @Override

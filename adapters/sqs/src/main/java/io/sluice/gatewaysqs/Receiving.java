@@ -1,5 +1,7 @@
 package io.sluice.gatewaysqs;
 
+import io.sluice.gateway.spi.Operations.Pull;
+import io.sluice.gateway.spi.Operations.Pulled;
 import io.sluice.gateway.spi.session.EscapedText;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaysqs.message.AttributeFilter;
@@ -13,8 +15,7 @@ import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.Parameters;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.vertx.core.json.JsonArray;
@@ -22,7 +23,6 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
@@ -69,13 +69,8 @@ final class Receiving {
             UnaryOperator<String> sourceArn =
                     arns(request.names(), request.region(), queue.address().group());
             Poll poll = new Poll(request, view, sourceArn, settings.fifo(), visibleAfterSeconds == 0);
-            poll.start(id -> new Receive(
-                    id,
-                    most,
-                    MAX_BYTES,
-                    waitSeconds * 1_000,
-                    leaseMs,
-                    queue.address().toString()));
+            poll.start(new Pull(
+                    queue.address().toString(), SubscriptionSpec.NONE, most, MAX_BYTES, waitSeconds * 1_000, leaseMs));
         }
     }
 
@@ -100,7 +95,6 @@ final class Receiving {
         private final UnaryOperator<String> sourceArn;
         private final boolean fifo;
         private final boolean returns;
-        private int id;
 
         /**
          * @param sourceArn of a queue in the same group, by its name
@@ -115,23 +109,17 @@ final class Receiving {
             this.returns = returns;
         }
 
-        void start(IntFunction<Frame> receive) {
+        void start(Pull pull) {
             reply.whenGone(this::cancel);
-            session.request(
-                    given -> {
-                        id = given;
-                        return receive.apply(given);
-                    },
-                    this::received,
-                    this);
+            session.request(core -> core.receive(this, pull), this::received, this);
         }
 
         private void cancel() {
-            session.cancelReceive(id, this);
+            session.cancelReceive(this);
         }
 
-        private void received(Frame frame) {
-            List<Received.Item> all = ((Received) frame).items();
+        private void received(Pulled pulled) {
+            List<Received.Item> all = pulled.items();
             List<Received.Item> items = all.subList(0, fittingCount(all));
             giveBack(receipts(all.subList(items.size(), all.size())));
             long storedBytes =
@@ -217,7 +205,7 @@ final class Receiving {
         /** Messages that could not be returned come back when their lease ends. */
         private void settle(SettleReceipts.Action action, List<byte[]> receipts, Runnable then) {
             session.request(
-                    settle -> new SettleReceipts(settle, action, 0, receipts),
+                    core -> core.settleReceipts(action, 0, receipts),
                     settled -> then.run(),
                     (fault, retryAfterMs) -> then.run());
         }

@@ -5,7 +5,6 @@ import io.sluice.gatewaysqs.wire.Fault.Code;
 import io.sluice.gatewaysqs.wire.Parameters;
 import io.sluice.gatewaysqs.wire.Text;
 import io.sluice.protocol.frame.ReceiptsSettled;
-import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.SettleReceipts.Action;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
@@ -98,9 +97,8 @@ final class Settling {
         }
         boolean fifo = queue.settings().fifo();
         session.request(
-                id -> new SettleReceipts(id, settlement.action, settlement.delayMs, List.of(receipt)),
-                frame -> whenDone.accept(
-                        fault(settlement, ((ReceiptsSettled) frame).states().get(0), fifo)),
+                core -> core.settleReceipts(settlement.action, settlement.delayMs, List.of(receipt)),
+                states -> whenDone.accept(fault(settlement, states.get(0), fifo)),
                 (fault, retryAfterMs) -> whenDone.accept(fault));
     }
 

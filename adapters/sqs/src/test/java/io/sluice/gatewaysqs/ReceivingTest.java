@@ -8,7 +8,8 @@ import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaysqs.message.AttributeFilter;
 import io.sluice.gatewaysqs.message.ReceivedView;
 import io.sluice.gatewaysqs.wire.WireProtocol;
-import io.sluice.protocol.frame.Receive;
+import io.sluice.gateway.spi.Operations.Pull;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -49,7 +50,7 @@ final class ReceivingTest {
         SqsRequest request = new SqsRequest(null, null, reply, session, null, "", null, null, "", "", "");
         AttributeFilter none = new AttributeFilter(List.of());
         new Receiving.Poll(request, new ReceivedView(none, none), queue -> queue, false, false)
-                .start(id -> new Receive(id, 10, 0, 0, 30_000, AdapterRig.JOBS));
+                .start(new Pull(AdapterRig.JOBS, SubscriptionSpec.NONE, 10, 0, 0, 30_000));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.sluice.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameStartingWith;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
@@ -82,7 +84,17 @@ final class LayeringTest {
                 .orShould()
                 .beRecords()
                 .orShould()
-                .beEnums());
+                .beEnums().orShould().beAssignableTo(Throwable.class)); }
+
+    @Test
+    void inANodeOnlyTheBinaryProtocolAndItsDialectsKnowFrames() {
+        Ours.obey(noClasses()
+                .that()
+                .resideOutsideOfPackages("io.sluice.protocol..", "io.sluice.client..", "io.sluice.benchmark..",
+                        "io.sluice.gateway.binary", "io.sluice.gateway.api.dialect", "io.sluice.format0.wire")
+                .should()
+                .dependOnClassesThat(assignableTo("io.sluice.protocol.frame.Frame")
+                        .or(resideInAPackage("io.sluice.protocol.frame").and(simpleNameStartingWith("Frame")))));
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.sluice.gateway.binary;
 
 import io.netty.buffer.ByteBuf;
-import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.Dialect;
+import io.sluice.gateway.api.dialect.Dialect;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.frame.Connected;
@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 
 /** Frames to one binary client: what a turn makes is encoded into one buffer and written once. */
-final class BinaryLink implements ClientLink {
+final class BinaryLink implements FrameLink {
     private final Wire wire;
     private final FrameOutput output;
     private final LinkMeters meters;
@@ -36,8 +36,8 @@ final class BinaryLink implements ClientLink {
     }
 
     @Override
-    public String protocol() {
-        return meters.link();
+    public LinkTraits traits() {
+        return LinkTraits.of(meters.link(), LinkTraits.Trait.RESUMABLE);
     }
 
     /** @param task called with the largest size of a frame when the client is logged in */
@@ -48,11 +48,6 @@ final class BinaryLink implements ClientLink {
     /** Call it before the first frame is sent. */
     void speak(Dialect dialect) {
         encoder = dialect::write;
-    }
-
-    @Override
-    public boolean resumable() {
-        return true;
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.sluice.gateway.binary;
 
+import io.sluice.gateway.api.dialect.Dialect;
+import io.sluice.gateway.api.dialect.DialectPort;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.Dialect;
-import io.sluice.gateway.spi.DialectPort;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.LinkMeters;
@@ -70,8 +70,13 @@ public final class BinaryProtocol implements GatewayProtocol {
                 link.speak(dialect);
             }
             ClientConnection connection = services.connect(link);
-            FrameReader reader =
-                    new FrameReader(connection, meters, wire, services.backlog().share(wire.memory()), dialect);
+            FrameReader reader = new FrameReader(
+                    connection,
+                    new FrameRequests(connection, link)::accept,
+                    meters,
+                    wire,
+                    services.backlog().share(wire.memory()),
+                    dialect);
             link.whenConnected(reader::maxFrameBytes);
             wire.open(connection, reader);
         }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.api.dialect.Dialect;
 import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.Dialect;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.Wire;
@@ -16,6 +16,7 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameDecoder;
 import io.sluice.protocol.frame.FrameType;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FrameReader implements WireReceiver {
     private final ClientConnection connection;
+    private final Consumer<Frame> requests;
     private final LinkMeters meters;
     private final Inflow inflow;
     private final Wire wire;
@@ -44,7 +46,13 @@ final class FrameReader implements WireReceiver {
     private boolean dropped;
 
     FrameReader(
-            ClientConnection connection, LinkMeters meters, Wire wire, Backlog.Share share, @Nullable Dialect dialect) {
+            ClientConnection connection,
+            Consumer<Frame> requests,
+            LinkMeters meters,
+            Wire wire,
+            Backlog.Share share,
+            @Nullable Dialect dialect) {
+        this.requests = requests;
         this.translated = dialect != null;
         this.decoder = new FrameDecoder(
                 FrameType.Sender.CLIENT, Wire.MAX_BYTES_BEFORE_LOGIN, dialect == null ? null : dialect::read);
@@ -120,7 +128,7 @@ final class FrameReader implements WireReceiver {
     private void accept(Frame frame) {
         frameCount++;
         meters.framesIn().add(1);
-        connection.accept(frame);
+        requests.accept(frame);
         if (!share.hasTime()) {
             decoder.pause();
         }

@@ -1,8 +1,9 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.gateway.spi.Batch;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Verdict;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ public final class PublishAdmission {
             return Long.MAX_VALUE;
         }
         // Two more: the division rounds down, and the last message is worth a credit of 1.
-        long usable = mostCredit / PublishCredit.cost(bytesEach, 1) + 2;
+        long usable = mostCredit / Batch.cost(bytesEach, 1) + 2;
         int missing = (int) Math.min(share, usable) - heldMessages;
         if (missing > 0) {
             Verdict verdict = gate.reservePublish(missing, missing * bytesEach);
@@ -77,7 +78,7 @@ public final class PublishAdmission {
             }
         }
         // With credit left and nothing under way, one message of any size may be sent: so 1 is enough for the last one.
-        return heldMessages == 0 ? 0 : (heldMessages - 1) * PublishCredit.cost(bytesEach, 1) + 1;
+        return heldMessages == 0 ? 0 : (heldMessages - 1) * Batch.cost(bytesEach, 1) + 1;
     }
 
     private void returnUnused() {

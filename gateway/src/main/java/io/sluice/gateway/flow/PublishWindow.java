@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A producer's publish credit: what its messages may have cost in all since it was opened
- * ({@link io.sluice.protocol.frame.PublishCredit#cost}).
+ * ({@link io.sluice.gateway.spi.Batch#cost}).
  *
  * <p>Terms: <em>sent</em> – cost of what arrived; <em>resolved</em> – cost of what has an outcome; <em>limit</em> – the
  * total that the client was told it may send; <em>window</em> – how far the limit may lead the resolved cost. A window
@@ -112,14 +112,9 @@ public final class PublishWindow {
         return sent + cost <= limit || alone;
     }
 
-    /** Enough for a batch with a stamp, whose client cannot fit it to the credit. */
-    public boolean hasCredit() {
-        return sent < limit;
-    }
-
-    /** What was sent beyond the credit. */
-    public long overdraft() {
-        return Math.max(0, sent - limit);
+    /** The credit that is left; negative after more was sent. */
+    public long room() {
+        return limit - sent;
     }
 
     public void sent(long cost) {

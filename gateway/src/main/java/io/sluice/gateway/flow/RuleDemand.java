@@ -1,5 +1,6 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;

@@ -1,13 +1,13 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.PublishRules;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Publish;
-import io.sluice.protocol.frame.Throttled;
 import io.sluice.tenantmanager.api.LimitScopes;
 import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.RuleGates;
@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 public final class SessionRules implements PublishRules, BatchPace {
     private final TenantFlow flow;
     private final String key;
-    private final Consumer<Throttled> client;
+    private final Consumer<Throttling> client;
     /** The last episode of which the client knows. Paces end with each change of the tenant. */
     private final Map<Pace, Integer> told = new WeakHashMap<>(0);
 
     private final Set<Runnable> waiters = Collections.newSetFromMap(new WeakHashMap<>(0));
 
-    public SessionRules(TenantFlow flow, String key, Consumer<Throttled> client) {
+    public SessionRules(TenantFlow flow, String key, Consumer<Throttling> client) {
         this.flow = flow;
         this.key = key;
         this.client = client;
@@ -49,7 +49,7 @@ public final class SessionRules implements PublishRules, BatchPace {
     }
 
     /** @param publish validated */
-    public RuleDemand demand(String group, Publish publish) {
+    public RuleDemand demand(String group, Batch publish) {
         return new RuleDemand(flow.gate.publishRules(), key, group, publish.sections(), publish.messages());
     }
 
@@ -161,7 +161,7 @@ public final class SessionRules implements PublishRules, BatchPace {
     private void tell(RuleGate gate, Pace pace, Verdict.Paced reason) {
         if (!Objects.equals(told.put(pace, pace.episode()), pace.episode())) {
             int waitMs = (int) Math.min(Integer.MAX_VALUE, pace.turnMs());
-            client.accept(new Throttled(
+            client.accept(new Throttling(
                     reason.limit(), gate.rule().scope(), waitMs, reason.tokensLeft(), reason.perSecond()));
         }
     }

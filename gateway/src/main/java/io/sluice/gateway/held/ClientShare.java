@@ -4,7 +4,7 @@ import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Inflow;
-import io.sluice.protocol.ErrorCode;
+import io.sluice.gateway.spi.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** One client's part of what {@link HeldProducers} hold. <em>Confined to:</em> the client's event loop. */
@@ -12,7 +12,7 @@ final class ClientShare implements BatchSender, HeldPublishers.Answers {
     private final HeldProducers owner;
     private final Inflow inflow;
     private HeldPublishers.@Nullable Answers client;
-    private HeldPublishers.Producer producer = new HeldPublishers.Producer("", "");
+    private HeldPublishers.ProducerName producer = new HeldPublishers.ProducerName("", "");
     private long heldBytes;
     private boolean full;
 
@@ -28,7 +28,7 @@ final class ClientShare implements BatchSender, HeldPublishers.Answers {
             return;
         }
         if (!producer.group().equals(group)) {
-            producer = new HeldPublishers.Producer(group, "");
+            producer = new HeldPublishers.ProducerName(group, "");
         }
         owner.publish(producer, publish, this);
     }
@@ -60,9 +60,9 @@ final class ClientShare implements BatchSender, HeldPublishers.Answers {
     }
 
     @Override
-    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
+    public void rejected(HeldPublish publish, Refusal refusal) {
         if (client != null) {
-            client.rejected(publish, code, message, retryAfterMs);
+            client.rejected(publish, refusal);
         }
     }
 

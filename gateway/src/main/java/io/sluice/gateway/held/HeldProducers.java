@@ -4,22 +4,15 @@ import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
 import io.sluice.protocol.Partitions;
-import io.sluice.protocol.frame.Confirm;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.OpenProducer;
-import io.sluice.protocol.frame.ProducerClosed;
-import io.sluice.protocol.frame.ProducerOpened;
-import io.sluice.protocol.frame.PublishCredit;
-import io.sluice.protocol.frame.Reject;
-import io.sluice.protocol.frame.Unrouted;
 import io.sluice.tenantmanager.api.TenantView;
-import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,18 +38,15 @@ public final class HeldProducers implements HeldPublishers {
     private final Timers timers;
     private final Answers answers;
     private final Bounds bounds;
-    private final Map<Producer, HeldPublisher> publishers = new HashMap<>();
-    private final Int2ObjectOpenHashMap<Opening> opening = new Int2ObjectOpenHashMap<>();
-    private final Int2ObjectOpenHashMap<Opened> byHandle = new Int2ObjectOpenHashMap<>();
+    private final Map<ProducerName, HeldPublisher> publishers = new HashMap<>();
+
     private final RoomForecast room;
-    private final Map<Producer, PartitionChoice> choices = new HashMap<>(0);
+    private final Map<ProducerName, PartitionChoice> choices = new HashMap<>(0);
     private String lastGroup = "";
     private String lastSibling = "";
     private int heldBytes;
     private long orphanedBytes;
     private boolean watching;
-    /** Negative, so that the protocol's own requests may have all other ids. */
-    private int lastRequestId;
 
     public HeldProducers(
             ClientConnection connection, Inflow inflow, Turn turn, Timers timers, Answers answers, Bounds bounds) {
@@ -68,15 +58,6 @@ public final class HeldProducers implements HeldPublishers {
         this.bounds = bounds;
         this.room = new RoomForecast(timers::nowNs);
     }
-
-    /** @param id of the request to open it @param asked whether there was one, rather than a publish */
-    private record Opening(
-            Producer producer,
-            HeldPublisher publisher,
-            @Nullable Object id,
-            boolean asked) {}
-
-    private record Opened(Producer producer, HeldPublisher publisher) {}
 
     int maxHeldBytes() {
         return bounds.bytes();
@@ -100,16 +81,15 @@ public final class HeldProducers implements HeldPublishers {
     }
 
     @Override
-    public void publish(Producer producer, HeldPublish publish) {
+    public void publish(ProducerName producer, HeldPublish publish) {
         publish(producer, publish, null);
     }
 
     /** @param share of the client if the publish may go in a batch, else null */
-    void publish(Producer addressed, HeldPublish publish, @Nullable ClientShare share) {
-        Producer producer = addressed.isNamed() ? addressed : choose(addressed, publish);
+    void publish(ProducerName addressed, HeldPublish publish, @Nullable ClientShare share) {
+        ProducerName producer = addressed.isNamed() ? addressed : choose(addressed, publish);
         HeldPublisher known = publishers.get(producer);
-        HeldPublisher publisher =
-                known == null ? new HeldPublisher(this, producer.group(), connection, answers) : known;
+        HeldPublisher publisher = known == null ? new HeldPublisher(this, producer, connection, answers) : known;
         PartitionChoice choice = choices.isEmpty() ? null : choices.get(producer);
         if (choice != null && choice.forwards()) {
             publisher.follow(closePartitions(choice));
@@ -120,11 +100,11 @@ public final class HeldProducers implements HeldPublishers {
             publisher.gather(publish, share);
         }
         if (known == null) {
-            open(new Opening(producer, publisher, null, false));
+            open(publisher, null, false);
         }
     }
 
-    private Producer choose(Producer addressed, HeldPublish publish) {
+    private ProducerName choose(ProducerName addressed, HeldPublish publish) {
         if (!addressed.group().equals(lastGroup)) {
             lastGroup = addressed.group();
             lastSibling = Partitions.group(lastGroup, 1);
@@ -136,7 +116,7 @@ public final class HeldProducers implements HeldPublishers {
                         .choose(publish, tenant);
     }
 
-    boolean isStalled(Producer producer) {
+    boolean isStalled(ProducerName producer) {
         HeldPublisher publisher = publishers.get(producer);
         return publisher != null && publisher.isStalled();
     }
@@ -176,14 +156,14 @@ public final class HeldProducers implements HeldPublishers {
     }
 
     /** Rejects all that has no outcome. */
-    void connectionEnded(String message) {
+    void connectionEnded(Refusal why) {
         List<HeldPublisher> all = List.copyOf(publishers.values());
         publishers.clear();
-        all.forEach(publisher -> publisher.closed(message));
+        all.forEach(publisher -> publisher.end(why));
     }
 
     @Override
-    public @Nullable String open(Producer producer, @Nullable Object id) {
+    public @Nullable String open(ProducerName producer, @Nullable Object id) {
         HeldPublisher before = publishers.get(producer);
         if (before != null && !before.isOpen()) {
             return "producer " + producer.name() + " is being opened: wait for producerOpened";
@@ -191,30 +171,35 @@ public final class HeldProducers implements HeldPublishers {
         if (before != null) {
             before.reopened();
         }
-        open(new Opening(producer, new HeldPublisher(this, producer.group(), connection, answers), id, true));
+        open(new HeldPublisher(this, producer, connection, answers), id, true);
         return null;
     }
 
-    private void open(Opening request) {
-        Producer producer = request.producer;
-        publishers.put(producer, request.publisher);
-        int requestId = nextRequestId();
-        opening.put(requestId, request);
-        OpenProducer open = new OpenProducer(requestId, false, producer.group(), producer.name());
-        if (producer.isNamed()) {
-            connection.accept(open);
-        } else {
-            connection.openInternal(open);
-        }
-    }
-
-    private int nextRequestId() {
-        lastRequestId = lastRequestId == Integer.MIN_VALUE ? -1 : lastRequestId - 1;
-        return lastRequestId;
+    /** @param id of the request to open it @param asked whether there was one, rather than a publish */
+    private void open(HeldPublisher publisher, @Nullable Object id, boolean asked) {
+        ProducerName name = publisher.name;
+        publishers.put(name, publisher);
+        Producer.Wish wish = new Producer.Wish(name.group(), name.name(), false, !name.isNamed());
+        connection.ask(session -> session.openProducer(wish, publisher)).onComplete(outcome -> {
+            if (!(outcome.cause() instanceof Refusal refusal)) {
+                if (name.isNamed()) {
+                    answers.opened(name, id, outcome.result().nextSequence() - 1);
+                }
+                publisher.opened(outcome.result());
+            } else if (publisher.opensAgainAfter(refusal)) {
+                timers.after(Math.max(REST_MS, refusal.retryAfterMs), () -> open(publisher, id, asked));
+            } else {
+                publishers.remove(name, publisher);
+                if (asked) {
+                    answers.refused(id, refusal);
+                }
+                publisher.rejectHeld(refusal);
+            }
+        });
     }
 
     @Override
-    public @Nullable String close(Producer producer, boolean forget) {
+    public @Nullable String close(ProducerName producer, boolean forget) {
         PartitionChoice choice = choices.get(producer);
         if (choice != null) {
             choice.partitions().stream()
@@ -274,97 +259,15 @@ public final class HeldProducers implements HeldPublishers {
         return room.retryAfterMs();
     }
 
-    @Override
-    public boolean accept(Frame frame) {
-        switch (frame.type()) {
-            case PRODUCER_OPENED -> opened((ProducerOpened) frame);
-            case PRODUCER_CLOSED -> closed((ProducerClosed) frame);
-            case PUBLISH_CREDIT -> credit((PublishCredit) frame);
-            case CONFIRM -> confirmed((Confirm) frame);
-            case REJECT -> rejected((Reject) frame);
-            case UNROUTED -> unrouted((Unrouted) frame);
-            case ERROR -> {
-                return refused((Failure) frame);
-            }
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void opened(ProducerOpened opened) {
-        Opening request = opening.remove(opened.requestId());
-        if (request != null) {
-            byHandle.put(opened.handle(), new Opened(request.producer, request.publisher));
-            if (request.producer.isNamed()) {
-                answers.opened(request.producer, request.id, opened.lastSequence());
-            }
-            request.publisher.opened(opened);
-        }
-    }
-
-    private boolean refused(Failure failure) {
-        Opening request = opening.remove(failure.requestId());
-        if (request == null) {
-            return false;
-        }
-        if (request.publisher.opensAgainAfter(failure)) {
-            timers.after(Math.max(REST_MS, failure.retryAfterMs()), () -> open(request));
-            return true;
-        }
-        publishers.remove(request.producer, request.publisher);
-        if (request.asked) {
-            answers.refused(request.id, failure);
-        }
-        request.publisher.refused(failure);
-        return true;
-    }
-
-    private void closed(ProducerClosed closed) {
-        Opened gone = byHandle.remove(closed.handle());
-        if (gone != null) {
-            boolean current = publishers.remove(gone.producer, gone.publisher);
-            if (current && gone.producer.isNamed()) {
-                answers.closed(gone.producer, closed.code(), closed.message());
-            }
-            gone.publisher.closed(closed.message());
+    /** The node has closed it. */
+    void closed(HeldPublisher gone, Refusal why) {
+        if (publishers.remove(gone.name, gone) && gone.name.isNamed()) {
+            answers.closed(gone.name, why);
         }
     }
 
     /** The client closed it and has all outcomes. */
-    void done(int handle) {
-        Opened gone = byHandle.remove(handle);
-        if (gone != null && gone.producer.chosen()) {
-            publishers.remove(gone.producer, gone.publisher);
-        }
-    }
-
-    private void credit(PublishCredit credit) {
-        Opened producer = byHandle.get(credit.handle());
-        if (producer != null) {
-            producer.publisher.credit(credit.creditLimit());
-        }
-    }
-
-    private void confirmed(Confirm confirm) {
-        Opened producer = byHandle.get(confirm.handle());
-        if (producer != null) {
-            producer.publisher.confirmed(confirm.sequences());
-        }
-    }
-
-    private void rejected(Reject reject) {
-        Opened producer = byHandle.get(reject.handle());
-        if (producer != null) {
-            producer.publisher.rejected(reject);
-        }
-    }
-
-    private void unrouted(Unrouted unrouted) {
-        Opened producer = byHandle.get(unrouted.handle());
-        if (producer != null) {
-            producer.publisher.unrouted(unrouted);
-        }
+    void done(HeldPublisher gone) {
+        publishers.remove(gone.name, gone);
     }
 }

@@ -1,22 +1,22 @@
 package io.sluice.gateway.held;
 
 import io.sluice.gateway.flow.RuleDemand;
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.HeldPublishers.ProducerName;
+import io.sluice.gateway.spi.Producer;
 import io.sluice.gateway.spi.PublishRules;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.CloseProducer;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
-import io.sluice.protocol.frame.Reject;
-import io.sluice.protocol.frame.Unrouted;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * a gap is for the session to say: a publish out of line only waits here until nothing is under way.
  * <em>Confined to:</em> the connection's event loop.
  */
-final class HeldPublisher {
+final class HeldPublisher implements Producer.Listener {
     /** What the session may be sent beyond the credit of publishes that rather want to be rejected than to wait. */
     private static final int OVERDRAFT = 16 * 1024;
 
@@ -36,10 +36,12 @@ final class HeldPublisher {
     private static final long NOT_BUSY = Long.MIN_VALUE;
     private static final long STALLED_NS = 1_000_000_000L;
 
+    final ProducerName name;
+
     private final HeldProducers owner;
     private final ClientConnection connection;
     private final HeldPublishers.Answers answers;
-    private final String group;
+
     private final HeldLines<Held> held = new HeldLines<>(this::queueOf, this::hasRate);
     private final Runnable pump = this::pump;
     private final Predicate<Held> withinRules = this::isWithinRules;
@@ -52,20 +54,16 @@ final class HeldPublisher {
     /** When it was first found busy since its last confirm; {@link #NOT_BUSY} before that. */
     private long busySinceNs = NOT_BUSY;
 
-    private boolean open;
+    /** Null unless it is open. */
+    private @Nullable Producer producer;
+
     private boolean closing;
     private boolean forget;
     private boolean left;
     private boolean pumpScheduled;
-    private int handle;
-    private long nextSequence;
-    /** In cost: {@link io.sluice.protocol.frame.PublishCredit#cost}. */
-    private long sent;
 
-    private long creditLimit;
-
-    HeldPublisher(HeldProducers owner, String group, ClientConnection connection, HeldPublishers.Answers answers) {
-        this.group = group;
+    HeldPublisher(HeldProducers owner, ProducerName name, ClientConnection connection, HeldPublishers.Answers answers) {
+        this.name = name;
         this.owner = owner;
         this.connection = connection;
         this.answers = answers;
@@ -80,8 +78,8 @@ final class HeldPublisher {
         return one.share == null ? answers : one.share;
     }
 
-    private void reject(Held one, ErrorCode code, String message, int retryAfterMs) {
-        answersOf(one).rejected(one.publish, code, message, retryAfterMs);
+    private void reject(Held one, Refusal refusal) {
+        answersOf(one).rejected(one.publish, refusal);
     }
 
     /** Empty for a publish that must keep its place among all others. */
@@ -90,7 +88,7 @@ final class HeldPublisher {
         ByteBuffer message = one.publish.message();
         return one.publish.sequence() != 0 || sections.isEmpty()
                 ? ""
-                : RuleDemand.queueOf(group, sections.get(0), message, message.position());
+                : RuleDemand.queueOf(name.group(), sections.get(0), message, message.position());
     }
 
     private boolean hasRate(String queue) {
@@ -100,7 +98,7 @@ final class HeldPublisher {
 
     private boolean isWithinRules(Held one) {
         PublishRules rules = connection.publishRules();
-        return rules == null || one.publish.reject() || !rules.holds(group, one.publish, pump);
+        return rules == null || one.publish.reject() || !rules.holds(name.group(), one.publish, pump);
     }
 
     private void stopWaiting() {
@@ -153,27 +151,27 @@ final class HeldPublisher {
     }
 
     boolean isOpen() {
-        return open;
+        return producer != null;
     }
 
     void submit(HeldPublish publish) {
         boolean numbered = publish.sequence() != 0;
         Held one = new Held(publish, 0, null);
-        if (open && held.hasNothingBefore(one) && !pumpScheduled && mayGo(publish) && isWithinRules(one)) {
+        if (isOpen() && held.hasNothingBefore(one) && !pumpScheduled && mayGo(publish) && isWithinRules(one)) {
             send(one);
         } else if (owner.isHalfFull() && held.hasOwnLine(one)) {
             // The other half is for queues without a rate.
-            answers.rejected(publish, ErrorCode.THROTTLED, overRate(one), owner.refuse());
-        } else if ((!open || !earlier.isEmpty() || numbered || !publish.reject()) && owner.hold(publish)) {
+            reject(one, new Refusal(ErrorCode.THROTTLED, overRate(one), owner.refuse()));
+        } else if ((!isOpen() || !earlier.isEmpty() || numbered || !publish.reject()) && owner.hold(publish)) {
             held.add(new Held(publish, owner.nowNs(), null));
             held.sort(connection.publishRules() != null);
         } else if (numbered) {
             // It may be stored already, and its number stays free if it is not.
             String full = owner.maxHeldBytes() + " bytes of this connection's publishes wait already: publish seq "
                     + publish.sequence() + " and all after it again";
-            answers.rejected(publish, ErrorCode.UNAVAILABLE, full, owner.refuse());
+            reject(one, new Refusal(ErrorCode.UNAVAILABLE, full, owner.refuse()));
         } else {
-            answers.rejected(publish, ErrorCode.THROTTLED, overRate(one), owner.refuse());
+            reject(one, new Refusal(ErrorCode.THROTTLED, overRate(one), owner.refuse()));
         }
     }
 
@@ -183,28 +181,25 @@ final class HeldPublisher {
     }
 
     private boolean mayGo(HeldPublish publish) {
-        boolean inLine = publish.sequence() == 0 || publish.sequence() == nextSequence;
-        long most = creditLimit + (publish.reject() ? OVERDRAFT : 0);
-        return earlier.isEmpty()
-                && (unconfirmed.isEmpty() && sent < creditLimit || inLine && sent + publish.cost() <= most);
+        Producer open = Objects.requireNonNull(producer);
+        boolean inLine = publish.sequence() == 0 || publish.sequence() == open.nextSequence();
+        long most = open.room() + (publish.reject() ? OVERDRAFT : 0);
+        return earlier.isEmpty() && (unconfirmed.isEmpty() && open.room() > 0 || inLine && publish.cost() <= most);
     }
 
-    void opened(ProducerOpened opened) {
-        open = true;
-        handle = opened.handle();
-        nextSequence = opened.lastSequence() + 1;
-        creditLimit = opened.creditLimit();
+    void opened(Producer opened) {
+        producer = opened;
         closeWhenSent();
         pumpLater();
     }
 
-    void credit(long newCreditLimit) {
-        creditLimit = newCreditLimit;
+    @Override
+    public void creditRaised() {
         pumpLater();
     }
 
     private void pumpLater() {
-        if (!pumpScheduled && open && !held.isEmpty()) {
+        if (!pumpScheduled && isOpen() && !held.isEmpty()) {
             pumpScheduled = true;
             owner.atEndOfTurn(this::pump);
         }
@@ -224,7 +219,7 @@ final class HeldPublisher {
     }
 
     private @Nullable Held next() {
-        return open ? held.choose(connection.publishRules() != null, withinRules) : null;
+        return isOpen() ? held.choose(connection.publishRules() != null, withinRules) : null;
     }
 
     private Held release(Held first) {
@@ -240,61 +235,48 @@ final class HeldPublisher {
     void rejectHeldSince(long ns) {
         for (Held late : held.removeAll(each -> each.share == null && each.sinceNs - ns <= 0)) {
             String over = overRate(late) + ", or the node has much to do";
-            reject(release(late), ErrorCode.THROTTLED, over, owner.refuse());
+            reject(release(late), new Refusal(ErrorCode.THROTTLED, over, owner.refuse()));
         }
         closeWhenSent();
     }
 
-    /** Returns the sequence that it gets. */
-    private long number(Held one) {
-        HeldPublish publish = one.publish;
-        long sequence = publish.sequence() == 0 ? nextSequence : publish.sequence();
-        nextSequence = sequence + 1;
-        sent += publish.cost();
-        unconfirmed.put(sequence, one);
-        return sequence;
-    }
-
     private void send(Held first) {
+        Producer open = Objects.requireNonNull(producer);
         HeldPublish publish = first.publish;
-        long sequence = number(first);
-        int flags = publish.flags();
+        long sequence = publish.sequence() == 0 ? open.nextSequence() : publish.sequence();
+        unconfirmed.put(sequence, first);
         HeldPublish.Parts parts = publish.transaction();
-        if (parts != null) {
-            connection.accept(new Publish(
-                    handle,
-                    flags | Publish.TRANSACTION,
-                    sequence,
-                    parts.sections(),
-                    publish.receipts(),
-                    publish.message(),
-                    parts.settlements()));
-            return;
-        }
-        List<HeldPublish> batch = first.share == null ? List.of(publish) : batch(publish);
-        ByteBuffer messages = HeldPublish.messagesOf(batch);
-        List<Publish.Section> sections = HeldPublish.sectionsOf(batch);
-        connection.accept(new Publish(handle, flags, sequence, sections, publish.receipts(), messages));
+        List<HeldPublish> batch = first.share == null ? List.of(publish) : batch(publish, sequence, open.room());
+        open.append(new Batch(
+                publish.flags() | (parts == null ? 0 : Publish.TRANSACTION),
+                sequence,
+                parts == null ? HeldPublish.sectionsOf(batch) : parts.sections(),
+                publish.receipts(),
+                HeldPublish.messagesOf(batch),
+                parts == null ? List.of() : parts.settlements(),
+                null));
     }
 
-    /** The session refuses a PUBLISH as a whole. So a batch has one queue, and no message that is too large. */
-    private List<HeldPublish> batch(HeldPublish first) {
+    /** The session refuses a batch as a whole. So it has one queue, and no message that is too large. */
+    private List<HeldPublish> batch(HeldPublish first, long sequence, long credit) {
         int mostBytes = connection.maxMessageBytes();
+        if (!isPlain(first, mostBytes)) {
+            return List.of(first);
+        }
         List<HeldPublish> batch = new ArrayList<>();
         batch.add(first);
         ClientConnection.BatchRoom room = room(first);
-        long limit = isPlain(first, mostBytes)
-                ? Math.min(creditLimit, sent - first.cost() + Math.min(BATCH_BYTES, room.bytes()))
-                : 0;
+        long left = Math.min(credit, Math.min(BATCH_BYTES, room.bytes())) - first.cost();
         for (Held head = held.peek(); head != null && batch.size() < room.count(); head = held.peek()) {
             HeldPublish next = head.publish;
-            if (sent + next.cost() > limit
+            left -= next.cost();
+            if (left < 0
                     || !isPlain(next, mostBytes)
                     || next.flags() != first.flags()
                     || !next.target().hasDestinationOf(first.target())) {
                 break;
             }
-            number(release(held.remove()));
+            unconfirmed.put(sequence + batch.size(), release(held.remove()));
             batch.add(next);
         }
         return batch;
@@ -306,7 +288,7 @@ final class HeldPublisher {
         if (rules == null) {
             return room;
         }
-        ClientConnection.BatchRoom step = rules.step(group, first);
+        ClientConnection.BatchRoom step = rules.step(name.group(), first);
         return new ClientConnection.BatchRoom(
                 Math.min(room.count(), step.count()), Math.min(room.bytes(), step.bytes()));
     }
@@ -319,7 +301,8 @@ final class HeldPublisher {
                 && publish.bytes() <= mostBytes;
     }
 
-    void confirmed(Ranges sequences) {
+    @Override
+    public void confirmed(Ranges sequences, long firstOffset) {
         busySinceNs = NOT_BUSY;
         for (int i = 0; i < sequences.count(); i++) {
             for (long sequence = sequences.first(i); sequence <= sequences.last(i); sequence++) {
@@ -333,18 +316,20 @@ final class HeldPublisher {
         leaveWhenAnswered();
     }
 
-    void unrouted(Unrouted unrouted) {
-        Held one = unconfirmed.get(unrouted.sequence());
+    @Override
+    public void unrouted(long sequence, int firstIndex, int count) {
+        Held one = unconfirmed.get(sequence);
         if (one != null) {
-            answersOf(one).unrouted(one.publish, unrouted.firstIndex(), unrouted.count());
+            answersOf(one).unrouted(one.publish, firstIndex, count);
         }
     }
 
-    void rejected(Reject reject) {
-        for (long sequence = reject.firstSequence(); sequence <= reject.lastSequence(); sequence++) {
+    @Override
+    public void rejected(long first, long last, Refusal refusal) {
+        for (long sequence = first; sequence <= last; sequence++) {
             Held one = unconfirmed.remove(sequence);
             if (one != null) {
-                reject(one, reject.code(), reject.message(), reject.retryAfterMs());
+                reject(one, refusal);
             }
         }
         pumpLater();
@@ -360,53 +345,57 @@ final class HeldPublisher {
 
     /** Another one takes its place. The client learns the outcome of everything that is held here first. */
     void reopened() {
-        rejectHeld(ErrorCode.UNAVAILABLE, "not sent before the producer was opened again: publish it again", 0);
+        rejectHeld(
+                Refusal.of(ErrorCode.UNAVAILABLE, "not sent before the producer was opened again: publish it again"));
         close(false);
     }
 
     private void closeWhenSent() {
-        if (closing && open && held.isEmpty()) {
+        Producer open = producer;
+        if (closing && open != null && held.isEmpty()) {
             closing = false;
             left = true;
             stopWaiting();
-            connection.accept(new CloseProducer(handle, forget));
+            open.close(forget);
             leaveWhenAnswered();
         }
     }
 
     private void leaveWhenAnswered() {
         if (left && unconfirmed.isEmpty()) {
-            owner.done(handle);
+            owner.done(this);
         }
     }
 
     /** Whether to ask again. The clients of a sender may have no way to hear of a refusal, and wait instead. */
-    boolean opensAgainAfter(Failure failure) {
+    boolean opensAgainAfter(Refusal refusal) {
         Held first = held.choose(false, any -> true);
-        return failure.code().retryable()
+        return refusal.code.retryable()
                 && first != null
                 && first.share != null
                 && owner.nowNs() - createdNs < OPEN_PATIENCE_NS;
     }
 
-    /** The producer was not opened: nothing was sent. */
-    void refused(Failure failure) {
-        rejectHeld(failure.code(), failure.message(), failure.retryAfterMs());
+    @Override
+    public void closed(Refusal why) {
+        owner.closed(this, why);
+        end(why);
     }
 
     /** The producer is gone. Messages without an outcome may be stored or not. */
-    void closed(String message) {
-        open = false;
+    void end(Refusal why) {
+        producer = null;
         stopWaiting();
-        String unknown = message + "; whether the message was stored is not known";
-        unconfirmed.values().forEach(one -> reject(one, ErrorCode.UNAVAILABLE, unknown, 0));
+        Refusal unknown =
+                Refusal.of(ErrorCode.UNAVAILABLE, why.reason + "; whether the message was stored is not known");
+        unconfirmed.values().forEach(one -> reject(one, unknown));
         unconfirmed.clear();
-        rejectHeld(ErrorCode.UNAVAILABLE, message, 0);
+        rejectHeld(new Refusal(ErrorCode.UNAVAILABLE, why.reason, 0, why.why));
     }
 
-    private void rejectHeld(ErrorCode code, String message, int retryAfterMs) {
+    void rejectHeld(Refusal refusal) {
         while (!held.isEmpty()) {
-            held.removeAll(any -> true).forEach(one -> reject(release(one), code, message, retryAfterMs));
+            held.removeAll(any -> true).forEach(one -> reject(release(one), refusal));
         }
     }
 }

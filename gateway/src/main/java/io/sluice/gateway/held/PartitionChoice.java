@@ -1,7 +1,7 @@
 package io.sluice.gateway.held;
 
 import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers.Producer;
+import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
@@ -26,19 +26,19 @@ final class PartitionChoice {
     private static final int TURN_COUNT = 128;
 
     private final HeldProducers owner;
-    private final Producer home;
-    private final List<Producer> partitions = new ArrayList<>();
+    private final ProducerName home;
+    private final List<ProducerName> partitions = new ArrayList<>();
     private boolean forwards;
     private int turn;
     private int leftInTurn;
 
-    PartitionChoice(HeldProducers owner, Producer home) {
+    PartitionChoice(HeldProducers owner, ProducerName home) {
         this.owner = owner;
         this.home = home;
     }
 
     /** The producers that it may have used. */
-    List<Producer> partitions() {
+    List<ProducerName> partitions() {
         return partitions;
     }
 
@@ -47,7 +47,7 @@ final class PartitionChoice {
         return forwards;
     }
 
-    Producer choose(HeldPublish publish, TenantView tenant) {
+    ProducerName choose(HeldPublish publish, TenantView tenant) {
         if (forwards) {
             return home;
         }
@@ -61,7 +61,7 @@ final class PartitionChoice {
             return home;
         }
         while (partitions.size() < partitioner.count()) {
-            partitions.add(new Producer(Partitions.address(home.group(), partitions.size()), "", true));
+            partitions.add(new ProducerName(Partitions.address(home.group(), partitions.size()), "", true));
         }
         int own = partitioner.partition(publish.message(), publish.message().position());
         return partitions.get(own == Partitioner.ANY ? inTurn(partitioner) : own);

@@ -5,12 +5,13 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
@@ -53,14 +54,14 @@ public final class SharedProducers {
     }
 
     /** See {@link LoopServices#sharedSender}. */
-    public BatchSender sender(Credential credential, ClientLink client, HeldPublishers.Answers answers) {
-        return new Member(credential, client, answers);
+    public BatchSender sender(Credential credential, Peer peer, LinkTraits traits, HeldPublishers.Answers answers) {
+        return new Member(credential, peer, traits, answers);
     }
 
-    private SharedLink join(Credential credential, ClientLink client) {
+    private SharedLink join(Credential credential, Peer peer, LinkTraits traits) {
         SharedLink link = links.get(credential);
         if (link == null) {
-            link = new SharedLink(credential, client);
+            link = new SharedLink(credential, peer, traits);
             links.put(credential, link);
             link.connection.open(new Login(credential, "shared producers", 0, 0, new byte[0]));
             services.timers().after(IDLE_CHECK_MS, link::closeIfIdle);
@@ -71,17 +72,19 @@ public final class SharedProducers {
 
     /** Moves to a new connection when the shared one has ended. */
     private final class Member implements BatchSender {
-        private final ClientLink client;
+        private final Peer peer;
+        private final LinkTraits traits;
         private final HeldPublishers.Answers answers;
         private SharedLink link;
         private BatchSender share;
         private boolean closed;
 
-        Member(Credential credential, ClientLink client, HeldPublishers.Answers answers) {
-            this.client = client;
+        Member(Credential credential, Peer peer, LinkTraits traits, HeldPublishers.Answers answers) {
+            this.peer = peer;
+            this.traits = traits;
             this.answers = answers;
-            this.link = join(credential, client);
-            this.share = link.producers.sender(client.peer(), answers);
+            this.link = join(credential, peer, traits);
+            this.share = link.producers.sender(peer, answers);
         }
 
         @Override
@@ -90,14 +93,14 @@ public final class SharedProducers {
                 return;
             }
             if (link.end != null) {
-                link = join(link.credential, client);
-                share = link.producers.sender(client.peer(), answers);
+                link = join(link.credential, peer, traits);
+                share = link.producers.sender(peer, answers);
             }
-            Failure end = link.end;
+            Refusal end = link.end;
             if (end == null) {
                 share.publish(group, publish);
             } else {
-                answers.rejected(publish, end.code(), end.message(), end.retryAfterMs());
+                answers.rejected(publish, end);
             }
         }
 
@@ -118,19 +121,19 @@ public final class SharedProducers {
 
     private final class SharedLink implements ClientLink, HeldPublishers.Answers {
         private final Credential credential;
-        private final String protocol;
-        private final boolean checksTopics;
+        private final LinkTraits traits;
         private final Peer peer;
         private final ClientConnection connection;
         private final HeldProducers producers;
         private int memberCount;
-        private @Nullable Failure end;
+        private @Nullable Refusal end;
 
-        SharedLink(Credential credential, ClientLink first) {
+        SharedLink(Credential credential, Peer first, LinkTraits its) {
             this.credential = credential;
-            this.protocol = first.protocol();
-            this.checksTopics = first.checksTopics();
-            this.peer = services.peer(first.peer().remoteHost());
+            this.traits = its.has(Trait.CHECKS_TOPICS)
+                    ? LinkTraits.of(its.protocol(), Trait.INTERNAL, Trait.CHECKS_TOPICS)
+                    : LinkTraits.of(its.protocol(), Trait.INTERNAL);
+            this.peer = services.peer(first.remoteHost());
             this.connection = services.connect(this);
             this.producers = new HeldProducers(
                     connection,
@@ -155,38 +158,22 @@ public final class SharedProducers {
         }
 
         @Override
-        public String protocol() {
-            return protocol;
+        public LinkTraits traits() {
+            return traits;
         }
 
         @Override
-        public boolean checksTopics() {
-            return checksTopics;
-        }
-
-        @Override
-        public boolean isInternal() {
-            return true;
-        }
-
-        @Override
-        public void send(Frame frame) {
-            if (!producers.accept(frame) && frame instanceof Failure failure) {
-                end(failure);
-            }
-        }
-
-        private void end(Failure reason) {
+        public void refused(Refusal reason) {
             if (end == null) {
                 end = reason;
                 links.remove(credential, this);
-                producers.connectionEnded(reason.message());
+                producers.connectionEnded(reason);
             }
         }
 
         @Override
         public void close() {
-            end(new Failure(0, ErrorCode.UNAVAILABLE, "the node closed the connection of the shared producers"));
+            refused(Refusal.of(ErrorCode.UNAVAILABLE, "the node closed the connection of the shared producers"));
             connection.closed();
         }
 
@@ -201,7 +188,7 @@ public final class SharedProducers {
         }
 
         @Override
-        public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
+        public void rejected(HeldPublish publish, Refusal refusal) {
             throw new IllegalStateException("only members publish here");
         }
     }

@@ -1,26 +1,22 @@
 package io.sluice.gateway.json;
 
-import io.sluice.gateway.spi.HeldPublishers.Producer;
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.ConsumerListener;
+import io.sluice.gateway.spi.HeldPublishers.ProducerName;
+import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.JsonBody;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
-import io.sluice.protocol.frame.Connected;
-import io.sluice.protocol.frame.ConsumerClosed;
-import io.sluice.protocol.frame.Deliver;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.GoAway;
-import io.sluice.protocol.frame.GroupDurability;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Received;
-import io.sluice.protocol.frame.Settled;
-import io.sluice.protocol.frame.Throttled;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -40,25 +36,17 @@ final class JsonFrames {
     }
 
     /** Names a producer in an answer. */
-    static JsonObject of(Producer producer, JsonObject json) {
+    static JsonObject of(ProducerName producer, JsonObject json) {
         return json.put("group", producer.group()).put("producer", producer.name());
     }
 
-    /** How a publish ended that was not stored. */
-    static JsonObject reject(@Nullable Object id, ErrorCode code, String message, int retryAfterMs) {
-        return retry(refused("reject", id, code, message), retryAfterMs);
+    /** @param op {@code reject} for a publish that was not stored, {@code error} for another request */
+    static JsonObject refused(String op, @Nullable Object id, Refusal refusal) {
+        JsonObject json = refused(op, id, refusal.code, refusal.reason);
+        return refusal.retryAfterMs == 0 ? json : json.put("retryAfterMs", refusal.retryAfterMs);
     }
 
-    /** How another request ended. */
-    static JsonObject error(@Nullable Object id, Failure failure) {
-        return retry(refused("error", id, failure.code(), failure.message()), failure.retryAfterMs());
-    }
-
-    private static JsonObject retry(JsonObject refused, int afterMs) {
-        return afterMs == 0 ? refused : refused.put("retryAfterMs", afterMs);
-    }
-
-    static JsonObject connected(Connected connected, boolean resumable) {
+    static JsonObject connected(ClientLink.Welcome connected, boolean resumable) {
         JsonObject json = op("connected", null)
                 .put("node", connected.node())
                 .put("session", connected.session())
@@ -69,37 +57,8 @@ final class JsonFrames {
         return resumable ? json.put("resumeToken", base64(connected.resumeToken())) : json;
     }
 
-    /** A frame that becomes one object. */
-    static JsonObject toJson(Frame frame) {
-        if (frame instanceof Throttled throttled) {
-            return op("throttled", null)
-                    .put("limit", throttled.limit())
-                    .put("scope", throttled.scope())
-                    .put("waitMs", throttled.waitMs())
-                    .put("tokensLeft", throttled.tokensLeft())
-                    .put("perSecond", throttled.perSecond());
-        }
-        if (frame instanceof Settled settled) {
-            return op("settled", null).put("consumer", settled.handle()).put("frames", settled.frames());
-        }
-        if (frame instanceof ConsumerClosed closed) {
-            return refused("unsubscribed", null, closed.code(), closed.message())
-                    .put("consumer", closed.handle());
-        }
-        if (frame instanceof GroupDurability told) {
-            return op("durability", null)
-                    .put("group", told.group())
-                    .put("durability", told.durability().label());
-        }
-        if (frame instanceof GoAway goAway) {
-            return refused("goaway", null, goAway.code(), goAway.message())
-                    .put("endpoints", new JsonArray(goAway.endpoints()));
-        }
-        return op(frame.type().name().toLowerCase(Locale.ROOT), null);
-    }
-
     /** One object for each message. */
-    static void deliveries(Deliver deliver, String queue, Consumer<JsonObject> each) {
+    static void deliveries(ConsumerListener.Run deliver, String queue, Consumer<JsonObject> each) {
         ByteBuffer messages = deliver.messages();
         int position = messages.position();
         for (int i = 0; i < deliver.count(); i++) {
@@ -107,7 +66,7 @@ final class JsonFrames {
                     .put("consumer", deliver.handle())
                     .put("tag", deliver.firstTag() + i)
                     .put("deliveryCount", deliver.deliveryCount())
-                    .put("settled", deliver.settledFrames())
+                    .put("settled", deliver.settledCount())
                     .put("queue", queue)
                     .put("timestampMs", deliver.timestampMs());
             if (deliver.firstOffset() != 0) {
@@ -125,7 +84,7 @@ final class JsonFrames {
         }
     }
 
-    static JsonObject received(@Nullable Object id, String queue, Received received) {
+    static JsonObject received(@Nullable Object id, String queue, Operations.Pulled received) {
         JsonArray messages = new JsonArray();
         for (Received.Item item : received.items()) {
             JsonObject json = new JsonObject()
@@ -148,9 +107,9 @@ final class JsonFrames {
         return op("received", id).put("queue", queue).put("messages", messages);
     }
 
-    static JsonObject receiptsSettled(@Nullable Object id, ReceiptsSettled settled) {
+    static JsonObject receiptsSettled(@Nullable Object id, List<ReceiptsSettled.State> settled) {
         JsonArray states = new JsonArray();
-        settled.states().forEach(state -> states.add(state.name().toLowerCase(Locale.ROOT)));
+        settled.forEach(state -> states.add(state.name().toLowerCase(Locale.ROOT)));
         return op("receiptsSettled", id).put("states", states);
     }
 

@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonObject;
 record JsonHttpAnswer(int status, Buffer body, int retryAfterMs) {
     static JsonHttpAnswer of(JsonObject result) {
         result.remove("op");
+        result.remove("id");
         return new JsonHttpAnswer(200, result.toBuffer(), 0);
     }
 

@@ -1,28 +1,22 @@
 package io.sluice.gateway.json;
 
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.Footprint;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.RequestReceiver;
 import io.sluice.gateway.spi.session.EscapedText;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Connected;
-import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.GoAway;
-import io.sluice.protocol.frame.OpenReplies;
-import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Receive;
-import io.sluice.protocol.frame.Received;
-import io.sluice.protocol.frame.Replied;
-import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.SendReply;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.buffer.Buffer;
@@ -31,11 +25,11 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Invariants:</em> the body is read only after the login has an outcome. <em>Confined to:</em> one event loop.
  */
-final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestReceiver {
+final class JsonHttpCall implements JsonClient, RequestReceiver {
 
     private static final String PATH = "/messages/";
     private static final String BASIC = "Basic ";
@@ -58,9 +52,9 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
     private final Peer peer;
     private final ClientConnection connection;
     private final HeldPublishers publishers;
-    private final JsonRequestIds ids = new JsonRequestIds();
+
     private final JsonArray replies = new JsonArray();
-    private String replyAddress = "";
+
     private int wantedReplies;
     private long replyBytes;
     private boolean stored;
@@ -138,10 +132,10 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
         switch (op(request)) {
             case "publish" -> new JsonPublishes(publishers).publish(fields, JsonRequests.message(fields));
             case "transaction" -> new JsonPublishes(publishers).transaction(fields);
-            case "receive" -> new JsonPulls(connection, ids).receive(fields);
-            case "settle" -> new JsonPulls(connection, ids).settle(fields);
+            case "receive" -> new JsonPulls(connection, this).receive(fields);
+            case "settle" -> new JsonPulls(connection, this).settle(fields);
             case "request" -> ask(fields);
-            default -> new JsonReplies(connection, ids).reply(fields);
+            default -> JsonRequests.reply(fields, connection, this, true);
         }
         String problem = fields.problem();
         if (problem != null) {
@@ -149,21 +143,15 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
         }
     }
 
-    @Override
-    public void replyEnded(int requestId, @Nullable Failure failure) {
-        if (failure == null) {
-            answer(JsonHttpAnswer.of(JsonObject.of("sent", true)));
-        } else {
-            send(failure);
-        }
-    }
-
     private void ask(JsonFields fields) {
         wantedReplies = (int) fields.number("count", 1, 1, MOST_REPLIES);
         long timeoutMs = fields.number("timeoutMs", DEFAULT_TIMEOUT_MS, 1, Receive.MAX_WAIT_MS);
         // The session answers this at once.
-        connection.accept(new OpenReplies(ids.next()));
-        if (!answered) {
+        String replyAddress = connection
+                .ask(Operations::openReplies)
+                .onFailure(cause -> refused((Refusal) cause))
+                .result();
+        if (replyAddress != null) {
             Map<String, String> headers = fields.strings("headers");
             headers.put(SendReply.HEADER, replyAddress);
             new JsonPublishes(publishers)
@@ -186,12 +174,16 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
         }
     }
 
-    private void replied(Replied reply) {
+    @Override
+    public void replied(long number, ByteBuffer message) {
+        if (answered) {
+            return;
+        }
         JsonObject json = new JsonObject();
-        JsonFrames.message(reply.messages(), reply.messages().position(), json);
+        JsonFrames.message(message, message.position(), json);
         replies.add(json);
-        replyBytes += reply.messages().remaining();
-        peer.holdUnsent(EscapedText.mostBytes(reply.messages(), 1));
+        replyBytes += message.remaining();
+        peer.holdUnsent(EscapedText.mostBytes(message, 1));
         if (replies.size() >= wantedReplies || replyBytes >= MOST_REPLY_BYTES) {
             answerReplies();
         }
@@ -203,27 +195,28 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
     }
 
     @Override
-    public void send(Frame frame) {
-        if (answered || publishers.accept(frame)) {
-            return;
-        }
-        if (frame instanceof Connected) {
-            request.resume();
-        } else if (frame instanceof Received received) {
-            String queue =
-                    Objects.requireNonNull(ids.answered(received.requestId())).queue();
-            answer(JsonHttpAnswer.of(JsonFrames.received(null, queue, received)));
-        } else if (frame instanceof ReceiptsSettled settled) {
-            answer(JsonHttpAnswer.of(JsonFrames.receiptsSettled(null, settled)));
-        } else if (frame instanceof RepliesOpened opened) {
-            replyAddress = opened.address();
-        } else if (frame instanceof Replied reply) {
-            replied(reply);
-        } else if (frame instanceof Failure failure) {
-            fail(failure.code(), failure.message(), failure.retryAfterMs());
-        } else if (frame instanceof GoAway away) {
-            fail(away.code(), away.message(), 0);
-        }
+    public void loggedIn(Welcome welcome) {
+        request.resume();
+    }
+
+    @Override
+    public void answer(JsonObject json, boolean hasMessages) {
+        answer(JsonHttpAnswer.of(json));
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        fail(refusal.code, refusal.reason, refusal.retryAfterMs);
+    }
+
+    @Override
+    public void refused(@Nullable Object id, Refusal refusal) {
+        refused(refusal);
+    }
+
+    @Override
+    public void sentAway(Dismissal away) {
+        fail(away.code(), away.message(), 0);
     }
 
     @Override
@@ -235,13 +228,13 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
     }
 
     @Override
-    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
-        fail(code, message, retryAfterMs);
+    public void rejected(HeldPublish publish, Refusal refusal) {
+        refused(refusal);
     }
 
     @Override
-    public void closed(HeldPublishers.Producer producer, ErrorCode code, String message) {
-        fail(code, message, 0);
+    public void closed(HeldPublishers.ProducerName producer, Refusal why) {
+        refused(why);
     }
 
     @Override
@@ -287,23 +280,11 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
     }
 
     @Override
-    public Footprint footprint() {
-        return new Footprint(2_400, 0, 0);
-    }
-
-    @Override
-    public boolean onlySettles() {
-        return op(request).equals("settle");
-    }
-
-    @Override
-    public boolean escapesMessages() {
-        return true;
-    }
-
-    @Override
-    public String protocol() {
-        return meters.link();
+    public LinkTraits traits() {
+        LinkTraits traits = op(request).equals("settle")
+                ? LinkTraits.of(meters.link(), Trait.ESCAPES_MESSAGES, Trait.ONLY_SETTLES)
+                : LinkTraits.of(meters.link(), Trait.ESCAPES_MESSAGES);
+        return traits.withHeap(2_400, 0, 0);
     }
 
     @Override

@@ -1,56 +1,52 @@
 package io.sluice.gateway.json;
 
 import io.netty.buffer.ByteBufUtil;
-import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.Footprint;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
+import io.sluice.gateway.spi.ClientLink.Throttling;
+import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers;
-import io.sluice.gateway.spi.HeldPublishers.Producer;
+import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
-import io.sluice.protocol.frame.Connected;
-import io.sluice.protocol.frame.ConsumerClosed;
-import io.sluice.protocol.frame.Deliver;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.ReceiptsSettled;
-import io.sluice.protocol.frame.Received;
-import io.sluice.protocol.frame.Replied;
-import io.sluice.protocol.frame.RepliesOpened;
-import io.sluice.protocol.frame.Subscribed;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
+import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Frames to one JSON client: each becomes text messages, or is for its publishers only. */
-final class JsonLink implements ClientLink, HeldPublishers.Answers {
+/** Writes what the core tells one JSON client as text messages. */
+final class JsonLink implements JsonClient {
     private static final int PING_BYTES = 2;
+
+    /** What the client calls the message that is served now. */
+    @Nullable
+    Object serving;
 
     private final Wire wire;
     private final LinkMeters meters;
     private final Outflow outflow;
-    private final JsonRequestIds ids;
+
     private final Int2ObjectOpenHashMap<String> queuesByConsumer = new Int2ObjectOpenHashMap<>();
-    private @Nullable HeldPublishers publishers;
+
     private boolean closed;
     private boolean resumable;
     /** Why the connection ends, where the client is to blame. */
     private String reason = "";
 
-    JsonLink(Wire wire, LinkMeters meters, JsonRequestIds ids) {
+    JsonLink(Wire wire, LinkMeters meters) {
         this.wire = wire;
         this.meters = meters;
         this.outflow = wire.outflow();
-        this.ids = ids;
-    }
-
-    void publishers(HeldPublishers own) {
-        publishers = own;
     }
 
     /** The client will take its consumers over on another connection when this one breaks. */
@@ -64,103 +60,99 @@ final class JsonLink implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
-    public Footprint footprint() {
-        return new Footprint(1_500, 0, 100);
+    public LinkTraits traits() {
+        LinkTraits traits = resumable
+                ? LinkTraits.of(meters.link(), Trait.ESCAPES_MESSAGES, Trait.RESUMABLE)
+                : LinkTraits.of(meters.link(), Trait.ESCAPES_MESSAGES);
+        return traits.withHeap(1_500, 0, 100);
     }
 
     @Override
-    public boolean escapesMessages() {
-        return true;
+    public void loggedIn(Welcome welcome) {
+        write(JsonFrames.connected(welcome, resumable));
     }
 
     @Override
-    public String protocol() {
-        return meters.link();
+    public void loggedOut() {
+        write(JsonFrames.op("closed", null));
     }
 
     @Override
-    public boolean resumable() {
-        return resumable;
+    public void refused(Refusal refusal) {
+        reason = refusal.code + ": " + refusal.reason;
+        write(JsonFrames.refused("error", null, refusal.code, refusal.reason));
     }
 
     @Override
-    public void send(Frame frame) {
-        if (closed) {
-            return;
-        }
-        HeldPublishers own = publishers;
-        if (own != null && own.accept(frame)) {
-            return;
-        }
-        switch (frame.type()) {
-            case HEARTBEAT -> outflow.wroteAnswer(PING_BYTES, wire.ping());
-            case CONNECTED -> write(JsonFrames.connected((Connected) frame, resumable));
-            case SUBSCRIBED -> subscribed((Subscribed) frame);
-            case CONSUMER_CLOSED -> consumerClosed((ConsumerClosed) frame);
-            case DELIVER -> deliver((Deliver) frame);
-            case RECEIVED -> received((Received) frame);
-            case RECEIPTS_SETTLED -> receiptsSettled((ReceiptsSettled) frame);
-            case REPLIES_OPENED -> write(JsonReplies.opened((RepliesOpened) frame, ids));
-            case REPLIED -> write(JsonReplies.replied((Replied) frame), outflow::deliver);
-            case ERROR -> failure((Failure) frame);
-            default -> write(JsonFrames.toJson(frame));
+    public void sentAway(Dismissal away) {
+        write(JsonFrames.refused("goaway", null, away.code(), away.message())
+                .put("endpoints", new JsonArray(away.endpoints())));
+    }
+
+    @Override
+    public void heartbeatDue() {
+        if (!closed) {
+            outflow.wroteAnswer(PING_BYTES, wire.ping());
         }
     }
 
-    private void subscribed(Subscribed subscribed) {
-        JsonRequestIds.Request request = ids.answered(subscribed.requestId());
-        if (request != null) {
-            queuesByConsumer.put(subscribed.handle(), request.queue());
-            JsonObject json = JsonFrames.op("subscribed", request.id());
-            json.put("consumer", subscribed.handle()).put("queue", request.queue());
-            if (resumable) {
-                json.put("consumerId", String.valueOf(subscribed.consumerId()));
-            }
-            QueueBounds bounds = subscribed.bounds();
-            json.put("orderByKey", subscribed.ordersByKey());
-            json.put("maxMessages", bounds.maxMessages()).put("maxBytes", bounds.maxBytes());
-            write(json.put("ttlMs", bounds.ttlMs()));
+    @Override
+    public void throttled(Throttling by) {
+        write(JsonFrames.op("throttled", null)
+                .put("limit", by.limit())
+                .put("scope", by.scope())
+                .put("waitMs", by.waitMs())
+                .put("tokensLeft", by.tokensLeft())
+                .put("perSecond", by.perSecond()));
+    }
+
+    @Override
+    public void durability(String group, Durability durability) {
+        write(JsonFrames.op("durability", null).put("group", group).put("durability", durability.label()));
+    }
+
+    /** Takes note of a consumer, and returns the answer to its request. */
+    JsonObject subscribed(@Nullable Object id, String queue, Operations.Grant granted) {
+        queuesByConsumer.put(granted.handle(), queue);
+        JsonObject json = JsonFrames.op("subscribed", id)
+                .put("consumer", granted.handle())
+                .put("queue", queue);
+        if (resumable) {
+            json.put("consumerId", String.valueOf(granted.consumerId()));
         }
+        QueueBounds bounds = granted.bounds();
+        json.put("orderByKey", granted.ordersByKey());
+        json.put("maxMessages", bounds.maxMessages()).put("maxBytes", bounds.maxBytes());
+        return json.put("ttlMs", bounds.ttlMs());
     }
 
-    private void consumerClosed(ConsumerClosed closed) {
-        queuesByConsumer.remove(closed.handle());
-        write(JsonFrames.toJson(closed));
+    @Override
+    public void delivered(Run run) {
+        JsonFrames.deliveries(run, queuesByConsumer.getOrDefault(run.handle(), ""), json -> answer(json, true));
     }
 
-    private void deliver(Deliver deliver) {
-        String queue = queuesByConsumer.getOrDefault(deliver.handle(), "");
-        JsonFrames.deliveries(deliver, queue, json -> write(json, outflow::deliver));
+    @Override
+    public void settled(int handle, long count) {
+        write(JsonFrames.op("settled", null).put("consumer", handle).put("frames", count));
     }
 
-    private void received(Received received) {
-        JsonRequestIds.Request request = ids.answered(received.requestId());
-        if (request != null) {
-            // Nothing paces empty answers, so a client must not leave them unread.
-            LongConsumer charge = received.items().isEmpty() ? outflow::answer : outflow::deliver;
-            write(JsonFrames.received(request.id(), request.queue(), received), charge);
-        }
+    @Override
+    public void consumerClosed(int handle, Refusal why) {
+        queuesByConsumer.remove(handle);
+        write(JsonFrames.refused("unsubscribed", null, why.code, why.reason).put("consumer", handle));
     }
 
-    private void receiptsSettled(ReceiptsSettled settled) {
-        JsonRequestIds.Request request = ids.answered(settled.requestId());
-        if (request != null) {
-            write(JsonFrames.receiptsSettled(request.id(), settled));
-        }
-    }
-
-    private void failure(Failure failure) {
-        if (failure.requestId() == 0) {
-            reason = failure.code() + ": " + failure.message();
-        }
-        JsonRequestIds.Request request = ids.answered(failure.requestId());
-        write(JsonFrames.error(request == null ? null : request.id(), failure));
+    @Override
+    public void replied(long number, ByteBuffer message) {
+        JsonObject json = JsonFrames.op("replied", null).put("number", number);
+        JsonFrames.message(message, message.position(), json);
+        answer(json, true);
     }
 
     /** Each message stands for itself, so one that makes no sense is refused alone. */
     @Override
     public boolean refuse(String problem) {
-        write(JsonFrames.refused("error", ids.serving(), ErrorCode.BAD_FRAME, problem));
+        write(JsonFrames.refused("error", serving, ErrorCode.BAD_FRAME, problem));
         return true;
     }
 
@@ -170,34 +162,36 @@ final class JsonLink implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
-    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
-        write(JsonFrames.reject(publish.id(), code, message, retryAfterMs));
+    public void rejected(HeldPublish publish, Refusal refusal) {
+        write(JsonFrames.refused("reject", publish.id(), refusal));
     }
 
     @Override
-    public void opened(Producer producer, @Nullable Object id, long lastSequence) {
+    public void opened(ProducerName producer, @Nullable Object id, long lastSequence) {
         write(JsonFrames.of(producer, JsonFrames.op("producerOpened", id)).put("lastSeq", lastSequence));
     }
 
     @Override
-    public void refused(@Nullable Object id, Failure failure) {
-        write(JsonFrames.error(id, failure));
+    public void refused(@Nullable Object id, Refusal refusal) {
+        write(JsonFrames.refused("error", id, refusal));
     }
 
     @Override
-    public void closed(Producer producer, ErrorCode code, String message) {
-        write(JsonFrames.of(producer, JsonFrames.refused("producerClosed", null, code, message)));
+    public void closed(ProducerName producer, Refusal why) {
+        write(JsonFrames.of(producer, JsonFrames.refused("producerClosed", null, why.code, why.reason)));
     }
 
     void write(JsonObject json) {
-        write(json, outflow::answer);
+        answer(json, false);
     }
 
-    private void write(JsonObject json, LongConsumer charge) {
+    @Override
+    public void answer(JsonObject json, boolean hasMessages) {
         if (!closed) {
             String text = json.encode();
             meters.framesOut().add(1);
             meters.bytesOut().add(text.length());
+            LongConsumer charge = hasMessages ? outflow::deliver : outflow::answer;
             charge.accept(ByteBufUtil.utf8Bytes(text));
             outflow.wrote(wire.write(text));
         }

@@ -62,12 +62,12 @@ public final class JsonProtocol implements GatewayProtocol {
     }
 
     private static void accept(Wire wire, LoopServices services, LinkMeters meters) {
-        JsonRequestIds ids = new JsonRequestIds();
-        JsonLink link = new JsonLink(wire, meters, ids);
+
+        JsonLink link = new JsonLink(wire, meters);
         ClientConnection connection = services.connect(link);
         HeldPublishers publishers = services.publishers(connection, wire, link, HELD);
-        link.publishers(publishers);
+
         MessagePace pace = new MessagePace(services.backlog(), wire);
-        wire.open(connection, new JsonRequests(connection, link, publishers, ids, meters, pace));
+        wire.open(connection, new JsonRequests(connection, link, publishers, meters, pace));
     }
 }

@@ -2,7 +2,7 @@ package io.sluice.gateway.json;
 
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
-import io.sluice.gateway.spi.HeldPublishers.Producer;
+import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
@@ -47,7 +47,7 @@ record JsonPublishes(HeldPublishers publishers) {
         if (fields.problem() == null) {
             HeldPublish publish = new HeldPublish(
                     id, queue, sequence, overRate.equals("reject"), acks, bytes, mandatory, transaction);
-            publishers.publish(new Producer(group, producer), publish);
+            publishers.publish(new ProducerName(group, producer), publish);
         }
     }
 

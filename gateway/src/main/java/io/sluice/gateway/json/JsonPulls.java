@@ -1,23 +1,29 @@
 package io.sluice.gateway.json;
 
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.SettleReceipts.Action;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What one JSON client says about pull receives. <em>Confined to:</em> the connection's event loop. */
 final class JsonPulls {
     private final ClientConnection connection;
-    private final JsonRequestIds ids;
+    private final JsonClient client;
 
-    JsonPulls(ClientConnection connection, JsonRequestIds ids) {
+    /** The latest receive that waits under each id of the client. */
+    private final Map<Object, Object> waiting = new HashMap<>(0);
+
+    JsonPulls(ClientConnection connection, JsonClient client) {
         this.connection = connection;
-        this.ids = ids;
+        this.client = client;
     }
 
     void receive(JsonFields fields) {
@@ -31,15 +37,30 @@ final class JsonPulls {
         if (id == null) {
             fields.fail("id is missing");
         } else if (fields.problem() == null) {
-            int number = ids.rememberCancellable(id, queue);
-            connection.accept(new Receive(number, maxMessages, maxBytes, waitMs, leaseMs, queue, subscription));
+            receive(id, new Operations.Pull(queue, subscription, maxMessages, maxBytes, waitMs, leaseMs));
         }
     }
 
+    private void receive(Object id, Operations.Pull pull) {
+        Object name = new Object();
+        waiting.put(id, name);
+        connection.ask(session -> session.receive(name, pull)).onComplete(outcome -> {
+            waiting.remove(id, name);
+            if (outcome.cause() instanceof Refusal refusal) {
+                client.refused(id, refusal);
+            } else {
+                // Nothing paces empty answers, so a client must not leave them unread.
+                Operations.Pulled got = outcome.result();
+                client.answer(
+                        JsonFrames.received(id, pull.queue(), got), !got.items().isEmpty());
+            }
+        });
+    }
+
     void cancel(JsonFields fields) {
-        int number = ids.cancellable(fields.id());
-        if (number > 0) {
-            connection.accept(new CancelReceive(number));
+        Object name = waiting.get(fields.id());
+        if (name != null) {
+            connection.run(session -> session.cancelReceive(name));
         }
     }
 
@@ -50,8 +71,11 @@ final class JsonPulls {
                 ? fields.required("delayMs", 0, Receive.MAX_LEASE_MS)
                 : fields.number("delayMs", Nack.QUEUE_BACKOFF, 0, MessageValidator.MAX_DURATION_MS);
         if (fields.problem() == null) {
-            int number = ids.remember(fields.id(), "");
-            connection.accept(new SettleReceipts(number, action, delayMs, receipts));
+            Object id = fields.id();
+            client.answer(
+                    id,
+                    connection.ask(session -> session.settleReceipts(action, delayMs, receipts)),
+                    states -> JsonFrames.receiptsSettled(id, states));
         }
     }
 

@@ -2,31 +2,31 @@ package io.sluice.gateway.json;
 
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublishers;
-import io.sluice.gateway.spi.HeldPublishers.Producer;
+import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.Ack;
-import io.sluice.protocol.frame.Close;
-import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Features;
-import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Ranges;
-import io.sluice.protocol.frame.ResumeConsumer;
-import io.sluice.protocol.frame.Subscribe;
-import io.sluice.protocol.frame.Unsubscribe;
+import io.sluice.tenantmanager.api.Credential;
+import io.vertx.core.Future;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Text messages of one JSON client to frames; publishes go through {@link HeldPublishers}. <em>Confined to:</em> the
+ * Text messages of one JSON client to operations; publishes go through {@link HeldPublishers}. <em>Confined to:</em> the
  * connection's event loop.
  */
 final class JsonRequests implements WireReceiver {
@@ -36,10 +36,10 @@ final class JsonRequests implements WireReceiver {
     private final ClientConnection connection;
     private final JsonLink link;
     private final HeldPublishers publishers;
-    private final JsonRequestIds ids;
+
     private final JsonPulls pulls;
     private final JsonPublishes publishes;
-    private final JsonReplies replies;
+
     private final LinkMeters meters;
     private final MessagePace pace;
     private boolean connected;
@@ -48,16 +48,15 @@ final class JsonRequests implements WireReceiver {
             ClientConnection connection,
             JsonLink link,
             HeldPublishers publishers,
-            JsonRequestIds ids,
             LinkMeters meters,
             MessagePace pace) {
         this.connection = connection;
         this.link = link;
         this.publishers = publishers;
-        this.ids = ids;
+
         this.publishes = new JsonPublishes(publishers);
-        this.replies = new JsonReplies(connection, ids);
-        this.pulls = new JsonPulls(connection, ids);
+
+        this.pulls = new JsonPulls(connection, link);
         this.meters = meters;
         this.pace = pace;
         pace.serve(this::serve, connection::closed);
@@ -87,7 +86,7 @@ final class JsonRequests implements WireReceiver {
             connection.broken("the message is not a JSON object: " + shortened(text));
             return;
         }
-        ids.serve(fields.id());
+        link.serving = fields.id();
         String op = fields.required("op");
         if (!connected && !op.equals("connect")) {
             fields.fail("the first message must be connect");
@@ -103,7 +102,7 @@ final class JsonRequests implements WireReceiver {
                 connection.broken(problem);
             }
         }
-        ids.serve(null);
+        link.serving = null;
     }
 
     @Override
@@ -120,16 +119,16 @@ final class JsonRequests implements WireReceiver {
             case "transaction" -> publishes.transaction(fields);
             case "subscribe" -> subscribe(fields);
             case "resumeConsumer" -> resumeConsumer(fields);
-            case "ack" -> settle(fields, () -> ack(fields));
-            case "nack" -> settle(fields, () -> nack(fields));
-            case "unsubscribe" -> settle(fields, () -> new Unsubscribe(handle(fields), fields.flag("delete", false)));
+            case "ack" -> settle(fields, false);
+            case "nack" -> settle(fields, true);
+            case "unsubscribe" -> unsubscribe(fields);
             case "receive" -> pulls.receive(fields);
             case "cancelReceive" -> pulls.cancel(fields);
             case "settleReceipts" -> pulls.settle(fields);
-            case "openReplies" -> replies.open(fields);
-            case "reply" -> replies.reply(fields);
+            case "openReplies" -> openReplies(fields.id());
+            case "reply" -> reply(fields, connection, link, false);
             case "heartbeat" -> heartbeat(fields);
-            case "close" -> connection.accept(new Close());
+            case "close" -> connection.logOut();
             default ->
                 fields.fail("there is no such op; there are connect, openProducer, publish, transaction,"
                         + " closeProducer, subscribe,"
@@ -149,17 +148,15 @@ final class JsonRequests implements WireReceiver {
     private void connect(JsonFields fields) {
         boolean resumable = fields.has("resumeToken");
         int heartbeatMs = (int) fields.number("heartbeatMs", 0, 0, Integer.MAX_VALUE);
-        Connect connect = new Connect(
-                Connect.VERSION,
-                Connect.VERSION,
-                (resumable ? Features.SETTLED : 0)
-                        | Features.REPLIES
-                        | (fields.flag("durability", false) ? Features.DURABILITY : 0)
-                        | Features.SUBSCRIPTION_OPTIONS,
-                heartbeatMs,
-                fields.required("tenant"),
-                fields.required("key"),
+        long features = (resumable ? Features.SETTLED : 0)
+                | Features.REPLIES
+                | (fields.flag("durability", false) ? Features.DURABILITY : 0)
+                | Features.SUBSCRIPTION_OPTIONS;
+        Login login = new Login(
+                new Credential.Key(fields.required("tenant"), fields.required("key")),
                 fields.string("client", ""),
+                connection.silenceMs(heartbeatMs),
+                features,
                 fields.bytes("resumeToken"));
         if (connected) {
             fields.fail("this connection is connected already");
@@ -169,27 +166,27 @@ final class JsonRequests implements WireReceiver {
             if (resumable) {
                 link.resumeLater();
             }
-            connection.accept(connect);
+            connection.open(login);
         }
     }
 
     private void openProducer(JsonFields fields) {
-        Producer producer = producer(fields);
+        ProducerName producer = producer(fields);
         if (fields.problem() == null) {
             fields.check(publishers.open(producer, fields.id()));
         }
     }
 
     private void closeProducer(JsonFields fields) {
-        Producer producer = producer(fields);
+        ProducerName producer = producer(fields);
         boolean forget = fields.flag("forget", false);
         if (fields.problem() == null) {
             fields.check(publishers.close(producer, forget));
         }
     }
 
-    private static Producer producer(JsonFields fields) {
-        return new Producer(name(fields, "group"), name(fields, "producer"));
+    private static ProducerName producer(JsonFields fields) {
+        return new ProducerName(name(fields, "group"), name(fields, "producer"));
     }
 
     static String name(JsonFields fields, String field) {
@@ -217,10 +214,7 @@ final class JsonRequests implements WireReceiver {
         int prefetchBytes = prefetchBytes(fields);
         SubscriptionSpec subscription = fields.subscription().withDurable(fields.flag("durable", false));
         fields.check(subscription.problem());
-        if (fields.problem() == null) {
-            int id = ids.remember(fields.id(), queue);
-            connection.accept(new Subscribe(id, prefetch, prefetchBytes, queue, subscription));
-        }
+        consume(fields, queue, session -> session.subscribe(queue, subscription, prefetch, prefetchBytes));
     }
 
     private void resumeConsumer(JsonFields fields) {
@@ -229,9 +223,36 @@ final class JsonRequests implements WireReceiver {
         int prefetchBytes = prefetchBytes(fields);
         long consumerId = fields.decimal("consumerId");
         long lastTag = fields.required("lastTag", 0, Long.MAX_VALUE);
+        consume(fields, queue, session -> session.resume(queue, prefetch, prefetchBytes, consumerId, lastTag, 0));
+    }
+
+    private void consume(JsonFields fields, String queue, Function<Operations, Future<Operations.Grant>> request) {
+        Object id = fields.id();
         if (fields.problem() == null) {
-            int id = ids.remember(fields.id(), queue);
-            connection.accept(new ResumeConsumer(id, consumerId, lastTag, prefetch, prefetchBytes, queue));
+            link.answer(id, connection.ask(request), granted -> link.subscribed(id, queue, granted));
+        }
+    }
+
+    private void openReplies(@Nullable Object id) {
+        link.answer(
+                id,
+                connection.ask(Operations::openReplies),
+                address -> JsonFrames.op("repliesOpened", id).put("address", address));
+    }
+
+    /** @param confirmed whether the client hears of more than a refusal at once */
+    static void reply(JsonFields fields, ClientConnection connection, JsonClient client, boolean confirmed) {
+        Object id = fields.id();
+        String address = fields.required("to");
+        Message message =
+                Message.of(fields.body()).withKey(fields.string("key", "")).withHeaders(fields.strings("headers"));
+        fields.check(MessageWriter.problem(message));
+        if (fields.problem() == null) {
+            Future<Void> sent =
+                    connection.ask(session -> session.reply(address, MessageWriter.toBuffer(message), confirmed));
+            if (confirmed || sent.failed()) {
+                client.answer(id, sent, done -> JsonObject.of("sent", true));
+            }
         }
     }
 
@@ -251,13 +272,14 @@ final class JsonRequests implements WireReceiver {
         return (int) fields.number("prefetchBytes", 0, 0, Integer.MAX_VALUE);
     }
 
-    private Ack ack(JsonFields fields) {
-        return new Ack(handle(fields), tags(fields));
-    }
-
-    private Nack nack(JsonFields fields) {
-        long delayMs = fields.number("delayMs", Nack.QUEUE_BACKOFF, 0, MessageValidator.MAX_DURATION_MS);
-        return new Nack(handle(fields), outcome(fields), delayMs, tags(fields));
+    private void settle(JsonFields fields, boolean nack) {
+        long delayMs = nack ? fields.number("delayMs", Nack.QUEUE_BACKOFF, 0, MessageValidator.MAX_DURATION_MS) : 0;
+        int handle = handle(fields);
+        Nack.Outcome outcome = nack ? outcome(fields) : null;
+        Ranges tags = tags(fields);
+        if (fields.problem() == null) {
+            connection.run(session -> session.settle(handle, outcome, delayMs, tags));
+        }
     }
 
     /** {@code "requeue": false} is the short form of {@code "outcome": "discard"}. */
@@ -280,11 +302,11 @@ final class JsonRequests implements WireReceiver {
         };
     }
 
-    /** Hands a frame on if all its fields were right. */
-    private void settle(JsonFields fields, Supplier<Frame> frame) {
-        Frame made = frame.get();
+    private void unsubscribe(JsonFields fields) {
+        int handle = handle(fields);
+        boolean delete = fields.flag("delete", false);
         if (fields.problem() == null) {
-            connection.accept(made);
+            connection.run(session -> session.unsubscribe(handle, delete));
         }
     }
 

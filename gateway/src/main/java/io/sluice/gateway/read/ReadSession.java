@@ -1,8 +1,8 @@
 package io.sluice.gateway.read;
 
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.StreamReader;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.protocol.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -76,7 +76,7 @@ public final class ReadSession implements StreamReader {
         };
     }
 
-    private static GatewayRefusal noSession() {
-        return new GatewayRefusal(ErrorCode.UNAVAILABLE, "the session has ended", 0);
+    private static Refusal noSession() {
+        return new Refusal(ErrorCode.UNAVAILABLE, "the session has ended", 0);
     }
 }

@@ -13,16 +13,9 @@ import io.netty.util.concurrent.EventExecutor;
 import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.api.ClientNetwork;
 import io.sluice.gateway.api.HttpIntake;
+import io.sluice.gateway.binary.BinaryGreeting;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.BadFrame;
-import io.sluice.protocol.frame.Connect;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.FrameDecoder;
-import io.sluice.protocol.frame.FrameEncoder;
-import io.sluice.protocol.frame.FrameType;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import java.nio.charset.StandardCharsets;
@@ -143,16 +136,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         if (bytes.getByte(0) == MqttGreeting.FIRST_BYTE) {
             return MqttGreeting.keyIn(bytes);
         }
-        if (bytes.getByte(0) != 0) {
-            return null;
-        }
-        Frame[] first = new Frame[1];
-        FrameDecoder decoder = new FrameDecoder(FrameType.Sender.CLIENT, Wire.MAX_BYTES_BEFORE_LOGIN);
-        BadFrame unused = decoder.decode(bytes.duplicate(), frame -> {
-            first[0] = frame;
-            decoder.pause();
-        });
-        return first[0] instanceof Connect connect ? new Credential.Key(connect.tenant(), connect.key()) : null;
+        return bytes.getByte(0) == 0 ? BinaryGreeting.keyIn(bytes) : null;
     }
 
     /** The client has its turn. */
@@ -205,10 +189,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof AcceptedSocket.Late late && gathered.isReadable() && gathered.getByte(0) == 0) {
-            ByteBuf out = Unpooled.buffer();
-            String message = "no CONNECT within " + late.firstMs() + " ms";
-            FrameEncoder.encode(new Failure(0, ErrorCode.BAD_FRAME, message), out);
-            var unused = context.writeAndFlush(out);
+            var unused = context.writeAndFlush(BinaryGreeting.tooLate(late.firstMs()));
         }
         if (event instanceof ChannelInputShutdownEvent && !hungUp) {
             keepAfterHangUp(context.channel());

@@ -10,12 +10,12 @@ import io.sluice.gateway.link.WebSocketWire;
 import io.sluice.gateway.session.ClientDiversion;
 import io.sluice.gateway.session.Loop;
 import io.sluice.gateway.session.NodeServices;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.protocol.frame.GoAway;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Context;
@@ -203,7 +203,7 @@ public final class GatewayLoop extends VerticleBase {
      *
      * @param mostMs after which connections that are left are closed
      */
-    public Future<Void> drain(GoAway reason, long mostMs) {
+    public Future<Void> drain(Dismissal reason, long mostMs) {
         return run(own -> {
                     own.drain(reason);
                     return true;
@@ -232,7 +232,7 @@ public final class GatewayLoop extends VerticleBase {
     }
 
     /** Ends all sessions; any thread. */
-    public Future<Boolean> dismiss(GoAway reason) {
+    public Future<Boolean> dismiss(Dismissal reason) {
         return run(own -> {
             own.stop(reason);
             return true;

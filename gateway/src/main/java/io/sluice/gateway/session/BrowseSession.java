@@ -1,12 +1,12 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.Operations.Page;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SelectorEvaluator;
-import io.sluice.protocol.frame.Browse;
-import io.sluice.protocol.frame.Browsed;
-import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
 import io.sluice.queuegroups.api.InspectedMessage;
@@ -14,9 +14,12 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.eventbus.ReplyException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the BROWSE requests of one session, one at a time. Each costs an operation, and what it reads counts towards
@@ -43,63 +46,73 @@ final class BrowseSession {
         this.scope = scope;
     }
 
-    void browse(Browse request, QueueRef named) {
+    Future<Page> browse(QueueRef named, long after, int maxMessages, String where) {
+        scope.require(Features.SUBSCRIPTION_OPTIONS, "BROWSE");
         PartitionedQueue divided = PartitionedQueue.of(scope, named);
         List<QueueRef> parts = divided == null ? List.of(named) : divided.parts();
-        int partition = (int) Math.min(parts.size() - 1, request.after() >>> PLACE_BITS);
+        int partition = (int) Math.min(parts.size() - 1, after >>> PLACE_BITS);
         long base = (long) partition << PLACE_BITS;
         long following = partition + 1 < parts.size() ? base + (1L << PLACE_BITS) : 0;
         QueueRef queue = parts.get(partition);
-        int id = request.requestId();
-        String problem = Selector.problem(request.where());
-        if (problem != null || Selector.parse(request.where()).readsBody()) {
-            scope.refuse(
-                    id, ErrorCode.FORBIDDEN, problem == null ? "browsing has no XPATH: select by headers" : problem);
+        admit(where);
+        busy = true;
+        scope.peer.memory().unsent().add(PAGE_BYTES);
+        int most = Math.max(1, Math.min(maxMessages, Receive.MAX_MESSAGES));
+        Peek peek = new Peek(
+                scope.principal.tenantId(),
+                queue.groupId(),
+                queue.queueId(),
+                Peek.Part.READY,
+                after - base,
+                most,
+                true,
+                true);
+        Promise<Page> answer = Promise.promise();
+        scope.loop
+                .router()
+                .peek(queue.shard(), peek)
+                .onComplete(result -> scope.loop.execute(() -> {
+                    Refusal refusal = finish(result, named);
+                    if (refusal == null) {
+                        Page page = select(where, result.result());
+                        answer.complete(new Page(page.next() == 0 ? following : base + page.next(), page.items()));
+                    } else {
+                        answer.fail(refusal);
+                    }
+                }));
+        return answer.future();
+    }
+
+    private void admit(String where) {
+        String problem = Selector.problem(where);
+        if (problem != null || Selector.parse(where).readsBody()) {
+            throw Refusal.of(
+                    ErrorCode.FORBIDDEN, problem == null ? "browsing has no XPATH: select by headers" : problem);
         } else if (busy
                 || scope.flow.deliverPace.paused()
                 || !scope.peer.writable()
                 || scope.peer.memory().unsent().mustWaitFor(PAGE_BYTES)) {
             String reason = "another BROWSE is open, or this tenant's deliveries are held back; ask again";
-            scope.link.send(new Failure(id, ErrorCode.THROTTLED, reason, RETRY_MS));
-        } else if (scope.takeOperations(id, 1)) {
-            busy = true;
-            scope.peer.memory().unsent().add(PAGE_BYTES);
-            int most = Math.max(1, Math.min(request.maxMessages(), Receive.MAX_MESSAGES));
-            Peek peek = new Peek(
-                    scope.principal.tenantId(),
-                    queue.groupId(),
-                    queue.queueId(),
-                    Peek.Part.READY,
-                    request.after() - base,
-                    most,
-                    true,
-                    true);
-            scope.loop
-                    .router()
-                    .peek(queue.shard(), peek)
-                    .onComplete(result -> scope.loop.execute(() -> answer(request, result, base, following)));
+            throw new Refusal(ErrorCode.THROTTLED, reason, RETRY_MS);
         }
+        scope.takeOperations(1);
     }
 
-    /** @param base the first place of the partition, and {@code following} that of the next one, or 0 */
-    private void answer(Browse request, AsyncResult<PeekedMessages> result, long base, long following) {
+    /** Charges what was read, or tells why the client does not get it. */
+    private @Nullable Refusal finish(AsyncResult<PeekedMessages> result, QueueRef queue) {
         busy = false;
         scope.peer.memory().unsent().give(PAGE_BYTES);
         long bytes = result.succeeded() ? bytesOf(result.result().messages()) : 0;
         if (bytes > PAGE_BYTES && scope.peer.memory().unsent().mustWaitFor(bytes)) {
             String reason = "the node is short of memory, and this tenant's clients hold much of it; ask again";
-            scope.link.send(new Failure(request.requestId(), ErrorCode.THROTTLED, reason, RETRY_MS));
+            return new Refusal(ErrorCode.THROTTLED, reason, RETRY_MS);
         } else if (result.succeeded()) {
             charge(result.result().messages());
-            Browsed page = select(request, result.result());
-            scope.link.send(
-                    new Browsed(page.requestId(), page.next() == 0 ? following : base + page.next(), page.items()));
-        } else if (result.cause() instanceof ReplyException refused
-                && refused.failureCode() == ErrorCode.NOT_FOUND.wire()) {
-            scope.refuse(request.requestId(), ErrorCode.NOT_FOUND, "there is no queue " + request.queue());
-        } else {
-            scope.refuse(request.requestId(), ErrorCode.UNAVAILABLE, "the queue's shard does not answer; ask again");
+            return null;
         }
+        return result.cause() instanceof ReplyException refused && refused.failureCode() == ErrorCode.NOT_FOUND.wire()
+                ? Refusal.of(ErrorCode.NOT_FOUND, "there is no queue " + queue.address())
+                : Refusal.of(ErrorCode.UNAVAILABLE, "the queue's shard does not answer; ask again");
     }
 
     private static long bytesOf(List<InspectedMessage> read) {
@@ -113,8 +126,8 @@ final class BrowseSession {
         }
     }
 
-    private static Browsed select(Browse request, PeekedMessages page) {
-        Selector selector = Selector.parse(request.where());
+    private static Page select(String where, PeekedMessages page) {
+        Selector selector = Selector.parse(where);
         List<Received.Item> items = new ArrayList<>();
         int steps = 0;
         for (InspectedMessage message : page.messages()) {
@@ -132,9 +145,9 @@ final class BrowseSession {
             }
             steps += evaluator.steps();
             if (steps > MOST_STEPS) {
-                return new Browsed(request.requestId(), message.place(), items);
+                return new Page(message.place(), items);
             }
         }
-        return new Browsed(request.requestId(), page.next(), items);
+        return new Page(page.next(), items);
     }
 }

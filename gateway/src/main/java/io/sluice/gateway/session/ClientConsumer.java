@@ -2,11 +2,13 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.spi.ConsumerControl;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.protocol.frame.Ranges;
-import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.vertx.core.Promise;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a client knows by one consumer handle. <em>Confined to:</em> the connection's event loop. */
 interface ClientConsumer extends ConsumerControl {
@@ -28,7 +30,7 @@ interface ClientConsumer extends ConsumerControl {
     void committed(Outcome outcome, long firstTag, long lastTag);
 
     /** @param bounded what the request asks for, within the bounds of the node */
-    void setPrefetch(SetPrefetch request, Prefetch bounded);
+    void setPrefetch(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> answer);
 
     /** Sends held deliveries; the link takes data again. */
     void writable();

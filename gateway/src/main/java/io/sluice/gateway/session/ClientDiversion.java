@@ -1,7 +1,7 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.Timers;
-import io.sluice.protocol.frame.GoAway;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -19,7 +19,7 @@ public final class ClientDiversion {
 
     private final Timers timers;
     private final Collection<Connection> connections;
-    private @Nullable GoAway reason;
+    private @Nullable Dismissal reason;
     private boolean othersServe;
     /** Steps that were planned in an earlier round do nothing. */
     private int round;
@@ -30,7 +30,7 @@ public final class ClientDiversion {
     }
 
     /** See {@code Gateway.turnAway}. A new reason alone postpones no step. */
-    public void begin(GoAway why, boolean othersServeNow) {
+    public void begin(Dismissal why, boolean othersServeNow) {
         boolean begun = reason != null && othersServe == othersServeNow;
         reason = why;
         othersServe = othersServeNow;
@@ -52,22 +52,22 @@ public final class ClientDiversion {
 
     /** Null while the node takes clients. */
     @Nullable
-    GoAway reason() {
+    Dismissal reason() {
         return reason;
     }
 
-    private void ask(GoAway why) {
+    private void ask(Dismissal why) {
         List.copyOf(connections).forEach(connection -> connection.advise(why, true));
         after(LEAVE_MS, this::close);
     }
 
-    private void close(GoAway why) {
+    private void close(Dismissal why) {
         List.copyOf(connections).forEach(connection -> connection.turnAway(why, othersServe));
         // Some clients try the other nodes only once for each GOAWAY.
         after(ELECTION_MS - LEAVE_MS, this::ask);
     }
 
-    private void after(int delayMs, Consumer<GoAway> step) {
+    private void after(int delayMs, Consumer<Dismissal> step) {
         int planned = round;
         timers.after(delayMs, () -> {
             if (round == planned && reason != null) {

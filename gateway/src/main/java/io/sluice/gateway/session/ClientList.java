@@ -1,7 +1,8 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.spi.ClientLink.Dismissal;
+import io.sluice.gateway.spi.StreamReader.Search;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.GoAway;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +112,7 @@ public final class ClientList implements NodeClients {
         if (entry == null || entry.tenantId() != tenantId) {
             return false;
         }
-        GoAway goodbye = new GoAway(ErrorCode.UNAVAILABLE, reason, List.of());
+        Dismissal goodbye = new Dismissal(ErrorCode.UNAVAILABLE, reason, List.of());
         entry.loop().execute(() -> entry.connection().dismiss(goodbye));
         return true;
     }

@@ -1,7 +1,6 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.protocol.frame.Heartbeat;
 
 /**
  * Whether one client is still heard and still takes what it is sent; the heartbeats that tell it the same of this node.
@@ -42,7 +41,7 @@ final class ClientLiveness {
     void answerHeartbeat() {
         if (heardNs - spokeNs >= ANSWER_EVERY_NS) {
             spokeNs = heardNs;
-            link.send(new Heartbeat());
+            link.heartbeatDue();
         }
     }
 
@@ -50,7 +49,7 @@ final class ClientLiveness {
     void speak(long nowNs) {
         if (silenceNs > 0 && nowNs - spokeNs > silenceNs / HEARTBEATS_PER_SILENCE) {
             spokeNs = nowNs;
-            link.send(new Heartbeat());
+            link.heartbeatDue();
         }
     }
 

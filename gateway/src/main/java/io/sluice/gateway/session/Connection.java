@@ -1,25 +1,20 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.PublishRules;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.StreamReader;
-import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Closed;
-import io.sluice.protocol.frame.Connect;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.FrameType;
-import io.sluice.protocol.frame.GoAway;
-import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.Limits;
@@ -27,16 +22,16 @@ import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.spi.NodeClients;
-import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection from accept to close: first CONNECT, then a session, heartbeats throughout.
+ * One client connection from accept to close: first the login, then a session, heartbeats throughout.
  *
  * <p>Whatever a client sends or a bug of ours does with it ends at most this connection. <em>Confined to:</em> one
  * event loop.
@@ -93,12 +88,14 @@ final class Connection implements ClientConnection {
     }
 
     @Override
-    public void accept(Frame frame) {
-        if (state != State.ENDED) {
+    public void run(Consumer<Operations> task) {
+        if (session != null && state == State.OPEN) {
             try {
-                serve(frame);
+                task.accept(session);
+            } catch (Refusal refusal) {
+                link.refused(refusal);
             } catch (RuntimeException e) {
-                failed(frame.type().name(), e);
+                failed("a request", e);
             }
         }
     }
@@ -108,6 +105,8 @@ final class Connection implements ClientConnection {
         if (state != State.ENDED) {
             try {
                 logIn(login);
+            } catch (Refusal refusal) {
+                refuse(refusal);
             } catch (RuntimeException e) {
                 failed("a login", e);
             }
@@ -119,31 +118,25 @@ final class Connection implements ClientConnection {
         fail(new Refusal(ErrorCode.INTERNAL, "the node failed to serve " + request, 0));
     }
 
-    private void serve(Frame frame) {
-        if (frame.type() == FrameType.HEARTBEAT) {
-            if (state == State.OPEN) {
-                liveness.answerHeartbeat();
-            }
-        } else if (frame.type() == FrameType.CONNECT) {
-            connect((Connect) frame);
-        } else if (state == State.GREETING) {
-            fail(Refusal.of(ErrorCode.BAD_FRAME, "the first frame must be CONNECT, got " + frame.type()));
-        } else if (frame.type() == FrameType.CLOSE) {
-            endSession();
-            link.send(new Closed());
-            link.close();
-        } else if (session != null) {
-            session.accept(frame);
+    @Override
+    public void answerHeartbeat() {
+        if (state == State.OPEN) {
+            liveness.answerHeartbeat();
         }
     }
 
-    private void connect(Connect connect) {
-        Refusal refusal = Handshake.refuseVersion(connect);
-        if (refusal == null) {
-            logIn(handshake.login(connect));
-        } else {
-            fail(refusal);
+    @Override
+    public void logOut() {
+        if (state != State.ENDED) {
+            endSession();
+            link.loggedOut();
+            link.close();
         }
+    }
+
+    @Override
+    public int silenceMs(int heartbeatMs) {
+        return handshake.silenceMs(heartbeatMs);
     }
 
     private void logIn(Login login) {
@@ -151,22 +144,17 @@ final class Connection implements ClientConnection {
             fail(Refusal.of(ErrorCode.BAD_FRAME, "the client is logged in already"));
             return;
         }
-        Handshake.Result result = handshake.open(login, this, link);
-        if (result.refusal() != null) {
-            refuse(result.refusal());
-            return;
-        }
-        Handshake.Opened granted = Objects.requireNonNull(result.opened());
+        Handshake.Opened granted = handshake.open(login, this, link);
         opened = granted;
         long tenantId = granted.principal().tenantId();
         link.peer().memory().join(tenantId, loop.weight(tenantId));
         liveness.permitSilence(login.silenceMs());
-        SessionScope scope = new SessionScope(loop, granted, link, this::fail);
+        SessionScope scope = new SessionScope(loop, granted, link, this);
         session = new Session(scope, granted.earlierOrigin());
         state = State.OPEN;
         clientName = shortened(login.clientName());
-        loop.clients().add(granted.connected().session(), tenantId, loop, this);
-        link.send(granted.connected());
+        loop.clients().add(granted.welcome().session(), tenantId, loop, this);
+        link.loggedIn(granted.welcome());
         if (granted.earlier() != null) {
             granted.earlier().displace().run();
         }
@@ -177,7 +165,7 @@ final class Connection implements ClientConnection {
      */
     private void refuse(Refusal refusal) {
         long delayMs = 0;
-        if (refusal.code() == ErrorCode.UNAUTHENTICATED) {
+        if (refusal.code == ErrorCode.UNAUTHENTICATED) {
             loop.meters().loginFailed();
             delayMs = loop.failedLogins()
                     .delayMs(link.peer().remoteHost(), loop.timers().nowNs());
@@ -187,7 +175,7 @@ final class Connection implements ClientConnection {
         } else {
             state = State.ENDED;
             later(delayMs, () -> {
-                link.send(new Failure(0, refusal.code(), refusal.message()));
+                link.refused(refusal);
                 closeSoon();
             });
         }
@@ -211,10 +199,10 @@ final class Connection implements ClientConnection {
         if (state == State.ENDED) {
             return;
         }
-        if (refusal.code() == ErrorCode.BAD_FRAME) {
+        if (refusal.code == ErrorCode.BAD_FRAME) {
             loop.meters().badFrames.add(1);
         }
-        link.send(new Failure(0, refusal.code(), refusal.message()));
+        link.refused(Refusal.of(refusal.code, refusal.reason));
         endSession();
         closeSoon();
     }
@@ -229,36 +217,36 @@ final class Connection implements ClientConnection {
         return session == null || login == null
                 ? null
                 : new NodeClients.Client(
-                        login.connected().session(),
-                        ClientList.sinceMs(login.connected().session()),
+                        login.welcome().session(),
+                        ClientList.sinceMs(login.welcome().session()),
                         login.principal().tenant(),
                         login.principal().label(),
                         clientName,
                         link.peer().remoteHost(),
-                        link.protocol(),
+                        link.traits().protocol(),
                         session.activity());
     }
 
     /** Tells the client to go, and ends the connection. */
-    void dismiss(GoAway reason) {
+    void dismiss(Dismissal reason) {
         dismiss(reason, 0);
     }
 
     /** As {@link #dismiss}; the client may go on over another connection. */
-    void dismissResumable(GoAway reason) {
+    void dismissResumable(Dismissal reason) {
         dismiss(reason, graceMs());
     }
 
-    private void dismiss(GoAway reason, long graceMs) {
+    private void dismiss(Dismissal reason, long graceMs) {
         if (state != State.ENDED) {
-            link.send(reason);
+            link.sentAway(reason);
             endSession(graceMs, false);
             closeSoon();
         }
     }
 
     private long graceMs() {
-        return link.resumable() ? loop.settings().resumeGraceMs() : 0;
+        return link.traits().has(Trait.RESUMABLE) ? loop.settings().resumeGraceMs() : 0;
     }
 
     /**
@@ -296,24 +284,24 @@ final class Connection implements ClientConnection {
     }
 
     /** Tells the client to go; it has time to. */
-    void announce(GoAway reason) {
+    void announce(Dismissal reason) {
         if (state == State.OPEN) {
-            link.send(reason);
+            link.sentAway(reason);
         } else {
             dismiss(reason);
         }
     }
 
     /** Advises the client to try another node. Clients that are not logged in are refused by the handshake. */
-    void advise(GoAway reason, boolean evenIfItCloses) {
-        if (state == State.OPEN && (evenIfItCloses || !link.closesOnGoAway())) {
-            link.send(reason);
+    void advise(Dismissal reason, boolean evenIfItCloses) {
+        if (state == State.OPEN && (evenIfItCloses || !link.traits().has(Trait.CLOSES_WHEN_SENT_AWAY))) {
+            link.sentAway(reason);
         }
     }
 
     /** Ends the session of a client that has not followed the advice. */
-    void turnAway(GoAway reason, boolean evenIfResumable) {
-        if (state == State.OPEN && (evenIfResumable || !link.resumable())) {
+    void turnAway(Dismissal reason, boolean evenIfResumable) {
+        if (state == State.OPEN && (evenIfResumable || !link.traits().has(Trait.RESUMABLE))) {
             dismissResumable(reason);
         }
     }
@@ -376,13 +364,6 @@ final class Connection implements ClientConnection {
     }
 
     @Override
-    public void openInternal(OpenProducer open) {
-        if (session != null && state == State.OPEN) {
-            session.openInternal(open);
-        }
-    }
-
-    @Override
     public long presenceIn(String group) {
         return session == null ? 0 : session.presenceIn(group);
     }
@@ -413,7 +394,7 @@ final class Connection implements ClientConnection {
         }
         TenantView tenant = loop.directory().tenant(opened.principal().tenantId());
         long limit = tenant == null ? -1 : tenant.limits().messageBytes();
-        return (int) Math.min(opened.connected().maxMessageBytes(), limit < 0 ? Long.MAX_VALUE : limit);
+        return (int) Math.min(opened.welcome().maxMessageBytes(), limit < 0 ? Long.MAX_VALUE : limit);
     }
 
     @Override
@@ -483,9 +464,9 @@ final class Connection implements ClientConnection {
             session.end(graceMs, crashed);
         } finally {
             session = null;
-            loop.clients().remove(ending.connected().session());
+            loop.clients().remove(ending.welcome().session());
             loop.tokens().drop(ending.ticket());
-            if (!link.isInternal()) {
+            if (!link.traits().has(Trait.INTERNAL)) {
                 ending.flow().gate.disconnected();
             }
             loop.tenants().leave(ending.principal().tenantId(), this);
@@ -496,7 +477,7 @@ final class Connection implements ClientConnection {
     void check(long nowNs) {
         liveness.observe(nowNs);
         if (state == State.GREETING) {
-            int limitMs = loop.settings().connectTimeoutMs() * link.loginSteps();
+            int limitMs = loop.settings().connectTimeoutMs() * link.traits().loginSteps();
             if (nowNs - openedNs > limitMs * 1_000_000L) {
                 fail(Refusal.of(ErrorCode.BAD_FRAME, "no CONNECT within " + limitMs + " ms"));
             }
@@ -517,9 +498,9 @@ final class Connection implements ClientConnection {
         AuthResult.External login = opened == null ? null : opened.granted().external();
         String ended = login == null ? null : login.ended();
         if (ended != null) {
-            dismissResumable(new GoAway(ErrorCode.UNAUTHENTICATED, ended, List.of()));
+            dismissResumable(new Dismissal(ErrorCode.UNAUTHENTICATED, ended, List.of()));
         } else if (loop.directory().isOutdated()) {
-            dismissResumable(new GoAway(ErrorCode.UNAVAILABLE, Directory.OUTDATED, List.of()));
+            dismissResumable(new Dismissal(ErrorCode.UNAVAILABLE, Directory.OUTDATED, List.of()));
         }
     }
 
@@ -544,12 +525,5 @@ final class Connection implements ClientConnection {
         if (session != null && state == State.OPEN) {
             session.memoryLost(memoryShard);
         }
-    }
-
-    @Override
-    public Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
-        return session == null
-                ? Future.succeededFuture(Optional.empty())
-                : session.search(name).start(likelyQueue);
     }
 }

@@ -1,12 +1,10 @@
 package io.sluice.gateway.session;
 
-import io.sluice.protocol.frame.Frame;
+import io.sluice.gateway.spi.ConsumerListener;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 
-/** Takes the frames of a {@link ConsumerSession} in place of its client. <em>Confined to:</em> one event loop. */
-interface ConsumerOutlet {
-    void send(Frame frame);
-
+/** Hears of a {@link ConsumerSession} in place of its client. <em>Confined to:</em> one event loop. */
+interface ConsumerOutlet extends ConsumerListener {
     /** How many messages of the run may be sent now. After 0, the outlet calls {@link ConsumerSession#writable}. */
     int room(Delivered run);
 

@@ -6,12 +6,14 @@ import io.sluice.gateway.flow.UnackedShare;
 import io.sluice.gateway.shards.ConsumerCommands;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.protocol.frame.PrefetchSet;
-import io.sluice.protocol.frame.SetPrefetch;
-import io.sluice.protocol.frame.Throttled;
+import io.sluice.gateway.spi.ClientLink.Throttling;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Promise;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The prefetch of one consumer: sends changes until the shard has them. The shard is told less than the client asked
@@ -41,8 +43,8 @@ final class ConsumerPrefetch {
     /** Not part of {@link #current}, so that it takes nothing from the connection's other consumers. */
     private long widenedBytes;
 
-    /** Of the client's request that waits for its answer, or 0. */
-    private int requestId;
+    /** Of the request that waits for it. */
+    private @Nullable Promise<Long> answer;
 
     /** Tells the shard's answer to that request from earlier ones. */
     private int number;
@@ -67,7 +69,7 @@ final class ConsumerPrefetch {
 
     /** See {@link io.sluice.gateway.spi.ClientConnection#firstPrefetch}. */
     static int first(ClientLink link, TenantFlow flow) {
-        return (int) Math.max(1, Math.min(link.usualPrefetch(), flow.gate.maxUnacked()));
+        return (int) Math.max(1, Math.min(link.traits().usualPrefetch(), flow.gate.maxUnacked()));
     }
 
     Prefetch current() {
@@ -80,36 +82,36 @@ final class ConsumerPrefetch {
     }
 
     /** @param bounded what the request asks for, within the bounds of the node */
-    void change(SetPrefetch request, Prefetch bounded) {
-        halted |= (request.flags() & SetPrefetch.STOP) != 0;
-        boolean growing = !halted && (request.flags() & SetPrefetch.GROW) != 0;
+    void change(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> awaited) {
+        halted |= request.stops();
+        boolean growing = !halted && request.grows();
         int count = halted ? 0 : (growing ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();
-        if (!growing && count > current.count() && isRefused(scope, request, count)) {
+        if (!growing && count > current.count() && isRefused(scope, awaited, count)) {
             return;
         }
         grows = growing;
         ceilingCount = count;
-        unlimited = request.prefetchCount() == Integer.MAX_VALUE;
+        unlimited = request.count() == Integer.MAX_VALUE;
         int start = Math.max(current.count() > 0 ? 0 : FIRST_GROWING_COUNT, share.peakPrefetch());
         Prefetch wanted = new Prefetch(affordable(grows ? Math.min(start, count) : count), bounded.bytes());
-        if (request.requestId() != 0) {
-            requestId = request.requestId();
+        if (awaited != null) {
+            answer = awaited;
             number = number % Integer.MAX_VALUE + 1;
             answerTag = NOT_APPLIED;
         }
-        if (!grows || request.requestId() != 0 || sharedUnconfirmed || !wanted.equals(current)) {
+        if (!grows || awaited != null || sharedUnconfirmed || !wanted.equals(current)) {
             scope.flow.operations.charge(1);
             set(wanted);
         }
     }
 
     /** Tells the client if the count does not fit its tenant's quota. */
-    static boolean isRefused(SessionScope scope, SetPrefetch request, int count) {
+    static boolean isRefused(SessionScope scope, @Nullable Promise<Long> awaited, int count) {
         if (scope.flow.gate.checkPrefetch(count) instanceof Verdict.Refused refused) {
-            if (request.requestId() == 0) {
-                scope.link.send(new Throttled(refused.limit(), "tenant", 0, 0, 0));
+            if (awaited == null) {
+                scope.link.throttled(new Throttling(refused.limit(), "tenant", 0, 0, 0));
             } else {
-                scope.refuse(request.requestId(), refused.code(), refused.message());
+                awaited.fail(Refusal.of(refused.code(), refused.message()));
             }
             return true;
         }
@@ -117,27 +119,27 @@ final class ConsumerPrefetch {
     }
 
     /** Sets the share of one partition. It is always answered, and costs as much as a scattered ack. */
-    void assign(Prefetch part, boolean withoutLimit, boolean halt) {
+    void assign(Prefetch part, boolean withoutLimit, boolean halt, Promise<Long> awaited) {
         halted |= halt;
         grows = false;
         ceilingCount = part.count();
         unlimited = withoutLimit;
         widenedBytes = 0;
-        requestId = 1;
+        answer = awaited;
         number = number % Integer.MAX_VALUE + 1;
         answerTag = NOT_APPLIED;
         scope.flow.operations.settled(1);
         set(new Prefetch(affordable(part.count()), part.bytes()));
     }
 
-    /** The client's last request, with its id if that has no answer yet. */
-    SetPrefetch asked(int handle) {
-        int flags = (halted ? SetPrefetch.STOP : 0) | (grows ? SetPrefetch.GROW : 0);
-        return new SetPrefetch(handle, unlimited ? Integer.MAX_VALUE : ceilingCount, current.bytes(), requestId, flags);
-    }
-
-    int ceilingCount() {
-        return ceilingCount;
+    /** Hands the client's last request over, with its answer if that is still due. */
+    void handOver(MergedPrefetch to) {
+        Promise<Long> due = answer;
+        answer = null;
+        PrefetchWish last =
+                new PrefetchWish(unlimited ? Integer.MAX_VALUE : ceilingCount, current.bytes(), grows, halted);
+        to.change(last, new Prefetch(ceilingCount, current.bytes()), due);
+        to.widen(bytes());
     }
 
     private int affordable(int count) {
@@ -196,12 +198,11 @@ final class ConsumerPrefetch {
     }
 
     /** Answers the open request, once the client was sent all that the shard gave out before it. */
-    void answer(int handle, Deliveries deliveries) {
-        long sentTag = deliveries.sentTag();
-        if (requestId != 0 && sentTag >= answerTag) {
-            PrefetchSet answer = new PrefetchSet(requestId, handle, sentTag);
-            requestId = 0;
-            deliveries.tell(answer);
+    void answer(long sentTag) {
+        Promise<Long> due = answer;
+        if (due != null && sentTag >= answerTag) {
+            answer = null;
+            due.complete(sentTag);
         }
     }
 
@@ -210,7 +211,7 @@ final class ConsumerPrefetch {
         share.prefetches(wanted.count(), unlimited);
         if (scope.flow.operations.holds(send)) {
             int waitMs = (int) scope.flow.operations.waitMs();
-            scope.link.send(new Throttled("operations.perSecond", "tenant", waitMs, 0, 0));
+            scope.link.throttled(new Throttling("operations.perSecond", "tenant", waitMs, 0, 0));
         } else {
             send();
         }
@@ -233,7 +234,7 @@ final class ConsumerPrefetch {
     }
 
     boolean awaitsAnswer() {
-        return unconfirmed || sharedUnconfirmed || requestId != 0 && answerTag == NOT_APPLIED;
+        return unconfirmed || sharedUnconfirmed || answer != null && answerTag == NOT_APPLIED;
     }
 
     void resend() {
@@ -246,7 +247,7 @@ final class ConsumerPrefetch {
         commands.setPrefetch(new SetPrefetchCommand(
                 current.count(),
                 bytes(),
-                requestId != 0 || sharedUnconfirmed ? number : 0,
+                answer != null || sharedUnconfirmed ? number : 0,
                 halted,
                 halted ? SetPrefetchCommand.Shared.NONE : shared));
     }

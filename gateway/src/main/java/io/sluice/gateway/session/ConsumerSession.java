@@ -10,18 +10,15 @@ import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.SettleBatcher;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Operations.Grant;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ConsumerClosed;
-import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Ranges;
-import io.sluice.protocol.frame.ResumeConsumer;
-import io.sluice.protocol.frame.SetPrefetch;
-import io.sluice.protocol.frame.Settled;
-import io.sluice.protocol.frame.Subscribed;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -30,6 +27,8 @@ import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +57,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private final SessionScope scope;
     private final HeapCharge heap;
 
-    private final int requestId;
+    private final Promise<Grant> opened = Promise.promise();
     private final QueueRef queue;
     private final long sender;
     private final Deliveries deliveries;
@@ -88,14 +87,13 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     ConsumerSession(
             SessionScope scope,
             @Nullable Handles<ClientConsumer> handles,
-            int requestId,
             QueueRef queue,
             Prefetch prefetch,
             long heapBytes) {
         this.heap = scope.heap.clients.part(heapBytes);
         this.scope = scope;
         this.handles = handles;
-        this.requestId = requestId;
+
         this.queue = queue;
         this.sender = scope.shards.senders().addSecretly(this::on);
         this.commands = new ConsumerCommands(scope.shards, scope.principal.tenantId(), queue, sender);
@@ -110,19 +108,21 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     /** @param graced whether it stays for the grace if this gateway is lost */
-    void subscribe(SubscriptionSpec subscription, boolean graced) {
+    Future<Grant> subscribe(SubscriptionSpec subscription, boolean graced) {
         spec = subscription;
         boolean resumable = graced
                 || !FormatFeature.UNRESUMABLE_CONSUMERS.isIn(
                         scope.loop.directory().version());
         commands.subscribe(prefetch.current(), subscription, scope.principal.keyName(), resumable);
+        return opened.future();
     }
 
     /** Another connection had it, on any node. @param oldSender its number there */
-    void takeOver(long oldOrigin, long oldSender, ResumeConsumer resume) {
+    Future<Grant> takeOver(long oldOrigin, long oldSender, long lastTag, int repeatedCount) {
         resumed = true;
-        missing.resume(resume.lastTag(), resume.repeatedFrames());
-        commands.attach(oldOrigin, oldSender, resume.lastTag());
+        missing.resume(lastTag, repeatedCount);
+        commands.attach(oldOrigin, oldSender, lastTag);
+        return opened.future();
     }
 
     @Override
@@ -234,9 +234,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     @Override
-    public void setPrefetch(SetPrefetch request, Prefetch bounded) {
+    public void setPrefetch(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> answer) {
         if (state == State.ACTIVE) {
-            prefetch.change(request, bounded);
+            prefetch.change(request, bounded, answer);
             followPrefetch();
         }
     }
@@ -266,7 +266,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     private void followPrefetch() {
         prefetch.grow(settles.openTags());
-        prefetch.answer(handle, deliveries);
+        prefetch.answer(deliveries.sentTag());
     }
 
     private void on(ShardEvent event) {
@@ -303,7 +303,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     /** Ends it from this side; the client subscribes again. */
     void giveUp(String reason) {
-        deliveries.tell(new ConsumerClosed(handle, ErrorCode.UNAVAILABLE, reason));
+        deliveries.listener().consumerClosed(handle, Refusal.of(ErrorCode.UNAVAILABLE, reason));
         end(0, false);
     }
 
@@ -342,8 +342,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         long id = handles == null
                 ? 0
                 : scope.consumerIds.told(scope.shards.origin().pack(), queue, sender);
-        deliveries.tell(new Subscribed(
-                requestId,
+        opened.complete(new Grant(
                 handle,
                 id,
                 prefetch.grantedCount(),
@@ -368,7 +367,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             timer.requested();
         }
         if (handle != 0 && (handles == null || scope.wantsSettled())) {
-            deliveries.tell(new Settled(handle, settles.appliedFrames()));
+            deliveries.listener().settled(handle, settles.appliedFrames());
         }
         flush();
     }
@@ -378,7 +377,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state == State.OPENING && unavailable && waitsForShard(failed)) {
             retry();
         } else if (state == State.OPENING) {
-            deliveries.tell(new Failure(requestId, failed.code(), queue.explain(failed.message())));
+            opened.fail(queue.explain(Refusal.of(failed)));
             if (unavailable) {
                 // It may have become a consumer nevertheless.
                 leave(commands::unsubscribe);
@@ -398,8 +397,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     /** The shard may be electing a leader. A resumed consumer waits longer, since that keeps its unacked messages. */
     private boolean waitsForShard(ShardEvent.Failed failed) {
         // A shard follows a rise of the cluster's version a moment later.
-        boolean needsUpgrade = RefusalCause.of(failed.message()) == RefusalCause.TOO_NEW
-                && scope.loop.directory().version() < FormatVersion.NEWEST;
+        boolean needsUpgrade =
+                failed.cause() == RefusalCause.TOO_NEW && scope.loop.directory().version() < FormatVersion.NEWEST;
         return resumed || handles == null || (!backoff.outlastedElection() && !needsUpgrade);
     }
 
@@ -445,10 +444,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         } else if (handles == null || opens++ < MOST_OPENS) {
             commands.resendOpen();
         } else {
-            deliveries.tell(new Failure(
-                    requestId,
-                    ErrorCode.UNAVAILABLE,
-                    "the shard of queue group " + queue.group() + " does not answer"));
+            opened.fail(Refusal.of(
+                    ErrorCode.UNAVAILABLE, "the shard of queue group " + queue.group() + " does not answer"));
             leave(commands::unsubscribe);
         }
     }
@@ -473,9 +470,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             return;
         }
         if (state == State.OPENING) {
-            deliveries.tell(new Failure(requestId, code, message));
+            opened.fail(Refusal.of(code, message));
         } else if (handle != 0) {
-            deliveries.tell(new ConsumerClosed(handle, code, message));
+            deliveries.listener().consumerClosed(handle, Refusal.of(code, message));
         }
         finish();
     }

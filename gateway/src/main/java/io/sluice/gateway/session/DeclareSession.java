@@ -3,15 +3,16 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardCall;
+import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.protocol.frame.Declare;
-import io.sluice.protocol.frame.Declared;
-import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.tenantmanager.api.GroupView;
@@ -19,6 +20,9 @@ import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.RoutingAccess;
 import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the declarations of one session, and brings them to their shards. <em>Confined to:</em> its event loop. */
@@ -27,21 +31,19 @@ final class DeclareSession {
     private final PresenceSession presences;
     private final OpenRequests requests;
 
+    record Declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {}
+
     DeclareSession(SessionScope scope, PresenceSession presences) {
         this.scope = scope;
         this.presences = presences;
         this.requests = new OpenRequests(scope);
     }
 
-    void declare(Declare declare) {
-        int id = declare.requestId();
-        if (!scope.supports(id, declare)) {
-            return;
-        }
+    Future<QueueFacts> declare(Declare declare) {
+        scope.require(Features.PRESENCES, "DECLARE");
         QueueAddress queue = QueueAddress.parse(declare.queue());
         if (queue == null) {
-            scope.refuse(id, ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(declare.queue())));
-            return;
+            throw Refusal.of(ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(declare.queue())));
         }
         TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
         GroupView group = tenant == null ? null : tenant.group(queue.group());
@@ -51,27 +53,29 @@ final class DeclareSession {
         String denied = RoutingAccess.denied(
                 scope.principal, queue.group(), declare.spec().options().toMap());
         if (!permits(declare.action(), queue)) {
-            scope.refuse(
-                    id,
+            throw Refusal.of(
                     ErrorCode.FORBIDDEN,
                     "key " + scope.principal.keyName() + " needs the permission manage:" + queue + " for this");
         } else if (denied != null) {
-            scope.refuse(id, ErrorCode.FORBIDDEN, denied);
+            throw Refusal.of(ErrorCode.FORBIDDEN, denied);
         } else if (tenant == null || group == null) {
-            scope.refuse(id, ErrorCode.NOT_FOUND, "there is no queue group " + queue.group());
+            throw Refusal.of(ErrorCode.NOT_FOUND, "there is no queue group " + queue.group());
         } else if (!whole && !group.queues().containsKey(queue.queue())) {
-            scope.refuse(id, ErrorCode.NOT_FOUND, "there is no partition " + queue);
+            throw Refusal.of(ErrorCode.NOT_FOUND, "there is no partition " + queue);
         } else if (!whole && (declare.action() == DeclareAction.DELETE || declare.action() == DeclareAction.PURGE)) {
-            scope.refuse(
-                    id, ErrorCode.FORBIDDEN, queue + " is one partition: purge or delete the queue by its plain name");
+            throw Refusal.of(
+                    ErrorCode.FORBIDDEN, queue + " is one partition: purge or delete the queue by its plain name");
         } else if (problem != null) {
-            scope.refuse(id, ErrorCode.BAD_FRAME, problem);
-        } else if (requests.open(id, sizeBytes(declare))) {
-            boolean mayMake =
-                    declare.action() == DeclareAction.MAKE || declare.conditions() == DeclareAction.MAKE_IF_EXPIRING;
-            int room = mayMake ? room(tenant) : 0;
-            withPresence(declare, group, () -> requests.paced(() -> send(declare, group, queue.queue(), room, whole)));
+            throw Refusal.of(ErrorCode.BAD_FRAME, problem);
         }
+        boolean mayMake =
+                declare.action() == DeclareAction.MAKE || declare.conditions() == DeclareAction.MAKE_IF_EXPIRING;
+        int room = mayMake ? room(tenant) : 0;
+        return requests.open(sizeBytes(declare), done -> {
+            Runnable send = () -> send(declare, group, queue, room, event -> answer(declare, event, done));
+            Future<?> present = makesExclusive(declare) ? presences.require(group) : Future.succeededFuture();
+            present.onComplete(held -> requests.paced(send), done::fail);
+        });
     }
 
     /** The shard checks the rest, since that depends on the queue. */
@@ -97,21 +101,9 @@ final class DeclareSession {
         return declare.action() == DeclareAction.MAKE && declare.spec().exclusive();
     }
 
-    private void withPresence(Declare declare, GroupView group, Runnable then) {
-        if (!makesExclusive(declare)) {
-            then.run();
-            return;
-        }
-        presences.require(group, failure -> {
-            if (failure == null) {
-                then.run();
-            } else {
-                fail(declare, failure.code(), failure.message());
-            }
-        });
-    }
-
-    private void send(Declare declare, GroupView group, String name, int room, boolean whole) {
+    private void send(Declare declare, GroupView group, QueueAddress queue, int room, Consumer<ShardEvent> answer) {
+        String name = queue.queue();
+        boolean whole = Partitions.numberIn(queue.group()) == Partitions.ALL;
         Permissions permissions = scope.principal.permissions();
         boolean manages = permissions.mayManage(group.name(), name)
                 || makesExclusive(declare) && permissions.mayConsume(group.name(), name);
@@ -125,7 +117,8 @@ final class DeclareSession {
                 declare.spec());
         Route route = scope.shards.routes().find(scope.principal.tenantId(), group.groupId());
         if (route == null) {
-            fail(declare, ErrorCode.NOT_FOUND, "queue group " + group.name() + " was deleted");
+            answer.accept(new ShardEvent.Failed(
+                    0, command.type(), ErrorCode.NOT_FOUND, "queue group " + group.name() + " was deleted"));
             return;
         }
         QueueView view = group.queues().get(name);
@@ -134,26 +127,18 @@ final class DeclareSession {
                 : PartitionedQueue.of(
                         scope, new QueueRef(group.name(), name, group.shard(), group.groupId(), view.queueId(), whole));
         if (divided == null) {
-            ShardCall.start(scope.shards, route, command, ShardCall.FOR_A_WHILE, event -> answer(declare, event));
+            ShardCall.start(scope.shards, route, command, ShardCall.FOR_A_WHILE, answer);
         } else {
-            new MergedDeclare(scope, event -> answer(declare, event)).send(divided, command);
+            new MergedDeclare(scope, answer).send(divided, command);
         }
     }
 
-    private void answer(Declare declare, ShardEvent event) {
-        if (event instanceof ShardEvent.Declared done) {
-            requests.answer(
-                    sizeBytes(declare),
-                    new Declared(
-                            declare.requestId(),
-                            done.created(),
-                            done.local(),
-                            done.messages(),
-                            done.consumers(),
-                            done.spec()));
+    private void answer(Declare declare, ShardEvent event, Promise<QueueFacts> done) {
+        if (event instanceof ShardEvent.Declared now) {
+            done.complete(new QueueFacts(now.created(), now.local(), now.messages(), now.consumers(), now.spec()));
         } else if (event instanceof ShardEvent.Failed failed) {
             String denial = failed.code() == ErrorCode.FORBIDDEN ? deniedAnew(declare) : null;
-            fail(declare, failed.code(), denial == null ? failed.message() : denial);
+            done.fail(denial == null ? Refusal.of(failed) : Refusal.of(failed.code(), denial));
         }
     }
 
@@ -166,10 +151,6 @@ final class DeclareSession {
                 queue.queue(),
                 QueueOptions.DEFAULT,
                 declare.spec().options());
-    }
-
-    private void fail(Declare declare, ErrorCode code, String message) {
-        requests.answer(sizeBytes(declare), new Failure(declare.requestId(), code, message));
     }
 
     void end() {

@@ -6,10 +6,10 @@ import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ConsumerListener;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ConsumerTrace;
-import io.sluice.protocol.frame.Deliver;
-import io.sluice.protocol.frame.Frame;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.RuleGate;
@@ -83,13 +83,8 @@ final class Deliveries {
         outlet = to;
     }
 
-    /** Sends any frame of this consumer. */
-    void tell(Frame frame) {
-        if (outlet == null) {
-            scope.link.send(frame);
-        } else {
-            outlet.send(frame);
-        }
+    ConsumerListener listener() {
+        return outlet == null ? scope.link : outlet;
     }
 
     /** That frame returns all that is not sent yet, also what is still on its way here. */
@@ -206,7 +201,7 @@ final class Deliveries {
                 return;
             }
             Reservation text = Reservation.NONE;
-            if (scope.link.escapesMessages()) {
+            if (scope.has(Trait.ESCAPES_MESSAGES)) {
                 Delivered step = textStep(held.getFirst(), room);
                 room = step.count();
                 text = Reservation.forOutput(scope.peer, textBytes(step), pump);
@@ -275,18 +270,19 @@ final class Deliveries {
         trace.delivered(next);
         // From here on the link answers for it.
         memory.give(bytes);
-        tell(new Deliver(
-                handle,
-                next.firstTag(),
-                next.count(),
-                next.deliveryCount(),
-                next.timestampMs(),
-                next.settledFrames(),
-                next.deadLetter(),
-                next.messages(),
-                next.firstOffset(),
-                next.failureCount(),
-                partition));
+        listener()
+                .delivered(new ConsumerListener.Run(
+                        handle,
+                        next.firstTag(),
+                        next.count(),
+                        next.deliveryCount(),
+                        next.timestampMs(),
+                        next.settledFrames(),
+                        next.deadLetter(),
+                        next.messages(),
+                        next.firstOffset(),
+                        next.failureCount(),
+                        partition));
         sent.run();
         return true;
     }
@@ -322,7 +318,7 @@ final class Deliveries {
 
     void close() {
         scope.rules.forget(pump);
-        if (scope.link.escapesMessages()) {
+        if (scope.has(Trait.ESCAPES_MESSAGES)) {
             Reservation.cancelOutput(scope.peer, pump);
         }
         scope.peer.memory().waiters().remove(awaitAcks);

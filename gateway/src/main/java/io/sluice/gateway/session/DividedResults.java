@@ -1,10 +1,10 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.spi.Batch;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Partitioner;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Publish;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.tenantmanager.api.GroupView;
@@ -26,7 +26,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 record DividedResults(List<PublishCommand.Section> sections, List<Long> groupIds, ByteBuffer messages) {
     /** Whether a transaction names partition 0 of a queue in that group. */
-    static boolean namesFirstPartition(Publish publish, String group) {
+    static boolean namesFirstPartition(Batch publish, String group) {
         String prefix = Partitions.address(group, 0) + "/";
         return publish.sections().stream().anyMatch(section -> section.queue().startsWith(prefix));
     }
@@ -37,7 +37,7 @@ record DividedResults(List<PublishCommand.Section> sections, List<Long> groupIds
      *     these messages in order with the producer's others
      */
     static DividedResults of(
-            Publish publish, PublishTarget.Checked checked, TenantView tenant, String producerGroup, boolean placed) {
+            Batch publish, PublishTarget.Checked checked, TenantView tenant, String producerGroup, boolean placed) {
         List<Optional<QueueAddress>> plainNames = publish.sections().stream()
                 .map(section -> Optional.ofNullable(QueueAddress.parse(
                                 section.queue().contains("/")

@@ -2,7 +2,6 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.Durability;
-import io.sluice.protocol.frame.GroupDurability;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.HashMap;
@@ -23,7 +22,7 @@ final class DurabilityNotices {
         if (scope.wantsDurability) {
             Durability now = of(group.shard());
             if (told.put(group.name(), now) != now) {
-                scope.link.send(new GroupDurability(group.name(), now));
+                scope.link.durability(group.name(), now);
             }
         }
     }

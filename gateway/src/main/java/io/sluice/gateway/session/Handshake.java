@@ -1,16 +1,16 @@
 package io.sluice.gateway.session;
 
 import io.sluice.config.HeapUse;
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.session.ResumeTokens.Ticket;
 import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
+import io.sluice.gateway.spi.ClientLink.Welcome;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Connect;
-import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Features;
-import io.sluice.protocol.frame.GoAway;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Principal;
@@ -46,68 +46,50 @@ final class Handshake {
             Ticket ticket,
             @Nullable Ticket earlier,
             @Nullable Long earlierOrigin,
-            Connected connected) {
+            Welcome welcome) {
         Principal principal() {
             return granted.principal();
         }
 
         private Opened with(AuthResult.Granted renewed) {
-            return new Opened(renewed, consumerIds, flow, heap, ticket, earlier, earlierOrigin, connected);
+            return new Opened(renewed, consumerIds, flow, heap, ticket, earlier, earlierOrigin, welcome);
         }
     }
 
-    /** One of both is null. */
-    record Result(@Nullable Opened opened, @Nullable Refusal refusal) {}
-
-    /** Why the client of a CONNECT can't be served by this release, or null. */
-    static @Nullable Refusal refuseVersion(Connect connect) {
-        return connect.minVersion() <= Connect.VERSION && connect.maxVersion() >= Connect.VERSION
-                ? null
-                : Refusal.of(
-                        ErrorCode.BAD_FRAME,
-                        "this node speaks protocol version " + Connect.VERSION + ", the client " + connect.minVersion()
-                                + " to " + connect.maxVersion());
-    }
-
-    /** The login that a CONNECT asks for: its client counts as gone after two and a half heartbeats. */
-    Login login(Connect connect) {
+    /** A client counts as gone after two and a half heartbeats. */
+    int silenceMs(int wantedMs) {
         int mostMs = loop.settings().heartbeatMs();
-        int wantedMs = connect.heartbeatMs();
         int heartbeatMs = wantedMs == 0 ? mostMs : Math.min(mostMs, Math.max(wantedMs, LEAST_HEARTBEAT_MS));
-        return new Login(
-                new Credential.Key(connect.tenant(), connect.key()),
-                connect.clientName(),
-                (int) Math.min(Integer.MAX_VALUE, heartbeatMs * 5L / 2),
-                connect.features(),
-                connect.resumeToken());
+        return (int) Math.min(Integer.MAX_VALUE, heartbeatMs * 5L / 2);
     }
 
-    Result open(Login login, Connection connection, ClientLink link) {
-        GoAway away = loop.diversion().reason();
+    /** @throws Refusal if the client is not let in */
+    Opened open(Login login, Connection connection, ClientLink link) {
+        Dismissal away = loop.diversion().reason();
         if (away != null) {
-            return refused(Refusal.of(away.code(), away.message()));
+            throw Refusal.of(away.code(), away.message());
         }
         AuthResult auth = loop.directory().authenticate(login.credential().orCertificate(link.peer()::certificates));
         if (auth instanceof AuthResult.Refused no) {
-            return refused(Refusal.of(no.code(), no.message()));
+            throw Refusal.of(no.code(), no.message());
         }
         AuthResult.Granted granted = (AuthResult.Granted) auth;
         Principal principal = granted.principal();
         if (admit(principal.tenantId(), link, granted.heapBytes()) instanceof Verdict.Refused no) {
-            return refused(Refusal.of(no));
+            throw Refusal.of(no);
         }
         if (!link.peer().login(principal.tenantId(), loop.weight(principal.tenantId()))) {
             loop.admission().gate(principal.tenantId()).disconnected();
             loop.meters().refusedConnections.add(1);
-            return refused(Refusal.of(
+            throw Refusal.of(
                     ErrorCode.QUOTA_EXCEEDED,
                     "the node has no room for another session of this tenant, which may have as many as are"
                             + " still free for others"
                             + " (gateway.maxConnections is " + loop.settings().maxConnections()
-                            + "): close unused connections, or try another node"));
+                            + "): close unused connections, or try another node");
         }
         TenantFlow flow = loop.tenants().join(principal, connection);
-        byte[] shown = link.resumable() ? login.resumeToken() : new byte[0];
+        byte[] shown = link.traits().has(Trait.RESUMABLE) ? login.resumeToken() : new byte[0];
         Ticket ticket = loop.tokens().issue(loop.shards().origin(), principal, () -> loop.execute(connection::lost));
         Opened opened = new Opened(
                 granted,
@@ -117,9 +99,9 @@ final class Handshake {
                 ticket,
                 loop.tokens().find(shown, principal),
                 ResumeTokens.origin(shown),
-                connected(login, ticket));
+                welcome(login, ticket));
         opened.heap().clients.add(granted.heapBytes());
-        return new Result(opened, null);
+        return opened;
     }
 
     /** Producers and consumers were checked when they began, so the new secret must grant exactly the same. */
@@ -158,10 +140,10 @@ final class Handshake {
     }
 
     private Verdict admit(long tenantId, ClientLink link, long loginBytes) {
-        if (link.isInternal()) {
+        if (link.traits().has(Trait.INTERNAL)) {
             return loop.admission().gate(tenantId).enter();
         }
-        String full = link.onlySettles()
+        String full = link.traits().has(Trait.ONLY_SETTLES)
                 ? null
                 : loop.admission()
                         .heap()
@@ -171,10 +153,9 @@ final class Handshake {
                 : new Verdict.Refused(ErrorCode.QUOTA_EXCEEDED, "", full, 0);
     }
 
-    private Connected connected(Login login, Ticket ticket) {
+    private Welcome welcome(Login login, Ticket ticket) {
         int maxFrameBytes = loop.settings().maxFrameBytes();
-        return new Connected(
-                Connect.VERSION,
+        return new Welcome(
                 login.features() & Features.inVersion(loop.directory().version()),
                 loop.node(),
                 loop.clients().newId(loop.tokens().randomBytes(4)),
@@ -187,9 +168,5 @@ final class Handshake {
 
     private static int heartbeatMs(int silenceMs) {
         return (int) ((silenceMs * 2L + 4) / 5);
-    }
-
-    private static Result refused(Refusal refusal) {
-        return new Result(null, refusal);
     }
 }

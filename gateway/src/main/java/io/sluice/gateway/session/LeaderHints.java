@@ -2,7 +2,6 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.api.NodeEndpoints;
-import io.sluice.protocol.frame.LeaderHint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +41,7 @@ final class LeaderHints {
             dueNs = nowNs + STEADY_NS;
         } else if (!leader.isEmpty() && nowNs - dueNs >= 0) {
             dueNs = nowNs + REPEAT_NS;
-            scope.link.send(new LeaderHint(leader));
+            scope.link.betterNode(leader);
         }
     }
 

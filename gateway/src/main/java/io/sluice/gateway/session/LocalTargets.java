@@ -1,11 +1,11 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Features;
-import io.sluice.protocol.frame.Publish;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.PublishCommand;
@@ -51,7 +51,7 @@ final class LocalTargets {
         return queue.isEmpty() ? permissions.mayConsumeIn(group) : permissions.mayConsume(group, queue);
     }
 
-    void sent(Publish publish, List<PublishCommand.Section> sections) {
+    void sent(Batch publish, List<PublishCommand.Section> sections) {
         long sequence = publish.firstSequence();
         String suspects = "";
         for (int i = 0; i < sections.size(); i++) {
@@ -82,8 +82,7 @@ final class LocalTargets {
     /** The rejection, with the name of the missing queue where that is known. */
     ShardEvent.Rejected explain(ShardEvent.Rejected rejected, String group) {
         Map.Entry<Long, String> named = names.floorEntry(rejected.lastSequence());
-        boolean missing =
-                rejected.code() == ErrorCode.NOT_FOUND && RefusalCause.of(rejected.message()) == RefusalCause.NO_QUEUE;
+        boolean missing = rejected.code() == ErrorCode.NOT_FOUND && rejected.cause() == RefusalCause.NO_QUEUE;
         return named == null || !missing || named.getValue().equals(SEVERAL)
                 ? rejected
                 : new ShardEvent.Rejected(

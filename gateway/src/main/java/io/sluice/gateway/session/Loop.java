@@ -21,10 +21,12 @@ import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.FrameInput;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Timers;
@@ -36,7 +38,6 @@ import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Partitions;
-import io.sluice.protocol.frame.GoAway;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
@@ -88,7 +89,7 @@ public final class Loop implements LoopServices {
     private final SharedProducers sharedProducers = new SharedProducers(this);
     private final ClientDiversion diversion;
     private final long checkEveryMs;
-    private @Nullable GoAway draining;
+    private @Nullable Dismissal draining;
     private boolean stopped;
 
     /**
@@ -138,7 +139,7 @@ public final class Loop implements LoopServices {
     public ClientConnection connect(ClientLink link) {
         Connection connection = new Connection(this, link);
         connections.add(connection);
-        GoAway reason = draining;
+        Dismissal reason = draining;
         if (reason != null) {
             // Not before the protocol knows its connection.
             turn.atEnd(() -> connection.dismiss(reason));
@@ -215,7 +216,7 @@ public final class Loop implements LoopServices {
     }
 
     /** Asks every client to go elsewhere; new ones are sent away. */
-    public void drain(GoAway reason) {
+    public void drain(Dismissal reason) {
         draining = reason;
         List.copyOf(connections).forEach(connection -> connection.announce(reason));
     }
@@ -225,7 +226,7 @@ public final class Loop implements LoopServices {
     }
 
     /** Ends what is left. */
-    public void stop(GoAway reason) {
+    public void stop(Dismissal reason) {
         stopped = true;
         readUsage.flush();
         List.copyOf(connections).forEach(connection -> connection.dismiss(reason));
@@ -261,8 +262,9 @@ public final class Loop implements LoopServices {
     }
 
     @Override
-    public BatchSender sharedSender(Credential credential, ClientLink client, HeldPublishers.Answers answers) {
-        return sharedProducers.sender(SharedProducers.common(credential, client.peer(), directory()), client, answers);
+    public BatchSender sharedSender(
+            Credential credential, Peer peer, LinkTraits traits, HeldPublishers.Answers answers) {
+        return sharedProducers.sender(SharedProducers.common(credential, peer, directory()), peer, traits, answers);
     }
 
     @Override

@@ -2,22 +2,21 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.shards.ShardSilence;
+import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.gateway.spi.Operations.Grant;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ConsumerClosed;
-import io.sluice.protocol.frame.Deliver;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.PrefetchSet;
 import io.sluice.protocol.frame.Ranges;
-import io.sluice.protocol.frame.SetPrefetch;
-import io.sluice.protocol.frame.Settled;
-import io.sluice.protocol.frame.Subscribed;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +38,8 @@ final class MergedConsumer implements ClientConsumer {
     /** A search for followers costs one scattered ack for so many open stretches. */
     private static final int STRETCHES_PER_ACK = 16;
 
+    private static final Refusal UNSUBSCRIBED = Refusal.of(ErrorCode.NOT_FOUND, "unsubscribed");
+
     private enum State {
         OPENING,
         ACTIVE,
@@ -59,9 +60,10 @@ final class MergedConsumer implements ClientConsumer {
 
     private final List<PartitionStarts> starts = new ArrayList<>(1);
     private final OwnTimers timers;
+    private final Promise<Grant> opened = Promise.promise();
     private PartitionedQueue queue;
     private State state = State.OPENING;
-    private int requestId;
+
     private int handle;
     private int openCount;
     private long toldFrames;
@@ -73,7 +75,7 @@ final class MergedConsumer implements ClientConsumer {
     private boolean watchesBarrier;
     private boolean ordersByKey;
     private QueueBounds bounds = QueueBounds.NONE;
-    private ConsumerClosed leaveAnswer = new ConsumerClosed(0, ErrorCode.NOT_FOUND, "unsubscribed");
+    private Refusal leaveAnswer = UNSUBSCRIBED;
     private @Nullable LongSupplier lastFailingTag;
     private @Nullable ConsumerSession adopted;
 
@@ -94,8 +96,7 @@ final class MergedConsumer implements ClientConsumer {
         this.prefetch = new MergedPrefetch(scope, tags, wanted, queue.size());
     }
 
-    void subscribe(int request, long id) {
-        requestId = request;
+    Future<Grant> subscribe(long id) {
         consumerId = id;
         lingers = mayLinger();
         handles.opening(this);
@@ -113,10 +114,11 @@ final class MergedConsumer implements ClientConsumer {
                                 + " are ready, so this subscription could miss messages; try again");
             }
         });
+        return opened.future();
     }
 
     private boolean mayLinger() {
-        return scope.link.resumable() && !spec.durable() && !spec.exclusive() && !queue.declares(spec);
+        return scope.has(Trait.RESUMABLE) && !spec.durable() && !spec.exclusive() && !queue.declares(spec);
     }
 
     /** Takes the place of a consumer whose queue has got partitions. The client notices nothing. */
@@ -128,9 +130,7 @@ final class MergedConsumer implements ClientConsumer {
         lingers = mayLinger() && !spec.name().isEmpty();
         openCount = 1;
         handles.replace(handle, this);
-        ConsumerPrefetch before = first.prefetch();
-        prefetch.change(before.asked(handle), new Prefetch(before.ceilingCount(), first.prefetchBytes()));
-        prefetch.widen(before.bytes());
+        first.prefetch().handOver(prefetch);
         ConsumerPart part = attach(first);
         tags.inherit(part, byKey, byKey && returnedAny);
         frames.inherit(part);
@@ -164,11 +164,12 @@ final class MergedConsumer implements ClientConsumer {
         starts.add(next);
         next.start(first, (with, partition) -> {
             ConsumerSession session =
-                    new ConsumerSession(scope, null, 0, queue.parts().get(partition), prefetch.of(1), 0);
+                    new ConsumerSession(scope, null, queue.parts().get(partition), prefetch.of(1), 0);
             scope.flow.operations.settled(Session.OPERATIONS_EACH);
-            attach(session);
+            ConsumerPart part = attach(session);
             lingers &= !with.durable();
-            session.subscribe(lingers ? ReturningConsumers.named(with, consumerId) : with, lingers);
+            session.subscribe(lingers ? ReturningConsumers.named(with, consumerId) : with, lingers)
+                    .onComplete(granted -> opened(part, granted), cause -> notOpened(part, (Refusal) cause));
         });
     }
 
@@ -179,7 +180,11 @@ final class MergedConsumer implements ClientConsumer {
         return part;
     }
 
-    private void opened(ConsumerPart part, Subscribed granted) {
+    private void notOpened(ConsumerPart part, Refusal refusal) {
+        failFor(part, state == State.OPENING ? refusal.code : ErrorCode.UNAVAILABLE, refusal.reason);
+    }
+
+    private void opened(ConsumerPart part, Grant granted) {
         openCount++;
         prefetch.add(part);
         starts.get(0).entered();
@@ -198,27 +203,9 @@ final class MergedConsumer implements ClientConsumer {
             handle = handles.opened(this);
             prefetch.open(handle);
             Prefetch granted = prefetch.granted();
-            scope.link.send(new Subscribed(
-                    requestId, handle, consumerId, granted.count(), granted.bytes(), ordersByKey, bounds));
+            opened.complete(new Grant(handle, consumerId, granted.count(), granted.bytes(), ordersByKey, bounds));
             followGrowth();
         }
-    }
-
-    private void deliver(ConsumerPart part, Deliver run) {
-        long firstTag = tags.add(part, run, ordersByKey);
-        prefetch.sent(part);
-        scope.link.send(new Deliver(
-                handle,
-                firstTag,
-                run.count(),
-                run.deliveryCount(),
-                run.timestampMs(),
-                frames.appliedCount(),
-                run.deadLetter(),
-                run.messages(),
-                run.firstOffset(),
-                run.failureCount(),
-                run.partition()));
     }
 
     /**
@@ -228,7 +215,7 @@ final class MergedConsumer implements ClientConsumer {
      */
     private boolean isBarred(ConsumerPart part) {
         long frame = part.returnFrame;
-        if (!scope.link.resumable() || frames.appliedCount() >= frame) {
+        if (!scope.has(Trait.RESUMABLE) || frames.appliedCount() >= frame) {
             return false;
         }
         if (barred.add(part) && !watchesBarrier && (spec.durable() || queue.declares(spec))) {
@@ -284,7 +271,7 @@ final class MergedConsumer implements ClientConsumer {
         if (frames.appliedCount() > toldFrames && state != State.CLOSED) {
             toldFrames = frames.appliedCount();
             if (scope.wantsSettled()) {
-                scope.link.send(new Settled(handle, toldFrames));
+                scope.link.settled(handle, toldFrames);
             }
             retryBarred();
         }
@@ -316,9 +303,9 @@ final class MergedConsumer implements ClientConsumer {
     }
 
     @Override
-    public void setPrefetch(SetPrefetch request, Prefetch bounded) {
+    public void setPrefetch(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> answer) {
         if (state == State.ACTIVE) {
-            prefetch.change(request, bounded);
+            prefetch.change(request, bounded, answer);
         }
     }
 
@@ -355,8 +342,8 @@ final class MergedConsumer implements ClientConsumer {
         }
         boolean deletes = delete && openCount == queue.size();
         if (delete && !deletes) {
-            leaveAnswer = new ConsumerClosed(
-                    0, ErrorCode.UNAVAILABLE, "unsubscribed, but a partition is away: delete the subscription later");
+            leaveAnswer = Refusal.of(
+                    ErrorCode.UNAVAILABLE, "unsubscribed, but a partition is away: delete the subscription later");
         }
         stop();
         state = State.LEAVING;
@@ -384,7 +371,7 @@ final class MergedConsumer implements ClientConsumer {
 
     private void left(ConsumerPart part) {
         if (parts.remove(part) && parts.isEmpty()) {
-            fail(leaveAnswer.code(), leaveAnswer.message());
+            fail(leaveAnswer.code, leaveAnswer.reason);
         }
     }
 
@@ -399,15 +386,6 @@ final class MergedConsumer implements ClientConsumer {
         }
     }
 
-    private void closed(ConsumerPart part, ConsumerClosed end) {
-        if (state == State.LEAVING) {
-            leaveAnswer = end.code() == ErrorCode.NOT_FOUND ? leaveAnswer : end;
-            left(part);
-        } else {
-            failFor(part, end.code(), end.message());
-        }
-    }
-
     /** That partition ends by itself. */
     private void failFor(ConsumerPart part, ErrorCode code, String message) {
         parts.remove(part);
@@ -417,13 +395,15 @@ final class MergedConsumer implements ClientConsumer {
 
     private void fail(ErrorCode code, String message) {
         if (state != State.CLOSED) {
-            Frame answer = state == State.OPENING
-                    ? new Failure(requestId, code, message)
-                    : new ConsumerClosed(handle, code, message);
+            boolean wasOpen = state != State.OPENING;
             lastFailingTag = lastFailingTag == null ? null : () -> 0;
             // Its successor in one partition may not have reached the others yet.
             end(code == ErrorCode.FORBIDDEN ? OPEN_TIMEOUT_MS : 0, false);
-            scope.link.send(answer);
+            if (wasOpen) {
+                scope.link.consumerClosed(handle, Refusal.of(code, message));
+            } else {
+                opened.fail(Refusal.of(code, message));
+            }
         }
     }
 
@@ -458,7 +438,7 @@ final class MergedConsumer implements ClientConsumer {
         }
     }
 
-    /** Takes the frames of one partition. */
+    /** Hears of one partition. */
     private final class Outlet implements ConsumerOutlet {
         private final ConsumerPart part;
 
@@ -467,20 +447,25 @@ final class MergedConsumer implements ClientConsumer {
         }
 
         @Override
-        public void send(Frame frame) {
-            if (frame instanceof Deliver run) {
-                deliver(part, run);
-            } else if (frame instanceof Settled settled) {
-                frames.applied(part, settled.frames());
-                tellApplied();
-            } else if (frame instanceof PrefetchSet) {
-                prefetch.answered(part);
-            } else if (frame instanceof Subscribed granted) {
-                opened(part, granted);
-            } else if (frame instanceof ConsumerClosed end) {
-                closed(part, end);
-            } else if (frame instanceof Failure refusal) {
-                failFor(part, state == State.OPENING ? refusal.code() : ErrorCode.UNAVAILABLE, refusal.message());
+        public void delivered(Run run) {
+            long firstTag = tags.add(part, run, ordersByKey);
+            prefetch.sent(part);
+            scope.link.delivered(run.as(handle, firstTag, frames.appliedCount(), run.messages()));
+        }
+
+        @Override
+        public void settled(int ownHandle, long count) {
+            frames.applied(part, count);
+            tellApplied();
+        }
+
+        @Override
+        public void consumerClosed(int ownHandle, Refusal why) {
+            if (state == State.LEAVING) {
+                leaveAnswer = why.code == ErrorCode.NOT_FOUND ? leaveAnswer : why;
+                left(part);
+            } else {
+                failFor(part, why.code, why.reason);
             }
         }
 

@@ -2,9 +2,9 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.shards.ShardSilence;
-import io.sluice.protocol.frame.PrefetchSet;
-import io.sluice.protocol.frame.SetPrefetch;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
+import io.vertx.core.Promise;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class MergedPrefetch {
     private int partitionCount;
     private int wakeCount = 1;
     private int handle;
-    private int requestId;
+    private @Nullable Promise<Long> answer;
     private boolean unlimited;
     private boolean halted;
     private boolean planned;
@@ -101,18 +101,18 @@ final class MergedPrefetch {
         parts.remove(part);
     }
 
-    void change(SetPrefetch request, Prefetch bounded) {
-        halted |= (request.flags() & SetPrefetch.STOP) != 0;
-        boolean grows = !halted && (request.flags() & SetPrefetch.GROW) != 0;
+    void change(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> awaited) {
+        halted |= request.stops();
+        boolean grows = !halted && request.grows();
         int count = halted ? 0 : (grows ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();
-        if (!grows && count > dividedCount && ConsumerPrefetch.isRefused(scope, request, count)) {
+        if (!grows && count > dividedCount && ConsumerPrefetch.isRefused(scope, awaited, count)) {
             return;
         }
         scope.flow.operations.charge(1);
         limit = new Prefetch(count, bounded.bytes());
         dividedCount = grows ? Math.min(count, Math.max(dividedCount, ConsumerPrefetch.FIRST_GROWING_COUNT)) : count;
-        unlimited = request.prefetchCount() == Integer.MAX_VALUE;
-        requestId = request.requestId() == 0 ? requestId : request.requestId();
+        unlimited = request.count() == Integer.MAX_VALUE;
+        answer = awaited == null ? answer : awaited;
         wakeCount = Math.max(1, Math.min(partitionCount, dividedCount - tags.count()));
         if (halted) {
             parked.clear();
@@ -142,11 +142,14 @@ final class MergedPrefetch {
         if (asking.add(part)) {
             part.askedNs = scope.loop.timers().nowNs();
         }
-        part.session.prefetch().assign(parked.contains(part) ? new Prefetch(0, 1) : of(part.shares), unlimited, halted);
+        Promise<Long> applied = Promise.promise();
+        applied.future().onSuccess(lastTag -> answered(part));
+        Prefetch share = parked.contains(part) ? new Prefetch(0, 1) : of(part.shares);
+        part.session.prefetch().assign(share, unlimited, halted, applied);
     }
 
     /** The partition has sent all that it gave out before its last change. */
-    void answered(ConsumerPart part) {
+    private void answered(ConsumerPart part) {
         asking.remove(part);
         plan();
     }
@@ -223,12 +226,12 @@ final class MergedPrefetch {
             serve(due.removeFirst());
         }
         planned = false;
-        if (requestId != 0 && (room() == 0 || parked.isEmpty() && !awaitsPartitions())) {
-            PrefetchSet answer = new PrefetchSet(requestId, handle, tags.lastTag());
-            requestId = 0;
-            scope.link.send(answer);
+        Promise<Long> awaited = answer;
+        if (awaited != null && (room() == 0 || parked.isEmpty() && !awaitsPartitions())) {
+            answer = null;
+            awaited.complete(tags.lastTag());
         }
-        if (!ticking && (requestId != 0 || !due.isEmpty() || !parked.isEmpty() && room() > 0)) {
+        if (!ticking && (answer != null || !due.isEmpty() || !parked.isEmpty() && room() > 0)) {
             ticking = true;
             scope.loop.timers().after(TICK_MS, this::tick);
         }
@@ -279,7 +282,7 @@ final class MergedPrefetch {
     /** Nothing more is delivered, and what waits here returns without counting as a delivery. */
     void close() {
         handle = 0;
-        requestId = 0;
+        answer = null;
         for (ConsumerPart part : parts) {
             if (part.session.isActive()) {
                 park(part);

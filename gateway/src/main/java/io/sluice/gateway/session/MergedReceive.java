@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.shards.PullReceive;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.ShardSilence;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
@@ -130,7 +131,8 @@ final class MergedReceive implements PartitionPull.Listener, PulledPartitions.Us
         if (step == Step.HELD || heard && (onlySilent || leftMs() <= -ShardSilence.PATIENCE_MS)) {
             tellNothing();
         } else if (leftMs() <= -GIVE_UP_MS) {
-            fail(ErrorCode.UNAVAILABLE, "shards of " + source.queue.home().address() + " do not answer; ask again");
+            fail(Refusal.of(
+                    ErrorCode.UNAVAILABLE, "shards of " + source.queue.home().address() + " do not answer; ask again"));
         } else {
             timers.after(RECHECK_MS, this::checkTime);
         }
@@ -167,21 +169,21 @@ final class MergedReceive implements PartitionPull.Listener, PulledPartitions.Us
     }
 
     @Override
-    public void refused(QueueRef from, ErrorCode code, String message) {
-        if (code == ErrorCode.UNAVAILABLE) {
+    public void refused(QueueRef from, Refusal refusal) {
+        if (refusal.code == ErrorCode.UNAVAILABLE) {
             open.remove(from.partition());
             asked.set(from.partition());
         } else {
-            fail(code, message);
+            fail(refusal);
         }
     }
 
     @Override
-    public void fail(ErrorCode code, String message) {
+    public void fail(Refusal refusal) {
         if (step != Step.DONE) {
             scope.flow.operations.settled(source.queue.size());
             cancel();
-            client.refused(source.queue.home(), code, message);
+            client.refused(source.queue.home(), refusal);
         }
     }
 

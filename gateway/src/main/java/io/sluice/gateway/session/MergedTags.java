@@ -1,8 +1,8 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.spi.ConsumerListener;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.frame.Deliver;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,7 +62,7 @@ final class MergedTags {
     }
 
     /** Returns the client's tag of the first message. */
-    long add(ConsumerPart part, Deliver run, boolean byKey) {
+    long add(ConsumerPart part, ConsumerListener.Run run, boolean byKey) {
         long firstTag = lastTag + 1;
         long shift = run.firstTag() - firstTag;
         ByteBuffer messages = run.messages();

@@ -1,8 +1,10 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.Consumer;
 
 /** Bounds and paces the declarations, claims and changes of one session. <em>Confined to:</em> its event loop. */
 final class OpenRequests {
@@ -19,27 +21,23 @@ final class OpenRequests {
         this.scope = scope;
     }
 
-    /** Charges a request to the connection's memory. Returns false if it was refused. */
-    boolean open(int requestId, long bytes) {
+    /** Charges a request to the connection's memory until it has its answer. @param request gets what takes that */
+    <T> Future<T> open(long bytes, Consumer<Promise<T>> request) {
         if (count >= MAX_COUNT) {
-            scope.link.send(new Failure(
-                    requestId,
-                    ErrorCode.THROTTLED,
-                    MAX_COUNT + " requests of this connection are open; wait for their answers",
-                    RETRY_MS));
-            return false;
+            String message = MAX_COUNT + " requests of this connection are open; wait for their answers";
+            throw new Refusal(ErrorCode.THROTTLED, message, RETRY_MS);
         }
         count++;
         charge(OVERHEAD_BYTES + bytes);
-        return true;
-    }
-
-    void answer(long bytes, Frame answer) {
-        if (!ended) {
-            count--;
-            charge(-OVERHEAD_BYTES - bytes);
-            scope.link.send(answer);
-        }
+        Promise<T> outcome = Promise.promise();
+        request.accept(outcome);
+        return Future.future(answer -> outcome.future().onComplete(result -> {
+            if (!ended) {
+                count--;
+                charge(-OVERHEAD_BYTES - bytes);
+                answer.handle(result);
+            }
+        }));
     }
 
     private void charge(long bytes) {

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.RuleDemand;
+import io.sluice.gateway.spi.Batch;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Routing;
@@ -35,7 +36,7 @@ final class PacedPublishes {
      */
     private final boolean ofPartition;
 
-    private final Predicate<Publish> mayWait;
+    private final Predicate<Batch> mayWait;
     private final Outlet outlet;
     private final Runnable drain = this::drain;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
@@ -43,23 +44,23 @@ final class PacedPublishes {
 
     /** Takes a publish, or a piece of one, when its turn has come. */
     interface Outlet {
-        void pass(Publish publish, boolean withinCredit);
+        void pass(Batch publish, boolean withinCredit);
     }
 
     private static final class Waiting {
         private final boolean withinCredit;
-        private Publish rest;
+        private Batch rest;
         private boolean valid;
         private long chargedBytes;
 
-        Waiting(Publish publish, boolean withinCredit) {
+        Waiting(Batch publish, boolean withinCredit) {
             this.rest = publish;
             this.withinCredit = withinCredit;
         }
     }
 
     /** @param mayWait whether a publish is valid, is the next in sequence, and does not ask to be rejected */
-    PacedPublishes(SessionScope scope, String group, Predicate<Publish> mayWait, Outlet outlet) {
+    PacedPublishes(SessionScope scope, String group, Predicate<Batch> mayWait, Outlet outlet) {
         this.scope = scope;
         this.group = group;
         this.ofPartition = Partitions.numberIn(group) != Partitions.ALL;
@@ -79,7 +80,7 @@ final class PacedPublishes {
                 : Long.MAX_VALUE;
     }
 
-    void add(Publish publish, boolean withinCredit) {
+    void add(Batch publish, boolean withinCredit) {
         if (waiting.isEmpty()
                 && !scope.rules.applyToPublishes()
                 && !(ofPartition && scope.flow.gate.nearsPublishRefusal())) {
@@ -98,7 +99,7 @@ final class PacedPublishes {
 
     /** The frame's buffer belongs to its reader. */
     private void keep(Waiting one) {
-        Publish rest = one.rest;
+        Batch rest = one.rest;
         ByteBuffer copy = ByteBuffer.allocate(rest.messages().remaining())
                 .put(rest.messages().duplicate())
                 .flip();
@@ -127,7 +128,7 @@ final class PacedPublishes {
         while (!waiting.isEmpty()) {
             Waiting first = waiting.element();
             first.valid = first.valid || first.withinCredit && mayWait.test(first.rest);
-            Publish piece = first.valid ? nextPiece(first) : first.rest;
+            Batch piece = first.valid ? nextPiece(first) : first.rest;
             if (piece == null) {
                 return;
             }
@@ -141,13 +142,13 @@ final class PacedPublishes {
     }
 
     /** Null if it must wait. */
-    private @Nullable Publish nextPiece(Waiting first) {
+    private @Nullable Batch nextPiece(Waiting first) {
         // The tenant's tokens for this credit went back during the wait.
         if ((first.chargedBytes > 0 || ofPartition) && scope.flow.gate.nearsPublishRefusal()) {
             scope.loop.timers().after(TENANT_PAUSE_MS, drain);
             return null;
         }
-        Publish piece = first.rest;
+        Batch piece = first.rest;
         if (first.chargedBytes > 0 && !piece.atomic()) {
             int share = scope.flow.gate.publishShare(piece.messages().remaining() / piece.count(), 0);
             piece = part(piece, 0, Math.min(piece.count(), Math.min(share, MOST_PIECE_COUNT)));
@@ -161,7 +162,7 @@ final class PacedPublishes {
     }
 
     /** The messages from one index up to, but without, another. */
-    private static Publish part(Publish whole, int fromIndex, int toIndex) {
+    private static Batch part(Batch whole, int fromIndex, int toIndex) {
         ByteBuffer messages = whole.messages();
         List<Publish.Section> sections = new ArrayList<>();
         int at = messages.position();
@@ -180,12 +181,8 @@ final class PacedPublishes {
             at += section.bytes();
             index += section.count();
         }
-        return new Publish(
-                whole.handle(),
-                whole.flags(),
-                whole.firstSequence() + fromIndex,
-                sections,
-                messages.slice(end - bytes, bytes));
+        return new Batch(
+                whole.flags(), whole.firstSequence() + fromIndex, sections, messages.slice(end - bytes, bytes));
     }
 
     private static int skip(ByteBuffer messages, int position, int count) {

@@ -38,7 +38,7 @@ final class PartitionNotices {
             groups.add(group);
             List<GroupPartitions.Divided> queues = divided(group, told, null);
             if (!queues.isEmpty()) {
-                scope.link.send(new GroupPartitions(group, queues));
+                scope.link.partitions(group, queues);
             }
         }
     }
@@ -54,7 +54,7 @@ final class PartitionNotices {
         }
         for (String group : List.copyOf(groups)) {
             if (!divided(group, now, null).equals(divided(group, before, null))) {
-                scope.link.send(new GroupPartitions(group, divided(group, now, before)));
+                scope.link.partitions(group, divided(group, now, before));
             }
         }
         groups.removeIf(group -> now == null || now.group(group) == null);

@@ -4,7 +4,7 @@ import io.sluice.config.HeapUse;
 import io.sluice.gateway.shards.PullReceive;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
-import io.sluice.protocol.ErrorCode;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import java.util.List;
@@ -17,7 +17,7 @@ final class PartitionPull implements PullReceive.Client {
     interface Listener {
         boolean received(QueueRef from, List<Delivered> runs, ShardEvent.Received answer);
 
-        void refused(QueueRef from, ErrorCode code, String message);
+        void refused(QueueRef from, Refusal refusal);
     }
 
     private final Loop loop;
@@ -69,10 +69,10 @@ final class PartitionPull implements PullReceive.Client {
     }
 
     @Override
-    public void refused(ErrorCode code, String message) {
+    public void refused(Refusal refusal) {
         Listener waiting = takeListener();
         if (waiting != null) {
-            waiting.refused(queue, code, message);
+            waiting.refused(queue, refusal);
         }
     }
 

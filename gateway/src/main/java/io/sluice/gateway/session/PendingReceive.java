@@ -7,12 +7,15 @@ import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.gateway.spi.Operations.Pull;
+import io.sluice.gateway.spi.Operations.Pulled;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.frame.Receive;
-import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
@@ -20,6 +23,7 @@ import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand.Settlement;
 import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -35,13 +39,16 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     /** How long received messages wait for the memory of their text, and at most half of their lease. */
     private static final int ROOM_WAIT_MS = 2_000;
 
-    private static final String NO_ROOM =
-            "the node has no memory for an answer of this size now: ask again, or for fewer messages";
+    private static final Refusal NO_ROOM = Refusal.of(
+            ErrorCode.THROTTLED,
+            "the node has no memory for an answer of this size now: ask again, or for fewer messages");
+
+    final Promise<Pulled> result = Promise.promise();
 
     private final SessionScope scope;
     private final Receipts receipts;
     private final QueueRef queue;
-    private final int requestId;
+
     private final Runnable answered;
     private final Runnable ask = this::ask;
     private @Nullable PullReceive asked;
@@ -53,15 +60,15 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     private boolean cancelled;
 
     /** @param answered told when the client has its answer, or wants none */
-    PendingReceive(SessionScope scope, Receipts receipts, QueueRef queue, int requestId, Runnable answered) {
+    PendingReceive(SessionScope scope, Receipts receipts, QueueRef queue, Runnable answered) {
         this.scope = scope;
         this.receipts = receipts;
         this.queue = queue;
-        this.requestId = requestId;
+
         this.answered = answered;
     }
 
-    void start(Receive wanted, long presence) {
+    void start(Pull wanted, long presence) {
         if (cancelled) {
             return;
         }
@@ -80,7 +87,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         partitions = source == null ? 1 : source.queue.size();
         String problem = source == null ? null : source.queue.problem(wished.subscription());
         if (problem != null) {
-            refused(ErrorCode.FORBIDDEN, problem);
+            refused(Refusal.of(ErrorCode.FORBIDDEN, problem));
             return;
         }
         merged = source == null ? null : new MergedReceive(scope, source, wished, this);
@@ -88,9 +95,10 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
                 ? scope.loop.pulls().open(queue.route(scope.shards, scope.principal.tenantId()), wished, this)
                 : null;
         if (asked == null && merged == null) {
-            refused(
+            refused(Refusal.of(
                     ErrorCode.THROTTLED,
-                    PullReceives.MOST_OF_TENANT + " pull receives of this tenant wait here already; answer them first");
+                    PullReceives.MOST_OF_TENANT
+                            + " pull receives of this tenant wait here already; answer them first"));
         } else if (scope.flow.deliverPace.paused()) {
             scope.flow.deliverPace.await(ask);
         } else {
@@ -133,7 +141,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         return scope.rules.deliverGates(queue.group(), queue.queue());
     }
 
-    private PullReceive.Wish wish(Receive wanted, long presence) {
+    private PullReceive.Wish wish(Pull wanted, long presence) {
         ClientConnection.BatchRoom step = SessionRules.step(rules());
         int mostBytes = (int) Math.min(MOST_BYTES, step.bytes());
         long mostCount = Math.min(step.count(), scope.flow.gate.pullRoom());
@@ -144,7 +152,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
                 wanted.maxBytes() == 0 ? mostBytes : Math.min(wanted.maxBytes(), mostBytes),
                 Math.min(wanted.waitMs(), Receive.MAX_WAIT_MS),
                 wanted.leaseMs() == 0 ? Receive.DEFAULT_LEASE_MS : Math.min(wanted.leaseMs(), Receive.MAX_LEASE_MS),
-                scope.link.hasVisibilityTimeouts()
+                scope.has(Trait.VISIBILITY_TIMEOUTS)
                         && FormatFeature.VISIBILITY_TIMEOUTS.isIn(
                                 scope.loop.directory().version()));
     }
@@ -171,7 +179,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         MemoryAccount memory = scope.peer.memory().unsent();
         boolean isShort = whole.bytes > 0 && memory.mustWaitFor(whole.bytes);
         if (isShort && !(whole.textBytes > 0 && memory.fitsBesideLoan(whole.bytes))) {
-            refused(ErrorCode.THROTTLED, NO_ROOM);
+            refused(NO_ROOM);
             return false;
         }
         Reservation text = scope.reserveAnswer(whole.textBytes, null);
@@ -184,20 +192,20 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     }
 
     @Override
-    public void refused(QueueRef from, ErrorCode code, String message) {
-        refused(code, message);
+    public void refused(QueueRef from, Refusal refusal) {
+        refused(refusal);
     }
 
     @Override
-    public void refused(ErrorCode code, String message) {
+    public void refused(Refusal refusal) {
         answered.run();
-        scope.refuse(requestId, code, queue.explain(message));
+        result.tryFail(queue.explain(refusal));
     }
 
     private void answer(List<Item> items, int partition) {
         scope.rules.forget(ask);
         answered.run();
-        scope.link.send(new Received(requestId, items, partition));
+        result.tryComplete(new Pulled(items, partition));
     }
 
     /** @param answer has the same tags as the runs, but perhaps cut elsewhere */
@@ -272,7 +280,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
             scope.loop.timers().after(Math.max(1, waitMs), () -> {
                 if (unsent != null) {
                     giveBack();
-                    refused(ErrorCode.THROTTLED, NO_ROOM);
+                    refused(NO_ROOM);
                 }
             });
             run();

@@ -1,10 +1,13 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.PresenceLink;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.gateway.spi.Operations.Presence;
+import io.sluice.gateway.spi.Operations.PresenceChange;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
@@ -12,25 +15,22 @@ import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.protocol.frame.Claim;
-import io.sluice.protocol.frame.Claimed;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.PresenceChanged;
-import io.sluice.protocol.frame.PresenceLost;
+import io.sluice.protocol.frame.Features;
+import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The presences of one session, one in a group at most. <em>Confined to:</em> the connection's event loop. */
@@ -42,6 +42,8 @@ final class PresenceSession {
 
     private final SessionScope scope;
     private final List<Held> all = new ArrayList<>(1);
+
+    record Wish(String group, String clientId, ClaimMode mode, long expiryMs, Claim.@Nullable Will will) {}
 
     PresenceSession(SessionScope scope) {
         this.scope = scope;
@@ -62,16 +64,14 @@ final class PresenceSession {
         return held == null ? 0 : held.link.sender();
     }
 
-    /** The subscription as its command has it. Null if the request was refused. */
-    @Nullable
-    SubscriptionSpec resolve(int requestId, QueueRef queue, SubscriptionSpec spec) {
+    /** The subscription as its command has it. */
+    SubscriptionSpec resolve(QueueRef queue, SubscriptionSpec spec) {
         if (spec.presence() == 0 && !LocalQueueIds.isLocal(queue.queueId())) {
             return spec;
         }
         long sender = senderIn(queue.group());
         if (sender == 0 && spec.presence() != 0) {
-            scope.refuse(requestId, ErrorCode.FORBIDDEN, none(queue.group()));
-            return null;
+            throw Refusal.of(ErrorCode.FORBIDDEN, none(queue.group()));
         }
         return spec.withPresence(sender);
     }
@@ -84,37 +84,25 @@ final class PresenceSession {
         return "this connection has no presence in queue group " + group + ": claim one first";
     }
 
-    void claim(Claim claim, @Nullable GroupView group) {
-        int id = claim.requestId();
-        if (!scope.supports(id, claim)) {
-            return;
-        }
+    Future<Presence> claim(Wish claim, @Nullable GroupView group) {
+        scope.require(Features.PRESENCES, "CLAIM");
         if (group == null) {
-            scope.refuse(id, ErrorCode.NOT_FOUND, "there is no queue group " + claim.group());
-            return;
+            throw Refusal.of(ErrorCode.NOT_FOUND, "there is no queue group " + claim.group());
         }
         Refusal refusal = refusal(claim, group);
-        if (refusal != null) {
-            scope.refuse(id, refusal.code(), refusal.message());
-            return;
-        }
-        open(claim, group, scope.link::send);
+        return refusal == null ? open(claim, group) : Future.failedFuture(Refusal.of(refusal.code, refusal.reason));
     }
 
-    /** Claims a presence without a client id, unless the connection has one. @param then told of a refusal, or null */
-    void require(GroupView group, Consumer<@Nullable Failure> then) {
+    /** Claims a presence without a client id, unless the connection has one. */
+    Future<?> require(GroupView group) {
         Held held = find(group.name());
-        Consumer<Frame> waiter = answer -> then.accept(answer instanceof Failure failure ? failure : null);
         if (held == null) {
-            open(new Claim(0, group.name(), "", ClaimMode.REFUSE, 0, null), group, waiter);
-        } else if (held.waiters != null) {
-            held.waiters.add(waiter);
-        } else {
-            then.accept(null);
+            return open(new Wish(group.name(), "", ClaimMode.REFUSE, 0, null), group);
         }
+        return held.claim == null ? Future.succeededFuture() : held.claim.future();
     }
 
-    private @Nullable Refusal refusal(Claim claim, GroupView group) {
+    private @Nullable Refusal refusal(Wish claim, GroupView group) {
         Permissions permissions = scope.principal.permissions();
         String name = group.name();
         if (!permissions.mayPublishIn(name) && !permissions.mayConsumeIn(name) && !permissions.mayManage(name, "*")) {
@@ -159,19 +147,15 @@ final class PresenceSession {
                 : null;
     }
 
-    private void open(Claim claim, GroupView group, Consumer<Frame> waiter) {
+    private Future<Presence> open(Wish claim, GroupView group) {
         if (all.size() >= MAX_GROUPS) {
-            waiter.accept(new Failure(
-                    claim.requestId(),
-                    ErrorCode.QUOTA_EXCEEDED,
-                    "a connection has presences in at most " + MAX_GROUPS + " queue groups"));
-            return;
+            String message = "a connection has presences in at most " + MAX_GROUPS + " queue groups";
+            return Future.failedFuture(Refusal.of(ErrorCode.QUOTA_EXCEEDED, message));
         }
         // MQTT and JMS need the first one to finish their login.
         String full = all.isEmpty() ? null : scope.heap.clients.refusal(SessionHeap.PRESENCE_BYTES);
         if (full != null) {
-            waiter.accept(new Failure(claim.requestId(), ErrorCode.QUOTA_EXCEEDED, full));
-            return;
+            return Future.failedFuture(new Refusal(ErrorCode.QUOTA_EXCEEDED, full, 0, RefusalCause.NO_HEAP));
         }
         Claim.Will will = claim.will();
         ClaimCommand command = new ClaimCommand(
@@ -185,37 +169,39 @@ final class PresenceSession {
                                 .queueId(),
                 will == null ? 0 : will.delayMs(),
                 will == null ? ByteBuffer.allocate(0) : will.message());
+        Promise<Presence> outcome = Promise.promise();
         Held held = new Held(
                 scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard()),
-                claim.requestId(),
-                waiter);
+                outcome);
         all.add(held);
         held.requests.paced(() -> held.link.claim(command));
+        return outcome.future();
     }
 
-    void change(ChangePresence change) {
-        int id = change.requestId();
-        Held held = find(change.group());
+    Future<Void> change(String group, PresenceChange change) {
+        Held held = find(group);
         long bytes = PresenceLink.sizeBytes(change);
         if (held == null) {
-            scope.link.send(
-                    (change.flags() & ChangePresence.LEAVE) != 0
-                            ? new PresenceChanged(id)
-                            : new Failure(id, ErrorCode.NOT_FOUND, none(change.group())));
+            return change.leave()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(Refusal.of(ErrorCode.NOT_FOUND, none(group)));
         } else if (bytes > PresenceState.MAX_BYTES) {
-            scope.refuse(id, ErrorCode.TOO_LARGE, "a presence keeps at most " + PresenceState.MAX_BYTES + " bytes");
-        } else if (held.requests.open(id, bytes)) {
-            if (scope.link.checksTopics() && SessionEntries.subscribes(change.state())) {
-                held.requests.paced(() -> held.link.change(change));
+            throw Refusal.of(ErrorCode.TOO_LARGE, "a presence keeps at most " + PresenceState.MAX_BYTES + " bytes");
+        }
+        Future<Void> answer = held.requests.open(bytes, done -> {
+            Runnable send = () -> held.link.change(change, done);
+            if (scope.has(Trait.CHECKS_TOPICS) && SessionEntries.subscribes(change.state())) {
+                held.requests.paced(send);
             } else if (isCoordinator()) {
                 // It sends one change at a time, so a pause cannot reorder them.
                 scope.flow.operations.settled(1 + (int) bytes / COMMIT_BYTES_PER_RANGE);
-                held.requests.afterPause(() -> held.link.change(change));
+                held.requests.afterPause(send);
             } else {
                 scope.flow.operations.settled(1);
-                held.link.change(change);
+                send.run();
             }
-        }
+        });
+        return change.leave() ? answer.onComplete(left -> held.remove()) : answer;
     }
 
     void memoryLost(int memoryShard, String reason) {
@@ -237,49 +223,30 @@ final class PresenceSession {
         private final OpenRequests requests = new OpenRequests(scope);
         private final HeapCharge heap = scope.heap.clients.part(SessionHeap.PRESENCE_BYTES);
         private final PresenceLink link;
-        private final int requestId;
 
-        /** They wait for the outcome of the claim; null after it. */
-        private @Nullable List<Consumer<Frame>> waiters;
+        /** Null once it has its outcome, which has the whole state. */
+        private @Nullable Promise<Presence> claim;
 
-        Held(Route route, int requestId, Consumer<Frame> first) {
+        Held(Route route, Promise<Presence> claim) {
             this.link = new PresenceLink(scope.shards, route, this);
-            this.requestId = requestId;
-            this.waiters = new ArrayList<>(List.of(first));
+            this.claim = claim;
         }
 
         @Override
         public void claimed(ShardEvent.Claimed claimed) {
             scope.flow.operations.settled(claimed.state().size());
-            tell(new Claimed(requestId, claimed.presenceId(), claimed.resumed(), claimed.state()));
-        }
-
-        private void tell(Frame outcome) {
-            List<Consumer<Frame>> told = Objects.requireNonNull(waiters);
-            waiters = null;
-            told.forEach(each -> each.accept(outcome));
+            Promise<Presence> outcome = Objects.requireNonNull(claim);
+            claim = null;
+            outcome.complete(new Presence(claimed.presenceId(), claimed.resumed(), claimed.state()));
         }
 
         @Override
-        public void ended(ErrorCode code, String message) {
+        public void ended(Refusal why) {
             remove();
-            if (waiters != null) {
-                tell(new Failure(requestId, code, message));
+            if (claim != null) {
+                claim.fail(why);
             } else {
-                scope.link.send(new PresenceLost(link.route().group, code, message));
-            }
-        }
-
-        @Override
-        public void changed(ChangePresence change, ShardEvent.@Nullable Failed refusal) {
-            int id = change.requestId();
-            Frame answer =
-                    refusal == null ? new PresenceChanged(id) : new Failure(id, refusal.code(), refusal.message());
-            if ((change.flags() & ChangePresence.LEAVE) == 0) {
-                requests.answer(PresenceLink.sizeBytes(change), answer);
-            } else {
-                remove();
-                scope.link.send(answer);
+                scope.link.presenceLost(link.route().group, why);
             }
         }
 

@@ -2,35 +2,32 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.PublishAdmission;
 import io.sluice.gateway.flow.PublishWindow;
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.shards.ProducerCloser;
 import io.sluice.gateway.shards.ProducerLog;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.shards.Route;
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.trace.ProducerTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
-import io.sluice.protocol.frame.OpenProducer;
-import io.sluice.protocol.frame.ProducerClosed;
-import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
-import io.sluice.protocol.frame.PublishCredit;
-import io.sluice.protocol.frame.Reject;
-import io.sluice.protocol.frame.Unrouted;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Promise;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One producer of one session: from OPEN_PRODUCER to its end.
+ * One producer of one session: from its opening to its end.
  *
  * <p>Client and log use the same sequence numbers. A PUBLISH must continue them, or repeat earlier ones while nothing
  * is under way; anything else is rejected {@code OUT_OF_SEQUENCE} and uses no numbers. A PUBLISH that the gateway
@@ -39,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> one event loop.
  */
-final class ProducerSession implements RetransmissionTimer.Requester {
+final class ProducerSession implements Producer, RetransmissionTimer.Requester {
     /** Two seconds: more than a shard under load takes. */
     private static final int OVERDUE_SWEEPS = 8;
     /** Half a minute in all. */
@@ -55,9 +52,12 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         CLOSED
     }
 
+    final Promise<Producer> opened = Promise.promise();
+
     private final SessionScope scope;
+    private final Listener client;
     private final Handles<ProducerSession> handles;
-    private final OpenProducer request;
+    private final Wish request;
     private final GroupView group;
     private final Route route;
     private final PublishTarget target;
@@ -90,6 +90,10 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private boolean forget;
     private boolean dirty;
     private int handle;
+
+    /** Ahead of the log's while publishes wait for a rate. */
+    private long nextSequence;
+
     private PublishWindow window = PublishWindow.none();
     private ProducerLog log;
 
@@ -97,13 +101,14 @@ final class ProducerSession implements RetransmissionTimer.Requester {
             SessionScope scope,
             Handles<ProducerSession> handles,
             Handles<ClientConsumer> consumers,
-            OpenProducer request,
+            Wish request,
             GroupView group,
-            boolean internal) {
+            Listener client) {
         this.scope = scope;
         this.heap = scope.heap.clients.part(SessionHeap.PRODUCER_BYTES);
         this.localTargets = new LocalTargets(heap);
-        this.unpaid = internal;
+        this.unpaid = request.internal();
+        this.client = client;
         this.handles = handles;
         this.request = request;
         this.group = group;
@@ -113,11 +118,11 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         this.target = new PublishTarget(scope, route, trace, heap.part(0));
         this.transactions = new TransactionTarget(scope, route, consumers);
         this.sender = scope.shards.senders().add(this::on);
-        this.name = request.producerName().isEmpty() ? scope.shards.anonymousProducer(sender) : request.producerName();
+        this.name = request.name().isEmpty() ? scope.shards.anonymousProducer(sender) : request.name();
         this.admission = new PublishAdmission(scope.flow, scope.loop.timers(), request.rejectOverRate());
         this.paced = new PacedPublishes(scope, request.group(), this::mayWait, this::pass);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
-        this.log = log(0, 0, 0);
+        this.log = log(0, 0);
         open();
         timer.requested();
     }
@@ -159,7 +164,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         } else if (opens < MOST_OPENS) {
             openAgain();
         } else {
-            scope.refuse(request.requestId(), ErrorCode.UNAVAILABLE, unreachable());
+            opened.fail(Refusal.of(ErrorCode.UNAVAILABLE, unreachable()));
             leave();
             finish();
         }
@@ -178,49 +183,78 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         return "the shard of queue group " + group.name() + " could not be reached";
     }
 
-    private ProducerLog log(int newHandle, int epoch, long lastSequence) {
+    private ProducerLog log(int epoch, long lastSequence) {
         return new ProducerLog(
                 scope.shards,
-                scope.link,
+                scope.peer.memory().received(),
                 scope.flow.figures,
-                new ProducerLog.Opened(route, sender, newHandle, epoch, lastSequence),
+                new ProducerLog.Opened(route, sender, client, epoch, lastSequence),
                 () -> close(ErrorCode.UNAVAILABLE, unreachable()),
                 timer);
     }
 
-    void publish(Publish publish) {
-        if (state != State.OPEN) {
-            return;
-        }
-        int count = publish.sequenceCount();
-        long bytes = publish.messages().remaining();
+    @Override
+    public int handle() {
+        return handle;
+    }
+
+    @Override
+    public long nextSequence() {
+        return nextSequence;
+    }
+
+    @Override
+    public long creditLimit() {
+        return window.limit();
+    }
+
+    @Override
+    public long room() {
+        return window.room();
+    }
+
+    @Override
+    public boolean rejectsOverRate() {
+        return admission.rejects();
+    }
+
+    @Override
+    public void append(Batch publish) {
         long cost = publish.cost();
-        boolean withinCredit =
-                publish.stamp() != null ? window.hasCredit() : window.admits(cost, publish.atomic() || count == 1);
+        boolean whole = publish.atomic() || publish.sequenceCount() == 1;
+        // The client of a stamped batch cannot fit it to the credit.
+        boolean withinCredit = publish.stamp() != null ? room() > 0 : window.admits(cost, whole);
+        nextSequence = publish.firstSequence() + publish.sequenceCount();
         window.sent(cost);
-        scope.flow.figures.publishedBytes.add(bytes);
-        if (!withinCredit && window.overdraft() > PublishWindow.MAX_OVERDRAFT) {
-            scope.abused("PUBLISH: a cost of " + window.overdraft() + " was sent beyond the publish credit of handle "
-                    + handle);
+        scope.published.add(publish.count());
+        if (state == State.OPEN) {
+            scope.connection.run(guarded -> take(publish, withinCredit));
+        }
+    }
+
+    private void take(Batch publish, boolean withinCredit) {
+        scope.flow.figures.publishedBytes.add(publish.messages().remaining());
+        if (!withinCredit && -room() > PublishWindow.MAX_OVERDRAFT) {
+            scope.abused("PUBLISH: a cost of " + -room() + " was sent beyond the publish credit of handle " + handle);
             return;
         }
         paced.add(publish, withinCredit);
     }
 
-    private boolean mayWait(Publish publish) {
+    private boolean mayWait(Batch publish) {
         // Each check of a receipt traces its ack.
-        Publish withoutReceipts =
-                new Publish(handle, publish.flags(), publish.firstSequence(), publish.sections(), publish.messages());
+        Batch withoutReceipts =
+                new Batch(publish.flags(), publish.firstSequence(), publish.sections(), publish.messages());
         return !rejectsOverRate(publish)
                 && log.takes(publish.firstSequence())
                 && target.check(withoutReceipts).refusal() == null;
     }
 
-    private boolean rejectsOverRate(Publish publish) {
+    private boolean rejectsOverRate(Batch publish) {
         return (publish.flags() & Publish.REJECT_OVER_RATE) != 0 || admission.rejects();
     }
 
-    private void pass(Publish publish, boolean withinCredit) {
+    private void pass(Batch publish, boolean withinCredit) {
         int count = publish.sequenceCount();
         long bytes = publish.messages().remaining();
         long cost = publish.cost();
@@ -237,16 +271,16 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         markDirty();
     }
 
-    private void outOfSequence(Publish publish, int count, long cost) {
+    private void outOfSequence(Batch publish, int count, long cost) {
         scope.flow.operations.charge(1);
         long last = publish.firstSequence() + count - 1;
         Refusal refusal = log.outOfSequence(name, publish.firstSequence());
-        scope.link.send(new Reject(handle, publish.firstSequence(), last, refusal.code(), refusal.message(), 0));
-        scope.flow.figures.rejected(refusal.code()).add(count);
+        client.rejected(publish.firstSequence(), last, refusal);
+        scope.flow.figures.rejected(refusal.code).add(count);
         window.resolved(cost);
     }
 
-    private void admit(Publish publish, int count, long bytes) {
+    private void admit(Batch publish, int count, long bytes) {
         PublishTarget.Checked checked = target.check(publish);
         Refusal refusal = checked.refusal();
         if (refusal == null) {
@@ -276,7 +310,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     }
 
     /** Whether its messages for the home group stay in partition 0. What passes a named exchange never does. */
-    private boolean isPlaced(Publish publish) {
+    private boolean isPlaced(Batch publish) {
         boolean first =
                 partition == 0 || publish.isTransaction() && DividedResults.namesFirstPartition(publish, group.name());
         return first
@@ -286,7 +320,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
                 && FormatFeature.PARTITIONS.isIn(scope.loop.directory().version());
     }
 
-    private void commit(Publish publish, PublishTarget.Checked checked) {
+    private void commit(Batch publish, PublishTarget.Checked checked) {
         boolean placed = isPlaced(publish);
         TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
         DividedResults results = tenant == null || publish.isRouted()
@@ -300,7 +334,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
                 placed);
     }
 
-    private @Nullable Refusal takeTokens(Publish publish, long bytes, int largestBytes) {
+    private @Nullable Refusal takeTokens(Batch publish, long bytes, int largestBytes) {
         boolean reject = rejectsOverRate(publish);
         RuleDemand demand = scope.rules.applyToPublishes() ? scope.rules.demand(group.name(), publish) : null;
         boolean stamped = publish.stamp() != null;
@@ -326,9 +360,9 @@ final class ProducerSession implements RetransmissionTimer.Requester {
             resolved(log.rejected(localTargets.explain(rejected, group.name())));
             transactions.rejected(rejected);
         } else if (event instanceof ShardEvent.Returned returned) {
-            scope.link.send(new Unrouted(handle, returned.sequence(), returned.firstIndex(), returned.count()));
-        } else if (event instanceof ShardEvent.ProducerOpened opened) {
-            opened(opened);
+            client.unrouted(returned.sequence(), returned.firstIndex(), returned.count());
+        } else if (event instanceof ShardEvent.ProducerOpened answer) {
+            opened(answer);
         } else if (event instanceof ShardEvent.ProducerOwned owned) {
             owned(owned.keyName());
         } else if (event instanceof ShardEvent.ProducerFenced) {
@@ -338,7 +372,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         }
     }
 
-    private void opened(ShardEvent.ProducerOpened opened) {
+    private void opened(ShardEvent.ProducerOpened answer) {
         if (state != State.OPENING) {
             return;
         }
@@ -354,11 +388,11 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         if (partition != Partitions.ALL && tenant != null) {
             window.divideBy(tenant.mostPartitions(Partitions.home(group.name())));
         }
-        log = log(handle, opened.epoch(), opened.lastSequence());
+        log = log(answer.epoch(), answer.lastSequence());
+        nextSequence = answer.lastSequence() + 1;
         raiseCredit();
         state = State.OPEN;
-        scope.link.send(new ProducerOpened(
-                request.requestId(), handle, opened.lastSequence(), window.limit(), admission.rejects()));
+        opened.complete(this);
     }
 
     /** It belongs to another key: the client may have it once that key is deleted. */
@@ -373,7 +407,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         }
         String message = "producer " + name + " belongs to key " + keyName + "; use another producer name, or have "
                 + keyName + " close it for good";
-        scope.refuse(request.requestId(), ErrorCode.FORBIDDEN, message);
+        opened.fail(Refusal.of(ErrorCode.FORBIDDEN, message));
         scope.shards.senders().remove(sender);
         finish();
     }
@@ -387,7 +421,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         switch (failed.type()) {
             case OPEN_PRODUCER -> {
                 if (state == State.OPENING) {
-                    scope.refuse(request.requestId(), failed.code(), failed.message());
+                    opened.fail(Refusal.of(failed));
                     if (failed.code() == ErrorCode.UNAVAILABLE) {
                         // It may have been opened nevertheless.
                         leave();
@@ -446,7 +480,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
 
     private void raiseCredit(long most) {
         if (takesCredit() && window.raise(Math.min(most, paced.mostCredit())) && state == State.OPEN) {
-            scope.link.send(new PublishCredit(handle, window.limit()));
+            client.creditRaised();
         }
     }
 
@@ -467,8 +501,8 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         return (state == State.OPENING || state == State.OPEN) && scope.peer.writable() && paced.isEmpty();
     }
 
-    /** The client publishes no more. */
-    void closeByClient(boolean alsoForget) {
+    @Override
+    public void close(boolean alsoForget) {
         if (state == State.OPEN) {
             forget |= alsoForget;
             state = State.CLOSING;
@@ -493,7 +527,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     void close(ErrorCode code, String message) {
         if (state == State.OPEN || state == State.CLOSING) {
             log.flush();
-            scope.link.send(new ProducerClosed(handle, code, message));
+            client.closed(Refusal.of(code, message));
             leave();
             finish();
         }

@@ -1,10 +1,11 @@
 package io.sluice.gateway.session;
 
 import io.sluice.config.ShardNumbers;
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.Routes;
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.trace.ProducerTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.ExchangeSpec;
@@ -92,11 +93,11 @@ final class PublishTarget {
         }
     }
 
-    Checked check(Publish publish) {
+    Checked check(Batch publish) {
         return publish.isRouted() ? checkRouted(publish) : checkQueues(publish);
     }
 
-    private Checked checkRouted(Publish publish) {
+    private Checked checkRouted(Batch publish) {
         if ((Features.inVersion(directory.version()) & Features.EXCHANGES) == 0) {
             return Checked.not(
                     Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know exchanges yet: finish their upgrade"));
@@ -134,7 +135,7 @@ final class PublishTarget {
                 open(publish, acks), sections, Collections.nCopies(sections.size(), route.groupId), acks, largest);
     }
 
-    private Checked checkQueues(Publish publish) {
+    private Checked checkQueues(Batch publish) {
         if (publish.mandatory() && !FormatFeature.MANDATORY_PUBLISH.isIn(directory.version())) {
             return Checked.not(
                     Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know mandatory yet: finish their upgrade"));
@@ -177,13 +178,13 @@ final class PublishTarget {
     }
 
     /** Whether a publish that passed {@link #check} only deletes keys of the group's state queues. */
-    boolean onlyDeletes(Publish publish) {
+    boolean onlyDeletes(Batch publish) {
         return MessageFormat.areBareKeys(publish.messages())
                 && publish.sections().stream().allMatch(section -> queue(section.queue()).needsKeys);
     }
 
     /** Whether a batch that passed {@link #check} only deletes keys of a compacted stream. */
-    boolean onlyTombstones(Publish batch) {
+    boolean onlyTombstones(Batch batch) {
         ByteBuffer messages = batch.messages();
         for (int at = messages.position(); at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
             if (!KafkaOrigin.isTombstone(messages, at)) {
@@ -209,7 +210,7 @@ final class PublishTarget {
     }
 
     /** Turns receipts into acks; answers why not, or null. */
-    private @Nullable Refusal open(Publish publish, List<Ack> acks) {
+    private @Nullable Refusal open(Batch publish, List<Ack> acks) {
         for (byte[] receipt : publish.receipts()) {
             Receipts.Place place = receipts.open(receipt);
             Route from = place == null ? null : routes.find(principal.tenantId(), place.groupId());

@@ -1,20 +1,22 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Operations.Pull;
+import io.sluice.gateway.spi.Operations.Pulled;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.ReceiptsSettled;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
-import io.sluice.protocol.frame.Receive;
-import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand.Settlement;
 import io.sluice.tenantmanager.api.Verdict;
-import java.util.HashMap;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -29,7 +31,7 @@ final class PullSession {
 
     private final SessionScope scope;
     private final Receipts receipts;
-    private final Map<Integer, PendingReceive> waiting = new HashMap<>();
+    private final Map<Object, PendingReceive> waiting = new LinkedHashMap<>();
 
     PullSession(SessionScope scope) {
         this.scope = scope;
@@ -37,40 +39,37 @@ final class PullSession {
     }
 
     /** @param presence by which the connection may own the queue, or 0 */
-    void receive(Receive wanted, QueueRef queue, long presence) {
-        int id = wanted.requestId();
-        String problem = wanted.spec().pullProblem();
-        problem = problem == null
-                ? wanted.spec().problemInVersion(scope.loop.directory().version())
-                : problem;
-        long bytes = scope.heap.receiveBytes(wanted.queue(), wanted.spec());
-        if (wanted.maxMessages() < 1 || waiting.containsKey(id)) {
-            scope.violated("RECEIVE: maxMessages must be at least 1, and no other request " + id + " may wait");
-        } else if (problem != null) {
-            scope.refuse(id, ErrorCode.FORBIDDEN, problem);
-        } else if (mayReceive(id)
-                && scope.hasHeap(
-                        id, bytes + (PartitionedQueue.count(scope, queue) - 1L) * SessionHeap.PARTITION_PULL_BYTES)) {
-            HeapCharge heap = scope.heap.clients.part(bytes);
-            PendingReceive pending = new PendingReceive(scope, receipts, queue, id, () -> {
-                waiting.remove(id);
-                heap.close();
-            });
-            waiting.put(id, pending);
-            atOperationRate(1, () -> pending.start(wanted, presence));
+    Future<Pulled> receive(Object name, Pull wanted, QueueRef queue, long presence) {
+        if (wanted.spec().hasFilterOrOptions()) {
+            scope.require(Features.SUBSCRIPTION_OPTIONS, "RECEIVE");
         }
+        if (wanted.maxMessages() < 1 || waiting.containsKey(name)) {
+            scope.violated("RECEIVE: maxMessages must be at least 1, and no other request " + name + " may wait");
+            return Promise.<Pulled>promise().future();
+        }
+        long bytes = scope.heap.receiveBytes(wanted.queue(), wanted.spec());
+        admit(wanted.spec(), bytes + (PartitionedQueue.count(scope, queue) - 1L) * SessionHeap.PARTITION_PULL_BYTES);
+        HeapCharge heap = scope.heap.clients.part(bytes);
+        PendingReceive pending = new PendingReceive(scope, receipts, queue, () -> {
+            waiting.remove(name);
+            heap.close();
+        });
+        waiting.put(name, pending);
+        atOperationRate(1, () -> pending.start(wanted, presence));
+        return pending.result.future();
     }
 
-    private boolean mayReceive(int requestId) {
-        if (scope.flow.gate.checkUnacked() instanceof Verdict.Refused refused) {
-            refuse(requestId, Refusal.of(refused));
-            return false;
+    private void admit(SubscriptionSpec spec, long heapBytes) {
+        String problem = spec.pullProblem();
+        problem = problem == null ? spec.problemInVersion(scope.loop.directory().version()) : problem;
+        if (problem != null) {
+            throw Refusal.of(ErrorCode.FORBIDDEN, problem);
+        } else if (scope.flow.gate.checkUnacked() instanceof Verdict.Refused refused) {
+            throw Refusal.of(refused);
+        } else if (scope.heap.holdsDeliveries()) {
+            SessionScope.requireHeap(scope.heap.unacked, 0);
         }
-        String full = scope.heap.holdsDeliveries() ? scope.heap.unacked.refusal(0) : null;
-        if (full != null) {
-            scope.refuse(requestId, ErrorCode.QUOTA_EXCEEDED, full);
-        }
-        return full == null;
+        SessionScope.requireHeap(scope.heap.clients, heapBytes);
     }
 
     /** It costs the shard as much as so many scattered acks. */
@@ -81,30 +80,26 @@ final class PullSession {
         }
     }
 
-    private void refuse(int requestId, Refusal refusal) {
-        scope.link.send(new Failure(requestId, refusal.code(), refusal.message(), refusal.retryAfterMs()));
-    }
-
     void followGrowth() {
         List.copyOf(waiting.values()).forEach(PendingReceive::followGrowth);
     }
 
-    void cancel(int requestId) {
-        PendingReceive pending = waiting.remove(requestId);
+    void cancel(Object name) {
+        PendingReceive pending = waiting.remove(name);
         if (pending != null) {
             pending.cancel();
-            scope.link.send(new Received(requestId, List.of()));
+            pending.result.tryComplete(new Pulled(List.of(), 0));
         }
     }
 
-    void settle(SettleReceipts settle) {
-        int count = settle.receipts().size();
-        if (!scope.loop.receipts().reserve(scope.principal.tenantId(), count)) {
+    Future<List<State>> settle(SettleReceipts.Action action, long delayMs, List<byte[]> sealed) {
+        if (!scope.loop.receipts().reserve(scope.principal.tenantId(), sealed.size())) {
             String message = "too many settlements of this tenant are under way; wait for their answers";
-            refuse(settle.requestId(), new Refusal(ErrorCode.THROTTLED, message, RETRY_MS));
-            return;
+            throw new Refusal(ErrorCode.THROTTLED, message, RETRY_MS);
         }
-        atOperationRate(count, () -> new Settling(settle).send());
+        Settling settling = new Settling(action, delayMs, sealed);
+        atOperationRate(sealed.size(), settling::send);
+        return settling.result.future();
     }
 
     /** The session is over: what is on its way to it returns to the queues. */
@@ -116,14 +111,19 @@ final class PullSession {
 
     /** One SETTLE_RECEIPTS of the client, until it is answered. */
     private final class Settling {
-        private final SettleReceipts settle;
+        private final Promise<List<State>> result = Promise.promise();
+        private final SettleReceipts.Action action;
+        private final long delayMs;
+        private final List<byte[]> sealed;
         private final State[] states;
         private int open;
         private boolean failed;
 
-        Settling(SettleReceipts settle) {
-            this.settle = settle;
-            this.states = new State[settle.receipts().size()];
+        Settling(SettleReceipts.Action action, long delayMs, List<byte[]> sealed) {
+            this.action = action;
+            this.delayMs = delayMs;
+            this.sealed = sealed;
+            this.states = new State[sealed.size()];
             // One for sending them all.
             this.open = states.length + 1;
         }
@@ -137,7 +137,7 @@ final class PullSession {
 
         private void send(int i) {
             long tenantId = scope.principal.tenantId();
-            Receipts.Place place = receipts.open(settle.receipts().get(i));
+            Receipts.Place place = receipts.open(sealed.get(i));
             Route route = place == null ? null : scope.shards.routes().find(tenantId, place.groupId());
             String queue = place == null || route == null
                     ? null
@@ -152,10 +152,10 @@ final class PullSession {
                 close();
                 return;
             }
-            var action = SettleReceiptsCommand.Action.valueOf(settle.action().name());
+            var logged = SettleReceiptsCommand.Action.valueOf(action.name());
             Settlement settlement = new Settlement(
-                    place.queueId(), place.subscriptionId(), place.tag(), place.position(), action, settle.delayMs());
-            Runnable traced = scope.trace.settling(place.note(), route.group, queue, settle.action());
+                    place.queueId(), place.subscriptionId(), place.tag(), place.position(), logged, delayMs);
+            Runnable traced = scope.trace.settling(place.note(), route.group, queue, action);
             scope.loop.receipts().settle(route, settlement, held -> {
                 failed |= held == null;
                 states[i] = held != null && held ? State.DONE : State.GONE;
@@ -172,9 +172,9 @@ final class PullSession {
             }
             scope.loop.receipts().release(scope.principal.tenantId(), states.length);
             if (failed) {
-                scope.refuse(settle.requestId(), ErrorCode.UNAVAILABLE, "a shard does not answer; settle again");
+                result.fail(Refusal.of(ErrorCode.UNAVAILABLE, "a shard does not answer; settle again"));
             } else {
-                scope.link.send(new ReceiptsSettled(settle.requestId(), List.of(states)));
+                result.complete(List.of(states));
             }
         }
     }

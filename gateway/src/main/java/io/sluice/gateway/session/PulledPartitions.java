@@ -5,6 +5,7 @@ import io.sluice.gateway.link.AccountedHeap;
 import io.sluice.gateway.shards.PullReceive;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -32,7 +33,7 @@ final class PulledPartitions implements PartitionPull.Listener {
         /** More partitions can be asked. */
         void proceed();
 
-        void fail(ErrorCode code, String message);
+        void fail(Refusal refusal);
     }
 
     final PartitionedQueue queue;
@@ -145,12 +146,12 @@ final class PulledPartitions implements PartitionPull.Listener {
     }
 
     @Override
-    public void refused(QueueRef from, ErrorCode code, String message) {
+    public void refused(QueueRef from, Refusal refusal) {
         // The next receive begins anew.
         loop.pulledPartitions.remove(key, this);
-        if (code != ErrorCode.UNAVAILABLE) {
+        if (refusal.code != ErrorCode.UNAVAILABLE) {
             starts.stop();
-            List.copyOf(users).forEach(user -> user.fail(code, message));
+            List.copyOf(users).forEach(user -> user.fail(refusal));
         }
     }
 

@@ -1,16 +1,14 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.flow.Refusal;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.OpenReplies;
-import io.sluice.protocol.frame.Replied;
-import io.sluice.protocol.frame.RepliesOpened;
-import io.sluice.protocol.frame.SendReply;
+import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.ReplyOutcome;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,39 +32,41 @@ final class ReplySession {
         this.addresses = new ReplyAddresses(scope.loop.keys(), scope.principal.tenantId());
     }
 
-    void open(OpenReplies open) {
-        if (scope.supports(open.requestId(), open) && (sender == 0 || scope.takeOperations(open.requestId(), 1))) {
-            if (sender == 0) {
-                sender = scope.shards.senders().addAsker(this::received);
-            }
-            scope.link.send(new RepliesOpened(
-                    open.requestId(), addresses.seal(scope.shards.origin().pack(), sender)));
-        }
-    }
-
-    void send(SendReply reply) {
-        Refusal refusal = forward(reply);
-        if (refusal == null) {
-            scope.published.add(1);
-            scope.loop.meters().sentReplies.add(1);
+    String open() {
+        scope.require(Features.REPLIES, "OPEN_REPLIES");
+        if (sender == 0) {
+            sender = scope.shards.senders().addAsker(this::received);
         } else {
-            scope.flow.operations.charge(1);
-            scope.flow.figures.rejected(refusal.code()).add(1);
-            scope.link.send(new Failure(reply.requestId(), refusal.code(), refusal.message(), refusal.retryAfterMs()));
+            scope.takeOperations(1);
         }
+        return addresses.seal(scope.shards.origin().pack(), sender);
     }
 
-    private @Nullable Refusal forward(SendReply reply) {
+    /** Completes when the asking connection has the reply, or is gone. */
+    Future<Void> send(String address, ByteBuffer message) {
+        Promise<Void> outcome = Promise.promise();
+        Refusal refusal = forward(address, message, outcome);
+        if (refusal != null) {
+            scope.flow.operations.charge(1);
+            scope.flow.figures.rejected(refusal.code).add(1);
+            throw refusal;
+        }
+        scope.published.add(1);
+        scope.loop.meters().sentReplies.add(1);
+        return outcome.future();
+    }
+
+    private @Nullable Refusal forward(String address, ByteBuffer message, Promise<Void> done) {
         // Opening an address may add to the cache, or clear it.
         long cachedBefore = addresses.cachedBytes();
-        ReplyAddresses.Asker asker = addresses.open(reply.address());
+        ReplyAddresses.Asker asker = addresses.open(address);
         scope.heap.clients.add(addresses.cachedBytes() - cachedBefore);
         if (asker == null) {
             return Refusal.of(
                     ErrorCode.NOT_FOUND,
                     "that is no reply address of this tenant: use the header reply-to of the request as it is");
         }
-        ByteBuffer message = reply.messages();
+
         Refusal refusal = admit(message);
         if (refusal != null) {
             return refusal;
@@ -77,9 +77,12 @@ final class ReplySession {
                 .flip();
         ShardEvent.Delivered event =
                 new ShardEvent.Delivered(asker.sender(), 0, 0, asker.number(), 1, 1, 0, 0, 0, null, copy);
-        int requestId = reply.requestId();
+
         return scope.shards.reply(
-                        asker.origin(), scope.principal.tenantId(), event, outcome -> ended(requestId, outcome))
+                        asker.origin(),
+                        scope.principal.tenantId(),
+                        event,
+                        outcome -> done.complete(null, refusalOf(outcome)))
                 ? null
                 : Refusal.of(
                         ErrorCode.THROTTLED,
@@ -106,14 +109,12 @@ final class ReplySession {
                 : null;
     }
 
-    private void ended(int requestId, ReplyOutcome outcome) {
-        scope.link.replyEnded(
-                requestId,
-                switch (outcome) {
-                    case TAKEN -> null;
-                    case NO_ROOM -> new Failure(requestId, ErrorCode.QUEUE_FULL, NO_ROOM);
-                    case UNKNOWN -> new Failure(requestId, ErrorCode.UNAVAILABLE, SILENT);
-                });
+    private static @Nullable Refusal refusalOf(ReplyOutcome outcome) {
+        return switch (outcome) {
+            case TAKEN -> null;
+            case NO_ROOM -> Refusal.of(ErrorCode.QUEUE_FULL, NO_ROOM);
+            case UNKNOWN -> Refusal.of(ErrorCode.UNAVAILABLE, SILENT);
+        };
     }
 
     /** What the client does not read waits in its socket's buffers, which are charged to its tenant. */
@@ -130,7 +131,7 @@ final class ReplySession {
         }
         scope.delivered.add(1);
         scope.loop.meters().deliveredReplies.add(1);
-        scope.link.send(new Replied(reply.firstTag(), reply.messages()));
+        scope.link.replied(reply.firstTag(), reply.messages());
         text.sent();
         return true;
     }

@@ -1,16 +1,15 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ResumeConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 
 /**
  * Lets the client of a {@link MergedConsumer} find its unnamed subscription again, though it cannot resume.
@@ -39,20 +38,17 @@ final class ReturningConsumers {
         }
     }
 
-    void refuse(ResumeConsumer resume, QueueRef queue) {
+    Refusal refuse(long consumerId, QueueRef queue) {
         expect(queue);
         if (shown.size() < scope.loop.settings().maxConsumersPerConnection()) {
-            shown.add(resume.consumerId());
+            shown.add(consumerId);
             scope.heap.clients.add(ID_BYTES);
         }
-        scope.refuse(
-                resume.requestId(),
-                ErrorCode.NOT_FOUND,
-                "a consumer of several partitions cannot be resumed; subscribe anew");
+        return Refusal.of(ErrorCode.NOT_FOUND, "a consumer of several partitions cannot be resumed; subscribe anew");
     }
 
-    /** The id of the consumer that this one continues, or a new one; empty if the request was refused. */
-    OptionalLong admit(int requestId, PartitionedQueue divided, SubscriptionSpec spec) {
+    /** The id of the consumer that this one continues, or a new one. */
+    long admit(PartitionedQueue divided, SubscriptionSpec spec) {
         QueueRef queue = divided.home();
         boolean returns = expected.remove(Long.valueOf(queue.queueId()));
         scope.heap.clients.add(returns ? -ID_BYTES : 0);
@@ -65,18 +61,16 @@ final class ReturningConsumers {
         for (int i = 0; i < shown.size(); i++) {
             if ((shown.get(i) & HASH_MASK) == hash) {
                 scope.heap.clients.add(-ID_BYTES);
-                return OptionalLong.of(shown.remove(i));
+                return shown.remove(i);
             }
         }
         if (returns && wouldSkip(divided, spec)) {
-            scope.refuse(
-                    requestId,
+            throw Refusal.of(
                     ErrorCode.CONFLICT,
                     queue.address() + " has got partitions, and a subscription without a name cannot keep its place:"
                             + " subscribe again from the time of your last message, or use a durable subscription");
-            return OptionalLong.empty();
         }
-        return OptionalLong.of((scope.loop.tokens().randomNumber() & ~(long) HASH_MASK) | hash);
+        return (scope.loop.tokens().randomNumber() & ~(long) HASH_MASK) | hash;
     }
 
     /** Whether a subscription from before the queue had partitions would miss messages if it began anew. */

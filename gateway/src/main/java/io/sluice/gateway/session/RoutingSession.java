@@ -2,12 +2,11 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardCall;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.frame.ChangeRouting;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.RoutingChanged;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.tenantmanager.api.GroupView;
@@ -28,39 +27,30 @@ final class RoutingSession {
     }
 
     /** @param group null if the tenant has none of that name */
-    void change(ChangeRouting request, @Nullable GroupView group) {
-        int id = request.requestId();
-        if (!scope.supports(id, request)) {
-            return;
+    Future<Void> change(String name, RoutingChange change, @Nullable GroupView group) {
+        scope.require(Features.EXCHANGES, "CHANGE_ROUTING");
+        String problem = change.problem();
+        if (change.feature() == FormatFeature.POLICIES) {
+            throw Refusal.of(ErrorCode.FORBIDDEN, "a client cannot change policies: use the admin API");
+        } else if (!change.feature().isIn(scope.loop.directory().version())) {
+            throw Refusal.of(ErrorCode.CONFLICT, "not all nodes know this type of exchange yet: finish their upgrade");
+        } else if (problem != null) {
+            throw Refusal.of(ErrorCode.TOO_LARGE, problem);
         }
-        FormatFeature feature = request.change().feature();
-        if (feature == FormatFeature.POLICIES) {
-            scope.refuse(id, ErrorCode.FORBIDDEN, "a client cannot change policies: use the admin API");
-            return;
-        }
-        if (!feature.isIn(scope.loop.directory().version())) {
-            scope.refuse(id, ErrorCode.CONFLICT, "not all nodes know this type of exchange yet: finish their upgrade");
-            return;
-        }
-        String problem = request.change().problem();
-        if (problem != null) {
-            scope.refuse(id, ErrorCode.TOO_LARGE, problem);
-            return;
-        }
-        long bytes = request.change().toBytes().length;
-        if (requests.open(id, bytes)) {
-            QueueAdmin.Caller caller = new QueueAdmin.Caller(scope.principal, scope.peer.remoteHost());
-            requests.paced(() -> scope.loop
-                    .routing()
-                    .change(caller, request.group(), request.change(), onlyRepeats -> send(request, group, onlyRepeats))
-                    .onSuccess(answer -> requests.answer(bytes, frame(id, answer))));
-        }
+        QueueAdmin.Caller caller = new QueueAdmin.Caller(scope.principal, scope.peer.remoteHost());
+        return requests.open(
+                change.toBytes().length,
+                done -> requests.paced(() -> scope.loop
+                        .routing()
+                        .change(caller, name, change, onlyRepeats -> send(name, change, group, onlyRepeats))
+                        .onSuccess(answer -> done.complete(null, refusalOf(answer)))));
     }
 
-    private Future<RoutingDoor.Answer> send(ChangeRouting request, @Nullable GroupView group, boolean onlyRepeats) {
+    private Future<RoutingDoor.Answer> send(
+            String name, RoutingChange change, @Nullable GroupView group, boolean onlyRepeats) {
         if (group == null) {
             return Future.succeededFuture(
-                    RoutingDoor.Answer.refused(ErrorCode.NOT_FOUND, "there is no queue group " + request.group()));
+                    RoutingDoor.Answer.refused(ErrorCode.NOT_FOUND, "there is no queue group " + name));
         }
         Route route =
                 scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard());
@@ -68,7 +58,7 @@ final class RoutingSession {
         ShardCall.start(
                 scope.shards,
                 route,
-                ChangeRoutingCommand.of(request.change(), onlyRepeats),
+                ChangeRoutingCommand.of(change, onlyRepeats),
                 ShardCall.FOR_A_WHILE,
                 event -> answer.complete(
                         event instanceof ShardEvent.Failed failed
@@ -77,9 +67,9 @@ final class RoutingSession {
         return answer.future();
     }
 
-    private static Frame frame(int id, RoutingDoor.Answer answer) {
-        ErrorCode refusal = answer.refusal();
-        return refusal == null ? new RoutingChanged(id) : new Failure(id, refusal, answer.message());
+    private static @Nullable Refusal refusalOf(RoutingDoor.Answer answer) {
+        ErrorCode code = answer.refusal();
+        return code == null ? null : Refusal.of(code, answer.message());
     }
 
     void end() {

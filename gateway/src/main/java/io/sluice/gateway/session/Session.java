@@ -5,41 +5,48 @@ import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Operations.Grant;
+import io.sluice.gateway.spi.Operations.Page;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.Presence;
+import io.sluice.gateway.spi.Operations.PresenceChange;
+import io.sluice.gateway.spi.Operations.Pull;
+import io.sluice.gateway.spi.Operations.Pulled;
+import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.SubscriptionPlace;
+import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.Ack;
-import io.sluice.protocol.frame.Browse;
-import io.sluice.protocol.frame.CancelReceive;
-import io.sluice.protocol.frame.ChangePresence;
-import io.sluice.protocol.frame.ChangeRouting;
 import io.sluice.protocol.frame.Claim;
-import io.sluice.protocol.frame.CloseProducer;
-import io.sluice.protocol.frame.Declare;
-import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.OpenProducer;
-import io.sluice.protocol.frame.OpenReplies;
-import io.sluice.protocol.frame.Publish;
-import io.sluice.protocol.frame.Receive;
-import io.sluice.protocol.frame.ResumeConsumer;
-import io.sluice.protocol.frame.SendReply;
-import io.sluice.protocol.frame.SetPrefetch;
+import io.sluice.protocol.frame.Ranges;
+import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.SettleReceipts;
-import io.sluice.protocol.frame.Subscribe;
-import io.sluice.protocol.frame.Unsubscribe;
-import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -47,10 +54,10 @@ import org.jspecify.annotations.Nullable;
  * One authenticated client, whatever its protocol: its producers and consumers by handle, its pull receives, and the
  * limits on them.
  *
- * <p>A frame for a handle that was closed from this side is dropped, since the client could not know; one for a handle
+ * <p>A request for a handle that was closed from this side is dropped, since the client could not know; one for a handle
  * that never was ends the connection. <em>Confined to:</em> the connection's event loop.
  */
-final class Session {
+final class Session implements Operations {
     /** Opening and closing: closing cannot be refused, so it is paid with opening. */
     static final int OPERATIONS_EACH = 2;
 
@@ -104,133 +111,88 @@ final class Session {
         return ++lastHandle;
     }
 
-    void accept(Frame frame) {
-        switch (frame.type()) {
-            case OPEN_PRODUCER -> openProducer((OpenProducer) frame);
-            case PUBLISH -> publish((Publish) frame);
-            case CLOSE_PRODUCER -> closeProducer((CloseProducer) frame);
-            case SUBSCRIBE -> subscribe((Subscribe) frame);
-            case RESUME_CONSUMER -> resume((ResumeConsumer) frame);
-            case SET_PREFETCH -> setPrefetch((SetPrefetch) frame);
-            case ACK -> settle(((Ack) frame).handle(), Outcome.ACK, (Ack) frame);
-            case NACK -> nack((Nack) frame);
-            case UNSUBSCRIBE -> unsubscribe((Unsubscribe) frame);
-            case BROWSE -> browse((Browse) frame);
-            case RECEIVE -> receive((Receive) frame);
-            case SETTLE_RECEIPTS -> pulls.settle((SettleReceipts) frame);
-            case CANCEL_RECEIVE -> pulls.cancel(((CancelReceive) frame).requestId());
-            case CHANGE_ROUTING -> routing.change((ChangeRouting) frame, homeGroup(((ChangeRouting) frame).group()));
-            case CLAIM -> presences.claim((Claim) frame, homeGroup(((Claim) frame).group()));
-            case CHANGE_PRESENCE -> presences.change((ChangePresence) frame);
-            case DECLARE -> declarations.declare((Declare) frame);
-            case OPEN_REPLIES -> replies.open((OpenReplies) frame);
-            case REPLY -> replies.send((SendReply) frame);
-            default -> scope.violated(frame.type() + " is not for this side or not for this moment");
+    @Override
+    public Future<Producer> openProducer(Producer.Wish wish, Producer.Listener listener) {
+        if (wish.internal()) {
+            return Future.future(opened -> openInTurn(wish, listener, opened));
         }
-    }
-
-    private void openProducer(OpenProducer open) {
-        if (scope.takeOperations(open.requestId(), OPERATIONS_EACH)) {
-            openProducer(open, false);
-        }
+        scope.takeOperations(OPERATIONS_EACH);
+        return open(wish, listener);
     }
 
     /** It waits while the tenant owes operations, as its credit would. */
-    void openInternal(OpenProducer open) {
-        if (!ended && !scope.flow.operations.holds(() -> openInternal(open))) {
-            openProducer(open, true);
+    private void openInTurn(Producer.Wish wish, Producer.Listener listener, Promise<Producer> opened) {
+        if (!ended && !scope.flow.operations.holds(() -> openInTurn(wish, listener, opened))) {
+            scope.connection.ask(stillOpen -> open(wish, listener)).onComplete(opened);
         }
     }
 
-    private void openProducer(OpenProducer open, boolean internal) {
-        // A client that was let in can publish, and can commit its acks.
-        boolean assured = producers.size() == 0 || scope.link.isInternal();
+    private Future<Producer> open(Producer.Wish wish, Producer.Listener listener) {
         int most = scope.loop.settings().maxProducersPerConnection();
-        String name = open.producerName();
-        GroupView group = group(open.group());
+        String name = wish.name();
+        GroupView group = group(wish.group());
         if (producers.size() >= most) {
             String message = "this connection has its " + most + " producers (gateway.maxProducersPerConnection)";
-            scope.refuse(open.requestId(), ErrorCode.QUOTA_EXCEEDED, message);
+            throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, message);
         } else if (!name.isEmpty() && !Names.isValid(name)) {
-            scope.refuse(open.requestId(), ErrorCode.FORBIDDEN, String.valueOf(Names.problem("producer name", name)));
+            throw Refusal.of(ErrorCode.FORBIDDEN, String.valueOf(Names.problem("producer name", name)));
         } else if (group == null) {
-            scope.refuse(open.requestId(), ErrorCode.NOT_FOUND, "there is no queue group " + shortened(open.group()));
+            throw Refusal.of(ErrorCode.NOT_FOUND, "there is no queue group " + shortened(wish.group()));
         } else if (!mayProduce(group.name(), name)) {
             String message = "key " + scope.principal.keyName() + " may not publish in queue group " + group.name();
-            scope.refuse(open.requestId(), ErrorCode.FORBIDDEN, message);
-        } else if (assured || scope.hasHeap(open.requestId(), SessionHeap.PRODUCER_BYTES)) {
-            durabilities.tell(group);
-            partitions.tell(open.group());
-            producers.opening(new ProducerSession(scope, producers, consumers, open, group, internal));
+            throw Refusal.of(ErrorCode.FORBIDDEN, message);
         }
+        // A client that was let in can publish, and can commit its acks.
+        if (producers.size() > 0 && !scope.has(Trait.INTERNAL)) {
+            SessionScope.requireHeap(scope.heap.clients, SessionHeap.PRODUCER_BYTES);
+        }
+        durabilities.tell(group);
+        partitions.tell(wish.group());
+        ProducerSession producer = new ProducerSession(scope, producers, consumers, wish, group, listener);
+        producers.opening(producer);
+        return producer.opened.future();
     }
 
     private boolean mayProduce(String group, String producerName) {
         Permissions permissions = scope.principal.permissions();
         return permissions.mayPublishIn(group)
                 || (producerName.startsWith(OpenProducer.TRANSACTION_PREFIX)
-                                || producerName.isEmpty() && scope.link.commitsAnonymously())
+                                || producerName.isEmpty() && scope.has(Trait.COMMITS_ANONYMOUSLY))
                         && permissions.mayConsumeIn(group);
     }
 
-    private void publish(Publish publish) {
-        ProducerSession producer = find(producers::get, publish.handle(), "PUBLISH");
-        if (producer != null) {
-            scope.published.add(publish.count());
-            producer.publish(publish);
-        }
+    @Override
+    public @Nullable Producer producer(int handle, String use) {
+        return find(producers::get, handle, use);
     }
 
-    private void closeProducer(CloseProducer close) {
-        ProducerSession producer = find(producers::get, close.handle(), "CLOSE_PRODUCER");
-        if (producer != null) {
-            producer.closeByClient(close.forget());
+    @Override
+    public Future<Grant> subscribe(String address, SubscriptionSpec wanted, int prefetchCount, int prefetchBytes) {
+        scope.takeOperations(OPERATIONS_EACH);
+        QueueRef queue = consumable(address);
+        if (wanted.hasOptions()) {
+            scope.require(Features.SUBSCRIPTION_OPTIONS, "SUBSCRIBE");
         }
-    }
-
-    private void subscribe(Subscribe subscribe) {
-        if (!scope.takeOperations(subscribe.requestId(), OPERATIONS_EACH)) {
-            return;
-        }
-        QueueRef queue = consumable(subscribe.requestId(), subscribe.queue());
-        if (queue == null || !scope.supports(subscribe.requestId(), subscribe)) {
-            return;
-        }
-
-        String problem = scope.link.checksTopics()
-                ? subscribe.subscription().sessionProblem()
-                : subscribe.subscription().problem();
-        problem = problem == null
-                ? subscribe
-                        .subscription()
-                        .problemInVersion(scope.loop.directory().version())
-                : problem;
+        String problem = scope.has(Trait.CHECKS_TOPICS) ? wanted.sessionProblem() : wanted.problem();
+        problem =
+                problem == null ? wanted.problemInVersion(scope.loop.directory().version()) : problem;
         PartitionedQueue divided = PartitionedQueue.of(scope, queue);
-        problem = problem == null && divided != null ? divided.problem(subscribe.subscription()) : problem;
+        problem = problem == null && divided != null ? divided.problem(wanted) : problem;
         if (problem != null) {
-            scope.refuse(subscribe.requestId(), ErrorCode.FORBIDDEN, problem);
-            return;
+            throw Refusal.of(ErrorCode.FORBIDDEN, problem);
         }
-        Prefetch prefetch = prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
-        SubscriptionSpec spec = presences.resolve(subscribe.requestId(), queue, subscribe.subscription());
-        long bytes = scope.heap.consumerBytes(
-                subscribe.queue(), subscribe.subscription(), divided == null ? 1 : divided.size());
-        if (spec == null
-                || !scope.hasHeap(subscribe.requestId(), bytes)
-                || !admitsConsumer(subscribe.requestId(), prefetch)) {
-            return;
-        }
+        Prefetch prefetch = prefetch(prefetchCount, prefetchBytes);
+        SubscriptionSpec spec = presences.resolve(queue, wanted);
+        long bytes = scope.heap.consumerBytes(address, wanted, divided == null ? 1 : divided.size());
+        SessionScope.requireHeap(scope.heap.clients, bytes);
+        admitConsumer(prefetch);
         if (divided != null) {
-            scope.returning
-                    .admit(subscribe.requestId(), divided, spec)
-                    .ifPresent(id -> new MergedConsumer(scope, consumers, divided, spec, prefetch)
-                            .subscribe(subscribe.requestId(), id));
-        } else {
-            ConsumerSession consumer =
-                    new ConsumerSession(scope, consumers, subscribe.requestId(), queue, prefetch, bytes);
-            consumers.opening(consumer);
-            consumer.subscribe(spec, scope.link.resumable());
+            long id = scope.returning.admit(divided, spec);
+            return new MergedConsumer(scope, consumers, divided, spec, prefetch).subscribe(id);
         }
+        ConsumerSession consumer = new ConsumerSession(scope, consumers, queue, prefetch, bytes);
+        consumers.opening(consumer);
+        return consumer.subscribe(spec, scope.has(Trait.RESUMABLE));
     }
 
     private Prefetch prefetch(int count, int bytes) {
@@ -238,54 +200,44 @@ final class Session {
                 .within(scope.flow.gate.maxUnacked());
     }
 
-    private void resume(ResumeConsumer resume) {
-        if (!scope.takeOperations(resume.requestId(), OPERATIONS_EACH)) {
-            return;
-        }
-        if (earlierOrigin == null || resume.prefetchCount() < 1) {
+    @Override
+    public Future<Grant> resume(
+            String address, int prefetchCount, int prefetchBytes, long consumerId, long lastTag, int repeatedCount) {
+        scope.takeOperations(OPERATIONS_EACH);
+        if (earlierOrigin == null || prefetchCount < 1) {
             String message = "nothing to resume: CONNECT showed no resume token, or RESUME_CONSUMER names no queue;"
                     + " subscribe anew";
-            scope.refuse(resume.requestId(), ErrorCode.NOT_FOUND, message);
-            return;
+            throw Refusal.of(ErrorCode.NOT_FOUND, message);
         }
-        QueueRef queue = consumable(resume.requestId(), resume.queue());
-        if (queue == null) {
-            return;
-        }
-        Prefetch prefetch = prefetch(resume.prefetchCount(), resume.prefetchBytes());
+        QueueRef queue = consumable(address);
+        Prefetch prefetch = prefetch(prefetchCount, prefetchBytes);
         if (PartitionedQueue.count(scope, queue) > 1) {
-            scope.returning.refuse(resume, queue);
-        } else if (admitsConsumer(resume.requestId(), prefetch)) {
-            long sender = scope.consumerIds.sender(earlierOrigin, queue, resume.consumerId());
-            // Not refused for its heap: the client needs it to ack.
-            long bytes = scope.heap.consumerBytes(resume.queue(), SubscriptionSpec.NONE);
-            ConsumerSession consumer =
-                    new ConsumerSession(scope, consumers, resume.requestId(), queue, prefetch, bytes);
-            consumers.opening(consumer);
-            consumer.takeOver(earlierOrigin, sender, resume);
+            throw scope.returning.refuse(consumerId, queue);
         }
+        admitConsumer(prefetch);
+        long sender = scope.consumerIds.sender(earlierOrigin, queue, consumerId);
+        // Not refused for its heap: the client needs it to ack.
+        long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE);
+        ConsumerSession consumer = new ConsumerSession(scope, consumers, queue, prefetch, bytes);
+        consumers.opening(consumer);
+        return consumer.takeOver(earlierOrigin, sender, lastTag, repeatedCount);
     }
 
-    /**
-     * The queue, if it may be there and this client may consume it; else the request is refused and the answer null.
-     */
-    private @Nullable QueueRef consumable(int requestId, String address) {
+    /** Refuses the request unless the queue may be there, and this client may consume it. */
+    private QueueRef consumable(String address) {
         QueueAddress parsed = QueueAddress.parse(address);
         if (parsed == null) {
-            scope.refuse(requestId, ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(address)));
-            return null;
+            throw Refusal.of(ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(address)));
         }
         if (!scope.principal.permissions().mayConsume(parsed.group(), parsed.queue())) {
             String message = "key " + scope.principal.keyName() + " may not consume " + address;
-            scope.refuse(requestId, ErrorCode.FORBIDDEN, message);
-            return null;
+            throw Refusal.of(ErrorCode.FORBIDDEN, message);
         }
         GroupView group = group(parsed.group());
         boolean whole = Partitions.numberIn(parsed.group()) == Partitions.ALL;
         QueueView queue = group == null ? null : group.queues().get(parsed.queue());
         if (group == null || queue == null && !(whole && LocalTargets.areKnown(scope.loop.directory()))) {
-            scope.refuse(requestId, ErrorCode.NOT_FOUND, "there is no queue " + address);
-            return null;
+            throw Refusal.of(ErrorCode.NOT_FOUND, "there is no queue " + address);
         }
         durabilities.tell(group);
         return new QueueRef(
@@ -297,30 +249,39 @@ final class Session {
                 whole);
     }
 
-    private boolean admitsConsumer(int requestId, Prefetch prefetch) {
+    private void admitConsumer(Prefetch prefetch) {
         int most = scope.loop.settings().maxConsumersPerConnection();
         if (consumers.size() >= most) {
             String message = "this connection has its " + most + " consumers (gateway.maxConsumersPerConnection)";
-            scope.refuse(requestId, ErrorCode.QUOTA_EXCEEDED, message);
-            return false;
+            throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, message);
         }
-        Verdict verdict = scope.flow.gate.checkPrefetch(prefetch.count());
-        if (verdict instanceof Verdict.Refused refused) {
-            scope.refuse(requestId, refused.code(), refused.message());
-            return false;
+        if (scope.flow.gate.checkPrefetch(prefetch.count()) instanceof Verdict.Refused refused) {
+            throw Refusal.of(refused.code(), refused.message());
         }
-        return true;
     }
 
-    private void setPrefetch(SetPrefetch wanted) {
-        ClientConsumer consumer = find(consumers::get, wanted.handle(), "SET_PREFETCH");
-        if (consumer == null || !scope.supports(wanted.requestId(), wanted)) {
+    @Override
+    public void setPrefetch(int handle, PrefetchWish wish) {
+        setPrefetch(handle, wish, null);
+    }
+
+    @Override
+    public Future<Long> awaitPrefetch(int handle, PrefetchWish wish) {
+        Promise<Long> answer = Promise.promise();
+        setPrefetch(handle, wish, answer);
+        return answer.future();
+    }
+
+    private void setPrefetch(int handle, PrefetchWish wish, @Nullable Promise<Long> answer) {
+        ClientConsumer consumer = find(consumers::get, handle, "SET_PREFETCH");
+        if (consumer == null) {
             return;
         }
+        if (answer != null || wish.grows() || wish.stops()) {
+            scope.require(Features.SUBSCRIPTION_OPTIONS, "SET_PREFETCH");
+        }
         long others = prefetchBytes() - consumer.prefetchBytes();
-        consumer.setPrefetch(
-                wanted,
-                Prefetch.bounded(wanted.prefetchCount(), wanted.prefetchBytes(), others, scope.loop.settings()));
+        consumer.setPrefetch(wish, Prefetch.bounded(wish.count(), wish.bytes(), others, scope.loop.settings()), answer);
     }
 
     @Nullable
@@ -339,54 +300,89 @@ final class Session {
         return bytes;
     }
 
-    private void settle(int handle, Outcome outcome, Ack ack) {
-        ClientConsumer consumer = find(consumers::get, handle, "ACK");
+    @Override
+    public void settle(int handle, Nack.@Nullable Outcome outcome, long delayMs, Ranges tags) {
+        ClientConsumer consumer = find(consumers::get, handle, outcome == null ? "ACK" : "NACK");
         if (consumer != null) {
-            consumer.settle(outcome, 0, ack.tags());
+            consumer.settle(TransactionTarget.outcome(outcome), outcome == Nack.Outcome.REQUEUE ? delayMs : 0, tags);
         }
     }
 
-    private void nack(Nack nack) {
-        ClientConsumer consumer = find(consumers::get, nack.handle(), "NACK");
+    @Override
+    public void unsubscribe(int handle, boolean delete) {
+        ClientConsumer consumer = find(consumers::get, handle, "UNSUBSCRIBE");
         if (consumer != null) {
-            switch (nack.outcome()) {
-                case REQUEUE -> consumer.settle(Outcome.REQUEUE, nack.delayMs(), nack.tags());
-                case DISCARD -> consumer.settle(Outcome.DISCARD, 0, nack.tags());
-                case RELEASE -> consumer.settle(Outcome.RELEASE, 0, nack.tags());
+            if (delete) {
+                scope.require(Features.SUBSCRIPTION_OPTIONS, "UNSUBSCRIBE");
             }
+            consumer.unsubscribe(delete);
         }
     }
 
-    private void unsubscribe(Unsubscribe unsubscribe) {
-        ClientConsumer consumer = find(consumers::get, unsubscribe.handle(), "UNSUBSCRIBE");
-        if (consumer != null && scope.supports(0, unsubscribe)) {
-            consumer.unsubscribe(unsubscribe.delete());
-        }
+    @Override
+    public Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
+        return new SubscriptionSearch(scope, name).start(likelyQueue);
     }
 
-    SubscriptionSearch search(String name) {
-        return new SubscriptionSearch(scope, name);
+    @Override
+    public Future<Page> browse(String address, long after, int maxMessages, String where) {
+        return browsing.browse(consumable(address), after, maxMessages, where);
     }
 
-    private void browse(Browse browse) {
-        QueueRef queue = consumable(browse.requestId(), browse.queue());
-        if (queue != null && scope.supports(browse.requestId(), browse)) {
-            browsing.browse(browse, queue);
-        }
+    @Override
+    public Future<Pulled> receive(Object name, Pull pull) {
+        QueueRef queue = consumable(pull.queue());
+        long presence = LocalQueueIds.isLocal(queue.queueId()) ? presences.senderIn(queue.group()) : 0;
+        return pulls.receive(name, pull, queue, presence);
     }
 
-    private void receive(Receive receive) {
-        QueueRef queue = consumable(receive.requestId(), receive.queue());
-        if (queue != null && scope.supports(receive.requestId(), receive)) {
-            long presence = LocalQueueIds.isLocal(queue.queueId()) ? presences.senderIn(queue.group()) : 0;
-            pulls.receive(receive, queue, presence);
-        }
+    @Override
+    public void cancelReceive(Object name) {
+        pulls.cancel(name);
     }
 
-    private <T> @Nullable T find(IntFunction<@Nullable T> byHandle, int handle, String frame) {
+    @Override
+    public Future<List<ReceiptsSettled.State>> settleReceipts(
+            SettleReceipts.Action action, long delayMs, List<byte[]> receipts) {
+        return pulls.settle(action, delayMs, receipts);
+    }
+
+    @Override
+    public Future<QueueFacts> declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {
+        return declarations.declare(new DeclareSession.Declare(action, queue, conditions, spec));
+    }
+
+    @Override
+    public Future<Void> changeRouting(String group, RoutingChange change) {
+        return routing.change(group, change, homeGroup(group));
+    }
+
+    @Override
+    public Future<Presence> claim(
+            String group, String clientId, ClaimMode mode, long expiryMs, Claim.@Nullable Will will) {
+        return presences.claim(new PresenceSession.Wish(group, clientId, mode, expiryMs, will), homeGroup(group));
+    }
+
+    @Override
+    public Future<Void> changePresence(String group, PresenceChange change) {
+        return presences.change(group, change);
+    }
+
+    @Override
+    public Future<String> openReplies() {
+        return Future.succeededFuture(replies.open());
+    }
+
+    @Override
+    public Future<Void> reply(String address, ByteBuffer message, boolean confirmed) {
+        Future<Void> outcome = replies.send(address, message);
+        return confirmed ? outcome : Future.succeededFuture();
+    }
+
+    private <T> @Nullable T find(IntFunction<@Nullable T> byHandle, int handle, String use) {
         T found = byHandle.apply(handle);
         if (found == null && (handle < 1 || handle > lastHandle)) {
-            scope.violated(frame + ": handle " + handle + " was never opened");
+            scope.violated(use + ": handle " + handle + " was never opened");
         }
         return found;
     }

@@ -4,8 +4,8 @@ import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
 import io.sluice.gateway.link.AccountedHeap;
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.Footprint;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.protocol.SubscriptionSpec;
 
 /**
@@ -29,19 +29,17 @@ final class SessionHeap {
 
     final HeapCharge clients;
     final HeapCharge unacked;
-    private final Footprint protocol;
+    final LinkTraits protocol;
 
     SessionHeap(HeapAccount account, long tenantId, ClientLink link) {
         this.clients = new AccountedHeap(account, tenantId, HeapUse.CLIENTS);
         this.unacked = new AccountedHeap(account, tenantId, HeapUse.UNACKED);
-        this.protocol = link.footprint();
+        this.protocol = link.traits();
         clients.add(connectionBytes(link));
     }
 
     static long connectionBytes(ClientLink link) {
-        return (long) SESSION_BYTES
-                + link.peer().socketBytes()
-                + link.footprint().connectionBytes();
+        return (long) SESSION_BYTES + link.peer().socketBytes() + link.traits().connectionBytes();
     }
 
     long consumerBytes(String queue, SubscriptionSpec spec) {

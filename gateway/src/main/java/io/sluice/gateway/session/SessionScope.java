@@ -1,25 +1,26 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Pace;
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.read.ReadScope;
 import io.sluice.gateway.shards.ShardLink;
+import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.ClientLink.Throttling;
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.EscapedText;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ClientTrace;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.Throttled;
+import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.Verdict;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What the producers and consumers of one session share. <em>Confined to:</em> the connection's event loop. */
@@ -33,6 +34,7 @@ final class SessionScope {
     final SessionHeap heap;
     final SessionRules rules;
     final ClientLink link;
+    final ClientConnection connection;
     final Peer peer;
     final ClientTrace trace;
     final ConsumerIds consumerIds;
@@ -43,74 +45,65 @@ final class SessionScope {
     final boolean wantsDurability;
     final boolean wantsPartitions;
     final boolean wantsLeaderHints;
-    private final Consumer<Refusal> fatal;
+
     private final boolean wantsSettled;
     private int toldPublishEpisode;
     private int toldDeliverEpisode;
     private long tellUnackedNs;
 
-    /** @param fatal ends the connection for what the client did */
-    SessionScope(Loop loop, Handshake.Opened opened, ClientLink link, Consumer<Refusal> fatal) {
+    SessionScope(Loop loop, Handshake.Opened opened, ClientLink link, ClientConnection connection) {
         this.loop = loop;
         this.shards = loop.shards();
-        this.principal = link.checksTopics() ? opened.principal().withAllTopics() : opened.principal();
+        this.principal =
+                link.traits().has(Trait.CHECKS_TOPICS) ? opened.principal().withAllTopics() : opened.principal();
         this.flow = opened.flow();
         this.heap = opened.heap();
-        this.rules = new SessionRules(flow, principal.keyName(), link::send);
+        this.rules = new SessionRules(flow, principal.keyName(), link::throttled);
         this.link = link;
         this.peer = link.peer();
-        this.trace = loop.tracer().client(principal, link.protocol());
+        this.trace = loop.tracer().client(principal, link.traits().protocol());
         this.consumerIds = opened.consumerIds();
         long nowNs = loop.timers().nowNs();
         this.published = new Rate(nowNs);
         this.delivered = new Rate(nowNs);
-        this.fatal = fatal;
+        this.connection = connection;
         this.tellUnackedNs = nowNs;
-        this.wantsDurability = (opened.connected().features() & Features.DURABILITY) != 0;
-        this.wantsPartitions = (opened.connected().features() & Features.PARTITIONS) != 0;
-        this.wantsLeaderHints = (opened.connected().features() & Features.LEADER_HINTS) != 0;
-        this.wantsSettled = (opened.connected().features() & Features.SETTLED) != 0;
+        this.wantsDurability = (opened.welcome().features() & Features.DURABILITY) != 0;
+        this.wantsPartitions = (opened.welcome().features() & Features.PARTITIONS) != 0;
+        this.wantsLeaderHints = (opened.welcome().features() & Features.LEADER_HINTS) != 0;
+        this.wantsSettled = (opened.welcome().features() & Features.SETTLED) != 0;
     }
 
     boolean wantsSettled() {
         return wantsSettled;
     }
 
-    /** Refuses one request; the connection goes on. */
-    void refuse(int requestId, ErrorCode code, String message) {
-        link.send(new Failure(requestId, code, message));
+    boolean has(Trait trait) {
+        return heap.protocol.has(trait);
     }
 
-    /** Whether the cluster has the features that a request needs; if not, the request was refused. */
-    boolean supports(int requestId, Frame request) {
-        long needed = request.neededFeatures();
-        if (needed != 0 && (needed & ~Features.inVersion(loop.directory().version())) != 0) {
-            refuse(
-                    requestId,
+    /** Refuses a request unless all nodes know that one of the {@link Features}. */
+    void require(long feature, String request) {
+        if ((Features.inVersion(loop.directory().version()) & feature) == 0) {
+            throw Refusal.of(
                     ErrorCode.UNAVAILABLE,
-                    "not all nodes know the options of this " + request.type() + " yet: finish their upgrade");
-            return false;
+                    "not all nodes know the options of this " + request + " yet: finish their upgrade");
         }
-        return true;
     }
 
-    /** Takes operations of the tenant for one request; false if there are too few left, and the request was refused. */
-    boolean takeOperations(int requestId, int count) {
+    /** Takes operations of the tenant for a request, or refuses it. */
+    void takeOperations(int count) {
         if (flow.gate.takeOperations(count) instanceof Verdict.Refused refused) {
-            Refusal refusal = Refusal.of(refused);
-            link.send(new Failure(requestId, refusal.code(), refusal.message(), refusal.retryAfterMs()));
-            return false;
+            throw Refusal.of(refused);
         }
-        return true;
     }
 
-    /** Whether the tenant may hold so much more for its clients; if not, the request was refused. */
-    boolean hasHeap(int requestId, long bytes) {
-        String full = heap.clients.refusal(bytes);
+    /** Refuses a request unless the tenant may hold so much more of that charge. */
+    static void requireHeap(HeapCharge charge, long bytes) {
+        String full = charge.refusal(bytes);
         if (full != null) {
-            refuse(requestId, ErrorCode.QUOTA_EXCEEDED, full);
+            throw new Refusal(ErrorCode.QUOTA_EXCEEDED, full, 0, RefusalCause.NO_HEAP);
         }
-        return full == null;
     }
 
     /** What the client sent makes no sense. */
@@ -122,7 +115,7 @@ final class SessionScope {
 
     /** The client costs more than it may: the connection ends, whatever the protocol. */
     void abused(String message) {
-        fatal.accept(Refusal.of(ErrorCode.BAD_FRAME, message));
+        connection.broken(message);
     }
 
     ReadScope forReads() {
@@ -167,7 +160,7 @@ final class SessionScope {
         if (nowNs - tellUnackedNs >= 0) {
             tellUnackedNs = nowNs + TELL_UNACKED_EVERY_NS;
             flow.gate.awaitsUnacked();
-            link.send(new Throttled("unackedMessages", "tenant", 0, 0, 0));
+            link.throttled(new Throttling("unackedMessages", "tenant", 0, 0, 0));
         }
     }
 
@@ -175,13 +168,13 @@ final class SessionScope {
         Verdict.Paced reason = pace.reason();
         if (reason != null) {
             int waitMs = (int) Math.min(Integer.MAX_VALUE, pace.turnMs());
-            link.send(new Throttled(reason.limit(), "tenant", waitMs, reason.tokensLeft(), reason.perSecond()));
+            link.throttled(new Throttling(reason.limit(), "tenant", waitMs, reason.tokensLeft(), reason.perSecond()));
         }
     }
 
     /** What the link makes of these messages beyond copying them. */
     long textBytes(ByteBuffer messages, int count) {
-        return link.escapesMessages() ? EscapedText.mostBytes(messages, count) : 0;
+        return has(Trait.ESCAPES_MESSAGES) ? EscapedText.mostBytes(messages, count) : 0;
     }
 
     /** Null without room. @param retry see {@link Reservation#forOutput} */

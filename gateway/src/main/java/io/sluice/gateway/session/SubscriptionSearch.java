@@ -1,8 +1,8 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.SubscriptionPlace;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
@@ -66,7 +66,7 @@ final class SubscriptionSearch {
 
     private void answered(QueueRef topic, AsyncResult<SubscriptionList> answer) {
         if (answer.failed()) {
-            found.fail(new GatewayRefusal(
+            found.fail(new Refusal(
                     ErrorCode.UNAVAILABLE, "the shard of " + topic.address() + " does not answer; try again", 0));
             return;
         }

@@ -2,9 +2,9 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.CreditBudget;
 import io.sluice.gateway.flow.TenantFlow;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.GoAway;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.Principal;
@@ -101,7 +101,7 @@ final class TenantSessions {
     }
 
     private static void end(List<Connection> connections, ErrorCode code, String message) {
-        connections.forEach(connection -> connection.dismiss(new GoAway(code, message, List.of())));
+        connections.forEach(connection -> connection.dismiss(new Dismissal(code, message, List.of())));
     }
 
     /** With the key's next secret the clients may come back and resume. */
@@ -109,7 +109,7 @@ final class TenantSessions {
         String message = "the secret of key " + ended.keyName() + " is not valid any more: use the new one";
         for (Connection connection : connections) {
             if (connection.usesSecret(ended.secretId())) {
-                connection.dismissResumable(new GoAway(ErrorCode.UNAUTHENTICATED, message, List.of()));
+                connection.dismissResumable(new Dismissal(ErrorCode.UNAUTHENTICATED, message, List.of()));
             }
         }
     }

@@ -1,13 +1,13 @@
 package io.sluice.gateway.session;
 
 import io.sluice.config.ShardNumbers;
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.Route;
+import io.sluice.gateway.spi.Batch;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Nack;
-import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.TagSettlement;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -43,7 +43,7 @@ final class TransactionTarget {
 
     /** Why the transaction cannot be logged, or null. @param groupIds of its sections */
     @Nullable
-    Refusal refusal(Publish publish, List<Long> groupIds) {
+    Refusal refusal(Batch publish, List<Long> groupIds) {
         if (!FormatFeature.OUTBOXES.isIn(scope.loop.directory().version())) {
             return Refusal.of(
                     ErrorCode.FORBIDDEN, "this transaction needs format version 3: finish the upgrade of all nodes");
@@ -119,7 +119,7 @@ final class TransactionTarget {
     }
 
     /** For a transaction without a refusal, which goes to the log now. */
-    TransactionParts parts(Publish publish, List<Long> groupIds) {
+    TransactionParts parts(Batch publish, List<Long> groupIds) {
         List<TransactionParts.Pushed> pushed = new ArrayList<>();
         for (TagSettlement each : publish.settlements()) {
             if (each.handle() == TagSettlement.PRESENCE) {
@@ -141,7 +141,7 @@ final class TransactionTarget {
         return new TransactionParts(groupIds, pushed);
     }
 
-    private static Outcome outcome(Nack.@Nullable Outcome outcome) {
+    static Outcome outcome(Nack.@Nullable Outcome outcome) {
         return outcome == null
                 ? Outcome.ACK
                 : switch (outcome) {

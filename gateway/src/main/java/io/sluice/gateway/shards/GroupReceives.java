@@ -1,5 +1,6 @@
 package io.sluice.gateway.shards;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -128,7 +129,7 @@ final class GroupReceives {
             return;
         }
         if (failed.code() != ErrorCode.UNAVAILABLE) {
-            List.copyOf(open).forEach(request -> request.refused(failed.code(), failed.message()));
+            List.copyOf(open).forEach(request -> request.refused(Refusal.of(failed)));
         } else {
             backoff.retryOnce(shards.timers(), this::retry);
         }

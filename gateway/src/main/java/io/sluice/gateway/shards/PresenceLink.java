@@ -1,5 +1,7 @@
 package io.sluice.gateway.shards;
 
+import io.sluice.gateway.spi.Operations.PresenceChange;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
@@ -8,6 +10,7 @@ import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangePresenceCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class PresenceLink implements ConsumerProbe.Target {
     private final ShardLink shards;
     private final Route route;
-    private final ArrayDeque<ChangePresence> waiting = new ArrayDeque<>(1);
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
     private @Nullable Owner owner;
     private @Nullable ShardCall claiming;
     private long sender;
@@ -38,10 +41,10 @@ public final class PresenceLink implements ConsumerProbe.Target {
         void claimed(ShardEvent.Claimed claimed);
 
         /** The claim was refused, or the presence is lost. */
-        void ended(ErrorCode code, String message);
-
-        void changed(ChangePresence change, ShardEvent.@Nullable Failed refusal);
+        void ended(Refusal why);
     }
+
+    private record Waiting(PresenceChange change, Promise<Void> done) {}
 
     public PresenceLink(ShardLink shards, Route route, Owner owner) {
         this.shards = shards;
@@ -93,7 +96,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
             waiting.clear();
             // A repeat of the claim may still be applied. Its will would be a second one.
             end(true);
-            told.ended(code, message);
+            told.ended(Refusal.of(code, message));
         }
     }
 
@@ -110,7 +113,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
         }
         forget();
         if (sender != 0) {
-            change(ChangePresence.leave(0, route.group, dropWill, ChangePresence.SAME_EXPIRY));
+            change(new PresenceChange(Map.of(), dropWill, true, ChangePresence.SAME_EXPIRY), Promise.promise());
         }
     }
 
@@ -119,15 +122,15 @@ public final class PresenceLink implements ConsumerProbe.Target {
         shards.senders().remove(sender);
     }
 
-    /** Its entries must be within {@link PresenceState#MAX_BYTES}, by {@link #sizeBytes}. */
-    public void change(ChangePresence change) {
-        leaving |= (change.flags() & ChangePresence.LEAVE) != 0;
-        waiting.add(change);
+    /** Its entries must be within {@link PresenceState#MAX_BYTES}, by {@link #sizeBytes}. @param done unless it ends first */
+    public void change(PresenceChange change, Promise<Void> done) {
+        leaving |= change.leave();
+        waiting.add(new Waiting(change, done));
         sendNext();
     }
 
     /** Of its entries; a removal counts as an entry of one byte. */
-    public static long sizeBytes(ChangePresence change) {
+    public static long sizeBytes(PresenceChange change) {
         return change.state().entrySet().stream()
                 .mapToLong(entry -> PresenceState.entryBytes(
                         entry.getKey(), entry.getValue().isEmpty() ? " " : entry.getValue()))
@@ -138,30 +141,26 @@ public final class PresenceLink implements ConsumerProbe.Target {
         if (changing || waiting.isEmpty() || !claimed && owner != null) {
             return;
         }
-        List<ChangePresence> batch = new ArrayList<>();
+        List<Waiting> batch = new ArrayList<>();
         Map<String, String> state = new TreeMap<>();
-        int flags = 0;
+        boolean dropWill = false;
+        boolean leave = false;
         long expiryMs = ChangePresence.SAME_EXPIRY;
         long bytes = 0;
         // Filters may be refused for lack of room, and must not take the steps of QoS 2 along.
-        boolean subscribes = SessionEntries.subscribes(waiting.element().state());
+        boolean subscribes = SessionEntries.subscribes(waiting.element().change.state());
         while (!waiting.isEmpty()
-                && SessionEntries.subscribes(waiting.element().state()) == subscribes
-                && bytes + sizeBytes(waiting.element()) <= PresenceState.MAX_BYTES) {
-            ChangePresence next = waiting.remove();
-            batch.add(next);
+                && SessionEntries.subscribes(waiting.element().change.state()) == subscribes
+                && bytes + sizeBytes(waiting.element().change) <= PresenceState.MAX_BYTES) {
+            batch.add(waiting.element());
+            PresenceChange next = waiting.remove().change;
             state.putAll(next.state());
-            flags |= next.flags();
+            dropWill |= next.dropWill();
+            leave |= next.leave();
             expiryMs = next.expiryMs() < 0 ? expiryMs : next.expiryMs();
             bytes += sizeBytes(next);
         }
-        ChangePresenceCommand command = new ChangePresenceCommand(
-                sender,
-                ++serial,
-                (flags & ChangePresence.DROP_WILL) != 0,
-                (flags & ChangePresence.LEAVE) != 0,
-                expiryMs,
-                state);
+        ChangePresenceCommand command = new ChangePresenceCommand(sender, ++serial, dropWill, leave, expiryMs, state);
         changing = true;
         if (command.leave()) {
             forget();
@@ -169,14 +168,14 @@ public final class PresenceLink implements ConsumerProbe.Target {
         ShardCall.start(shards, route, command, ShardCall.UNTIL_ANSWERED, event -> changed(batch, event));
     }
 
-    private void changed(List<ChangePresence> batch, ShardEvent event) {
+    private void changed(List<Waiting> batch, ShardEvent event) {
         ShardEvent.Failed refusal = event instanceof ShardEvent.Failed failed ? failed : null;
         if (refusal != null && refusal.code() == ErrorCode.NOT_FOUND && !leaving) {
             lose(ErrorCode.UNAVAILABLE, refusal.message());
         }
-        for (ChangePresence change : batch) {
+        for (Waiting each : batch) {
             if (owner != null) {
-                owner.changed(change, refusal);
+                each.done.complete(null, refusal == null ? null : Refusal.of(refusal));
             }
         }
         changing = false;

@@ -1,14 +1,12 @@
 package io.sluice.gateway.shards;
 
-import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.flow.TenantFigures;
 import io.sluice.gateway.memory.MemoryAccount;
-import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.Batch;
+import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Confirm;
-import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
-import io.sluice.protocol.frame.Reject;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -38,7 +36,7 @@ public final class ProducerLog {
     private static final int MAX_PROBES = 5;
 
     private final ShardLink shards;
-    private final ClientLink client;
+    private final Producer.Listener client;
     private final TenantFigures figures;
     private final Opened opened;
     private final Runnable giveUp;
@@ -72,16 +70,16 @@ public final class ProducerLog {
     /** @param giveUp called when a shard can't be reached @param timer told of what is asked and answered */
     public ProducerLog(
             ShardLink shards,
-            ClientLink client,
+            MemoryAccount memory,
             TenantFigures figures,
             Opened opened,
             Runnable giveUp,
             RetransmissionTimer timer) {
         this.timer = timer;
         this.shards = shards;
-        this.client = client;
+        this.client = opened.client;
         this.figures = figures;
-        this.memory = client.peer().memory().received();
+        this.memory = memory;
         this.opened = opened;
         this.giveUp = giveUp;
         this.nextSequence = opened.lastSequence + 1;
@@ -90,7 +88,7 @@ public final class ProducerLog {
     }
 
     /** Who publishes. @param lastSequence highest sequence that had an outcome when the producer was opened */
-    public record Opened(Route route, long sender, int handle, int epoch, long lastSequence) {}
+    public record Opened(Route route, long sender, Producer.Listener client, int epoch, long lastSequence) {}
 
     /** Refused publishes that follow one another for the same reason become one command. */
     private record PendingSkip(long first, long last, long cost, Refusal refusal) {}
@@ -129,7 +127,7 @@ public final class ProducerLog {
 
     /** @param placed see {@link ShardCommand#PLACED} */
     public void publish(
-            Publish publish,
+            Batch publish,
             List<PublishCommand.Section> sections,
             List<PublishCommand.Ack> acks,
             @Nullable TransactionParts transaction,
@@ -160,7 +158,7 @@ public final class ProducerLog {
     public void skip(int count, long cost, Refusal refusal) {
         long first = use(count);
         PendingSkip before = skip;
-        if (before != null && before.refusal.code() == refusal.code()) {
+        if (before != null && before.refusal.code == refusal.code) {
             skip = new PendingSkip(before.first, nextSequence - 1, before.cost + cost, refusal);
         } else {
             sendSkip();
@@ -176,13 +174,13 @@ public final class ProducerLog {
         skip = null;
         Refusal refusal = pending.refusal;
         ShardCommand command = new SkipSequencesCommand(
-                        opened.epoch, pending.first, pending.last, refusal.code(), refusal.message())
+                        opened.epoch, pending.first, pending.last, refusal.code, refusal.reason)
                 .from(
                         opened.route.tenantId,
                         opened.route.groupId,
                         shards.origin().pack(),
                         opened.sender);
-        submit(new Unresolved.Entry(pending.first, pending.last, pending.cost, refusal.retryAfterMs(), command));
+        submit(new Unresolved.Entry(pending.first, pending.last, pending.cost, refusal.retryAfterMs, command));
     }
 
     private void submit(Unresolved.Entry entry) {
@@ -207,7 +205,7 @@ public final class ProducerLog {
             confirms.add(from, last);
         } else {
             sendConfirms();
-            client.send(new Confirm(opened.handle, Ranges.ofBounds(new long[] {from, last}), firstOffset));
+            client.confirmed(Ranges.of(from, last), firstOffset);
         }
         if (confirms.isFull()) {
             sendConfirms();
@@ -232,7 +230,7 @@ public final class ProducerLog {
         }
         Unresolved.Entry oldest = unresolved.oldest();
         int retryAfterMs = oldest == null ? 0 : retryAfterMs(event, oldest);
-        client.send(new Reject(opened.handle, from, last, event.code(), event.message(), retryAfterMs));
+        client.rejected(from, last, new Refusal(event.code(), event.message(), retryAfterMs, event.cause()));
         figures.rejected(event.code()).add(last - from + 1);
         return progress(last);
     }
@@ -242,7 +240,7 @@ public final class ProducerLog {
         long first = event.firstSequence();
         if (oldest != null && event.code() == ErrorCode.UNAVAILABLE && first == unresolved.resolvedSequence() + 1) {
             long taken = first - Math.max(oldest.first(), pieceCount > 0 ? pieceFirst : 0);
-            if (taken > 0 && RefusalCause.of(event.message()) == RefusalCause.SEND_THE_REST) {
+            if (taken > 0 && event.cause() == RefusalCause.SEND_THE_REST) {
                 pieceCount = taken;
                 sendPiece();
                 return true;
@@ -398,7 +396,7 @@ public final class ProducerLog {
 
     private void sendConfirms() {
         if (!confirms.isEmpty()) {
-            client.send(new Confirm(opened.handle, confirms.take()));
+            client.confirmed(confirms.take(), 0);
         }
     }
 }

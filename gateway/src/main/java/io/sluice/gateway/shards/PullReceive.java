@@ -1,5 +1,6 @@
 package io.sluice.gateway.shards;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -43,7 +44,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     /** The next answer may have waited in a frozen node until its leases ended. The shard repeats no such answer. */
     private boolean doubted;
 
-    /** What a client asks for; see {@link io.sluice.protocol.frame.Receive}. */
+    /** What a client asks for; see {@link io.sluice.gateway.spi.Operations.Pull}. */
     public record Wish(
             long queueId,
             SubscriptionSpec subscription,
@@ -67,7 +68,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
          */
         boolean received(List<Delivered> messages, Received answer);
 
-        void refused(ErrorCode code, String message);
+        void refused(Refusal refusal);
 
         /** The shard is done with a request that is not counted, also after a cancel. */
         default void ended() {}
@@ -170,10 +171,10 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         } else if (event instanceof Received received) {
             received(received);
         } else if (event instanceof ShardEvent.Failed failed) {
-            refused(failed.code(), failed.message());
+            refused(Refusal.of(failed));
         } else if (event instanceof ShardEvent.ConsumerClosed closed) {
             // Its messages could not be read.
-            tellRefused(closed.code(), closed.message());
+            tellRefused(Refusal.of(closed.code(), closed.message()));
         }
     }
 
@@ -230,16 +231,16 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     }
 
     /** The shard will not serve it. */
-    void refused(ErrorCode code, String message) {
+    void refused(Refusal refusal) {
         finish();
         if (client != null) {
-            client.refused(code, message);
+            client.refused(refusal);
         }
     }
 
-    private void tellRefused(ErrorCode code, String message) {
+    private void tellRefused(Refusal refusal) {
         if (client != null) {
-            client.refused(code, message);
+            client.refused(refusal);
             cancel();
         }
     }
@@ -274,7 +275,8 @@ public final class PullReceive implements RetransmissionTimer.Requester {
             return;
         }
         if (repeats++ == MOST_REPEATS) {
-            tellRefused(ErrorCode.UNAVAILABLE, "the shard of queue group " + group.route().group + " does not answer");
+            tellRefused(Refusal.of(
+                    ErrorCode.UNAVAILABLE, "the shard of queue group " + group.route().group + " does not answer"));
         }
         if (repeats == 1) {
             // The pause was as long as the client's wait.

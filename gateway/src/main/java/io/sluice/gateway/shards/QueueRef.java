@@ -1,5 +1,6 @@
 package io.sluice.gateway.shards;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.RefusalCause;
 
@@ -18,8 +19,10 @@ public record QueueRef(String group, String queue, int shard, long groupId, long
     }
 
     /** A shard's refusal, with the name that the shard could not know. */
-    public String explain(String refusal) {
-        return RefusalCause.of(refusal) == RefusalCause.NO_QUEUE ? "there is no queue " + address() : refusal;
+    public Refusal explain(Refusal refusal) {
+        return refusal.why == RefusalCause.NO_QUEUE
+                ? Refusal.of(refusal.code, "there is no queue " + address())
+                : refusal;
     }
 
     public String address() {

@@ -2,7 +2,7 @@ package io.sluice.gateway.spi;
 
 /**
  * Publishes for one client that must be slowed down rather than refused. Adjacent publishes of a turn with the same
- * target and flags go as one PUBLISH, and each gets its own outcome. Outcomes may come out of order.
+ * target and flags go as one {@link Batch}, and each gets its own outcome. Outcomes may come out of order.
  *
  * <p>No publish is rejected for lack of room. When too much waits for credit, the client hears
  * {@link HeldPublishers.Answers#full}, and must stop taking publishes. <em>Confined to:</em> the client's event loop.

@@ -1,32 +1,54 @@
 package io.sluice.gateway.spi;
 
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client as the gateway's core sees it; a protocol feeds it with what the client sent, translated to frames.
+ * One client as the gateway's core sees it, from its login to the end of its socket.
  *
- * <p>The client logs in first, by {@link #open} or a CONNECT frame. <em>Confined to:</em> the event loop that it was
- * accepted on.
+ * <p><em>Confined to:</em> the event loop that it was accepted on.
  */
 public interface ClientConnection {
-    /**
-     * Logs the client in. Its link is sent a {@link io.sluice.protocol.frame.Connected}, or, perhaps later, a
-     * {@link io.sluice.protocol.frame.Failure} without a request id before it is closed.
-     */
+    /** Its link hears {@link ClientLink#loggedIn}, or, perhaps later, {@link ClientLink#refused} before it is closed. */
     void open(Login login);
+
+    /** The {@link Login#silenceMs} for a client that wishes for such heartbeats; 0 stands for the node's. */
+    int silenceMs(int heartbeatMs);
 
     /** Something arrived from the client, whole or not: it is alive. */
     void received(int bytes);
 
-    /** A whole frame; messages in it must stay readable as long as they are reachable (unpooled memory). */
-    void accept(Frame frame);
+    /**
+     * Runs operations of the client, and does nothing unless it has a session. A bug in them ends only this connection.
+     * A refusal goes to {@link ClientLink#refused}.
+     */
+    void run(Consumer<Operations> task);
+
+    /** As {@link #run}, but a refusal fails the future. Without a session, that never completes. */
+    default <T> Future<T> ask(Function<Operations, Future<T>> request) {
+        Promise<T> answer = Promise.promise();
+        run(session -> {
+            try {
+                request.apply(session).onComplete(answer);
+            } catch (Refusal refusal) {
+                answer.fail(refusal);
+            }
+        });
+        return answer.future();
+    }
+
+    /** The client asks whether this node is alive. Its link hears {@link ClientLink#heartbeatDue}, within a rate. */
+    default void answerHeartbeat() {}
+
+    /** Ends the session in order, and closes the link. */
+    default void logOut() {}
 
     /**
      * What the client sent is not of its protocol: it is told so and closed. {@code problem} says what is wrong and
@@ -70,16 +92,6 @@ public interface ClientConnection {
     /** The identity of the client; null before its login. */
     default @Nullable Principal principal() {
         return null;
-    }
-
-    /**
-     * Finds a durable subscription by its name, in the topics that the client may consume. Each topic that is searched
-     * costs an operation. Fails with a {@code GatewayRefusal}.
-     *
-     * @param likelyQueue {@code group/queue} that is searched first, or empty
-     */
-    default Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
-        return Future.succeededFuture(Optional.empty());
     }
 
     /** The tenant as this node knows it now; null unless the client is logged in. */
@@ -126,20 +138,15 @@ public interface ClientConnection {
         return new BatchRoom(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** Opens a producer that the client did not ask for. It costs no operations, unless it stays unused. */
-    default void openInternal(OpenProducer open) {
-        accept(open);
-    }
-
     /**
-     * Where a growing prefetch starts that the client did not ask for: at {@link ClientLink#usualPrefetch}, or lower
+     * Where a growing prefetch starts that the client did not ask for: at {@link LinkTraits#usualPrefetch}, or lower
      * if the tenant's whole quota is less.
      */
     default int firstPrefetch() {
         return 1;
     }
 
-    /** For what the protocol keeps beyond its {@link Footprint}. Only after the login. */
+    /** For what the protocol keeps beyond its {@link LinkTraits}. Only after the login. */
     default HeapCharge heap() {
         throw new IllegalStateException("the client has not logged in");
     }

@@ -1,63 +1,74 @@
 package io.sluice.gateway.spi;
 
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import org.jspecify.annotations.Nullable;
+import io.sluice.protocol.Durability;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.GroupPartitions.Divided;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
- * The way to one client, implemented by each protocol: frames of the common vocabulary go out in the protocol's own
- * form.
+ * The way to one client, implemented by each protocol: what the core tells it unasked. A link copies or writes messages
+ * before the call returns.
  *
  * <p><em>Invariants:</em> after {@link #close} or {@link #abort} every call does nothing. <em>Confined to:</em> the
  * connection's event loop.
  */
-public interface ClientLink {
+public interface ClientLink extends ConsumerListener {
+    /**
+     * @param features those of the {@link Login} that all nodes know
+     * @param session names the connection, for people
+     * @param endpoints of all nodes, for the binary protocol
+     */
+    record Welcome(
+            long features,
+            String node,
+            String session,
+            byte[] resumeToken,
+            int maxFrameBytes,
+            int maxMessageBytes,
+            int heartbeatMs,
+            List<String> endpoints) {}
+
+    /** @param endpoints of the nodes to try, for the binary protocol */
+    record Dismissal(ErrorCode code, String message, List<String> endpoints) {}
+
+    /** A limit holds the client back. @param scope {@code tenant}, or the scope of a rule */
+    record Throttling(String limit, String scope, int waitMs, long tokensLeft, long perSecond) {}
+
     /** The client's {@link Wire}, or what {@link LoopServices#peer} returned for it. */
     Peer peer();
 
-    /** How the client is connected, for people: the name that its {@link LinkMeters} have. */
-    default String protocol() {
-        return "other";
-    }
+    /** They must not change after the login. */
+    LinkTraits traits();
 
-    /** Whether this protocol lets a client take its consumers over on another connection. */
-    default boolean resumable() {
-        return false;
-    }
+    default void loggedIn(Welcome welcome) {}
 
-    /**
-     * Whether the protocol checks each MQTT topic against the key's {@link io.sluice.tenantmanager.api.TopicRules}. The
-     * core then lets it use the whole topic queue. In any other protocol, those rules permit nothing.
-     */
-    default boolean checksTopics() {
-        return false;
-    }
+    /** The login has failed, the core ends the connection, or it refuses an operation that has no answer. */
+    void refused(Refusal refusal);
 
-    /** How many times {@code gateway.connectTimeoutMs} its client has for the login. */
-    default int loginSteps() {
-        return 1;
-    }
+    /** The client is to go to another node. */
+    default void sentAway(Dismissal dismissal) {}
 
-    /** Whether a GOAWAY ends the connection. The client then gets none for a node that only waits for an election. */
-    default boolean closesOnGoAway() {
-        return false;
-    }
+    /** {@link ClientConnection#logOut} has ended the session. */
+    default void loggedOut() {}
 
-    /** Whether the leases of its pull receives are visibility timeouts, with the rules of Amazon SQS. */
-    default boolean hasVisibilityTimeouts() {
-        return false;
-    }
+    default void heartbeatDue() {}
 
-    /** Whether {@link #send} writes messages as text. The gateway then reserves their memory before it calls. */
-    default boolean escapesMessages() {
-        return false;
-    }
+    default void throttled(Throttling throttling) {}
 
-    /**
-     * Queues a frame; what gathered in a turn of the loop is written in one piece at its end. Messages in it are copied
-     * before this returns.
-     */
-    void send(Frame frame);
+    default void presenceLost(String group, Refusal why) {}
+
+    /** @param number behind the address of {@link Operations#openReplies} */
+    default void replied(long number, ByteBuffer message) {}
+
+    /** What confirms mean in a group that it uses. This and the next two need their feature in the {@link Login}. */
+    default void durability(String group, Durability durability) {}
+
+    /** The queues with partitions in a group that it publishes to. */
+    default void partitions(String group, List<Divided> queues) {}
+
+    /** That node leads all shards that it uses. */
+    default void betterNode(String endpoint) {}
 
     /**
      * Refuses the message that is being served, since it makes no sense. Returns false where nothing can be believed
@@ -67,13 +78,6 @@ public interface ClientLink {
         return false;
     }
 
-    /**
-     * The outcome of a REPLY that was not refused at once, for protocols that confirm replies.
-     *
-     * @param failure null if the asking connection has the reply, or is gone
-     */
-    default void replyEnded(int requestId, @Nullable Failure failure) {}
-
     /** Writes what gathered, then closes. */
     void close();
 
@@ -82,28 +86,4 @@ public interface ClientLink {
 
     /** Closes at once; what gathered is lost. */
     void abort();
-
-    /** Whether its anonymous producers also commit acks, so that a key which only consumes may open one. */
-    default boolean commitsAnonymously() {
-        return false;
-    }
-
-    default Footprint footprint() {
-        return Footprint.NONE;
-    }
-
-    /** Whether the node opened it to serve other clients. It is none of the tenant's {@code connections} then. */
-    default boolean isInternal() {
-        return false;
-    }
-
-    /** Whether it only settles messages and ends. It needs no room in the heap account then. */
-    default boolean onlySettles() {
-        return false;
-    }
-
-    /** The prefetch of a consumer whose client names none; see {@link ClientConnection#firstPrefetch}. */
-    default int usualPrefetch() {
-        return 1;
-    }
 }

@@ -1,7 +1,6 @@
 package io.sluice.gateway.spi;
 
 import io.sluice.protocol.frame.Publish;
-import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.TagSettlement;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param id what the protocol calls it, or null
  * @param target where it goes, as a section without messages
  * @param sequence given by the client, 0 where it gave none
- * @param flags of its {@link Publish}
+ * @param flags of its {@link Batch}
  * @param receipts of pulled messages that are acked with it
  * @param message in wire form
  * @param transaction if set, {@code message} has the messages of all its sections, and {@code target} is not used
@@ -161,6 +160,6 @@ public record HeldPublish(
         int count = transaction == null
                 ? 1
                 : transaction.sections.stream().mapToInt(Publish.Section::count).sum();
-        return PublishCredit.cost(bytes(), Math.max(1, count));
+        return Batch.cost(bytes(), count);
     }
 }

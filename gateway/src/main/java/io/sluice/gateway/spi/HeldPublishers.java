@@ -1,9 +1,6 @@
 package io.sluice.gateway.spi;
 
-import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +27,10 @@ public interface HeldPublishers {
     public interface Answers {
         void confirmed(HeldPublish publish);
 
-        /** @param retryAfterMs 0 where waiting does not help */
-        void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs);
+        void rejected(HeldPublish publish, Refusal refusal);
 
         /** @param id of the request to open it, or null @param lastSequence highest one that has an outcome */
-        default void opened(Producer producer, @Nullable Object id, long lastSequence) {}
+        default void opened(ProducerName producer, @Nullable Object id, long lastSequence) {}
 
         /** Mandatory messages of a transaction have reached no queue; its confirm follows. */
         default void unrouted(HeldPublish publish, int firstIndex, int count) {}
@@ -43,18 +39,18 @@ public interface HeldPublishers {
         default void full(boolean full) {}
 
         /** A request to open a producer was refused. */
-        default void refused(@Nullable Object id, Failure failure) {}
+        default void refused(@Nullable Object id, Refusal refusal) {}
 
         /** The node closed the producer. */
-        default void closed(Producer producer, ErrorCode code, String message) {}
+        default void closed(ProducerName producer, Refusal why) {}
     }
 
     /**
      * @param name that the client gave it, or empty
      * @param chosen whether the gateway chose this partition for publishes to a plain name
      */
-    record Producer(String group, String name, boolean chosen) {
-        public Producer(String group, String name) {
+    record ProducerName(String group, String name, boolean chosen) {
+        public ProducerName(String group, String name) {
             this(group, name, false);
         }
 
@@ -65,26 +61,23 @@ public interface HeldPublishers {
 
     /** @param producerName empty for none */
     default void publish(QueueAddress queue, String producerName, HeldPublish publish) {
-        publish(new Producer(queue.group(), producerName), publish);
+        publish(new ProducerName(queue.group(), producerName), publish);
     }
 
     /** The same by its producer, for a transaction, which has no queue of its own. */
-    void publish(Producer producer, HeldPublish publish);
+    void publish(ProducerName producer, HeldPublish publish);
 
     /**
      * Opens a producer, again if need be: then the client learns where its sequences stand. Returns what is wrong, or
      * null.
      */
     @Nullable
-    String open(Producer producer, @Nullable Object id);
+    String open(ProducerName producer, @Nullable Object id);
 
     /** Returns what is wrong, or null. */
     @Nullable
-    String close(Producer producer, boolean forget);
+    String close(ProducerName producer, boolean forget);
 
     /** Publishes in batches over these producers, without the {@link Bounds}. @param peer is charged for what waits */
     BatchSender sender(Peer peer, Answers answers);
-
-    /** Takes what the session says about these producers; returns false for a frame that is for the client. */
-    boolean accept(Frame frame);
 }

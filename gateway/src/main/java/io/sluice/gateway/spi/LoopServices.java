@@ -44,9 +44,9 @@ public interface LoopServices {
 
     /**
      * Publishes for a client that has logged in with this credential, over producers that it shares with the loop's
-     * other such clients. Their connection is {@linkplain ClientLink#isInternal internal}.
+     * other such clients. Their connection is internal.
      */
-    BatchSender sharedSender(Credential credential, ClientLink client, HeldPublishers.Answers answers);
+    BatchSender sharedSender(Credential credential, Peer peer, LinkTraits traits, HeldPublishers.Answers answers);
 
     FrameInput input(Wire wire, ClientConnection connection, LinkMeters meters, FrameInput.Framing framing);
 

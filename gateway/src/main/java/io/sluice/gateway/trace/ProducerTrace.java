@@ -1,7 +1,7 @@
 package io.sluice.gateway.trace;
 
+import io.sluice.gateway.spi.Batch;
 import io.sluice.protocol.Routing;
-import io.sluice.protocol.frame.Publish;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.tenantmanager.spi.TraceStep;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ public final class ProducerTrace {
     }
 
     /** @param publish its messages must have been validated */
-    public void published(Publish publish) {
+    public void published(Batch publish) {
         TenantTrace tenant = client.tenant;
         if (tenant != null) {
             tenant.sample(
@@ -45,7 +45,7 @@ public final class ProducerTrace {
         open.add(sequence, step);
     }
 
-    private TraceStep step(Publish publish, int index) {
+    private TraceStep step(Batch publish, int index) {
         int section = 0;
         for (int left = index; left >= publish.sections().get(section).count(); section++) {
             left -= publish.sections().get(section).count();

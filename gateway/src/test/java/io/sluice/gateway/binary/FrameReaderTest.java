@@ -12,6 +12,7 @@ import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
 import io.sluice.gateway.turn.TurnBacklog;
@@ -23,6 +24,7 @@ import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +49,12 @@ final class FrameReaderTest {
         final FakeWire wire = new FakeWire(memory, time::nowNs);
         final List<Integer> numbers = new ArrayList<>();
         final FrameReader reader = new FrameReader(
-                this, new LinkMeters("tcp", n -> {}, n -> {}, n -> {}, n -> {}), wire, backlog.share(memory), null);
+                this,
+                this::accept,
+                new LinkMeters("tcp", n -> {}, n -> {}, n -> {}, n -> {}),
+                wire,
+                backlog.share(memory),
+                null);
         boolean broken;
         boolean overloaded;
         boolean closed;
@@ -67,7 +74,14 @@ final class FrameReaderTest {
         }
 
         @Override
-        public void accept(Frame frame) {
+        public int silenceMs(int heartbeatMs) {
+            return 0;
+        }
+
+        @Override
+        public void run(Consumer<Operations> task) {}
+
+        void accept(Frame frame) {
             assertThat(closed).isFalse();
             numbers.add(((SetPrefetch) frame).prefetchCount());
             served.add(this);

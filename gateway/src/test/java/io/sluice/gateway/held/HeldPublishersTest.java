@@ -2,11 +2,15 @@ package io.sluice.gateway.held;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
 import io.sluice.gateway.turn.TurnTasks;
@@ -15,16 +19,12 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Confirm;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.OpenProducer;
-import io.sluice.protocol.frame.ProducerOpened;
-import io.sluice.protocol.frame.Publish;
-import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Ranges;
+import io.vertx.core.Promise;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Publishes of a client that knows no credit. */
@@ -33,9 +33,11 @@ final class HeldPublishersTest {
     /** Longer than any other test takes. */
     private static final int WAIT_MS = 5_000_000;
 
-    private final List<Publish> sent = new ArrayList<>();
+    private final List<Batch> sent = new ArrayList<>();
     private final List<Integer> retriesMs = new ArrayList<>();
-    private int requestId;
+    private Promise<Producer> opening;
+    private Producer.Listener listener;
+    private long creditLimit;
     private final ManualLoop loop = new ManualLoop();
     private final FakeWire wire = new FakeWire();
     private final HeldPublishers publishers = new HeldProducers(
@@ -54,12 +56,19 @@ final class HeldPublishersTest {
         public void received(int bytes) {}
 
         @Override
-        public void accept(Frame frame) {
-            if (frame instanceof OpenProducer open) {
-                requestId = open.requestId();
-            } else if (frame instanceof Publish publish) {
-                sent.add(publish);
-            }
+        public int silenceMs(int heartbeatMs) {
+            return 0;
+        }
+
+        /** Its session only opens producers. */
+        @Override
+        public void run(Consumer<Operations> task) {
+            task.accept((Operations) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {Operations.class}, (session, method, arguments) -> {
+                        listener = (Producer.Listener) arguments[1];
+                        opening = Promise.promise();
+                        return opening.future();
+                    }));
         }
 
         @Override
@@ -83,14 +92,49 @@ final class HeldPublishersTest {
         }
     }
 
+    private final class Recorder implements Producer {
+        @Override
+        public int handle() {
+            return 1;
+        }
+
+        @Override
+        public long nextSequence() {
+            return 1 + sent.stream().mapToLong(Batch::sequenceCount).sum();
+        }
+
+        @Override
+        public long creditLimit() {
+            return creditLimit;
+        }
+
+        @Override
+        public long room() {
+            return creditLimit - sent.stream().mapToLong(Batch::cost).sum();
+        }
+
+        @Override
+        public boolean rejectsOverRate() {
+            return false;
+        }
+
+        @Override
+        public void append(Batch batch) {
+            sent.add(batch);
+        }
+
+        @Override
+        public void close(boolean forget) {}
+    }
+
     private final class Answers implements HeldPublishers.Answers {
         @Override
         public void confirmed(HeldPublish publish) {}
 
         @Override
-        public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
-            assertThat(code).isEqualTo(ErrorCode.THROTTLED);
-            retriesMs.add(retryAfterMs);
+        public void rejected(HeldPublish publish, Refusal refusal) {
+            assertThat(refusal.code).isEqualTo(ErrorCode.THROTTLED);
+            retriesMs.add(refusal.retryAfterMs);
         }
     }
 
@@ -105,16 +149,22 @@ final class HeldPublishersTest {
         }
     }
 
-    private void open(long creditLimit) {
-        publishers.accept(new ProducerOpened(requestId, 1, 0, creditLimit, false));
+    private void open(long credit) {
+        creditLimit = credit;
+        opening.complete(new Recorder());
+    }
+
+    private void raise(long credit) {
+        creditLimit = credit;
+        listener.creditRaised();
     }
 
     @Test
     void smallMessagesUseCreditToo() {
         publish(100, 1);
-        open(10 * PublishCredit.cost(MessageFormat.FIXED_BYTES + 1, 1));
+        open(10 * Batch.cost(MessageFormat.FIXED_BYTES + 1, 1));
         assertThat(sent).hasSize(10);
-        publishers.accept(new PublishCredit(1, 30 * PublishCredit.cost(MessageFormat.FIXED_BYTES + 1, 1)));
+        raise(30 * Batch.cost(MessageFormat.FIXED_BYTES + 1, 1));
         assertThat(sent).hasSize(30);
     }
 
@@ -123,9 +173,9 @@ final class HeldPublishersTest {
         publish(5, 1_000);
         open(1);
         assertThat(sent).hasSize(1);
-        publishers.accept(new PublishCredit(1, 2_000));
+        raise(2_000);
         assertThat(sent).hasSize(1);
-        publishers.accept(new Confirm(1, Ranges.of(1, 1)));
+        listener.confirmed(Ranges.of(1, 1), 0);
         assertThat(sent).hasSize(2);
     }
 
@@ -205,8 +255,8 @@ final class HeldPublishersTest {
         List.of(to("a", 1), to("a", 1), to("b", 1), to("b", 20_000), to("b", 1), to("b", 1))
                 .forEach(publish -> sender.publish("orders", publish));
         open(1 << 20);
-        assertThat(sent).extracting(Publish::count).containsExactly(2, 1, 1, 2);
-        assertThat(sent).extracting(Publish::firstSequence).containsExactly(1L, 3L, 4L, 5L);
+        assertThat(sent).extracting(Batch::count).containsExactly(2, 1, 1, 2);
+        assertThat(sent).extracting(Batch::firstSequence).containsExactly(1L, 3L, 4L, 5L);
     }
 
     @Test
@@ -221,7 +271,7 @@ final class HeldPublishersTest {
         assertThat(client.memory().received().usedBytes()).isZero();
         assertThat(wire.memory().received().usedBytes()).isGreaterThan(300_000);
         open(1 << 20);
-        assertThat(sent.stream().mapToInt(Publish::count).sum()).isEqualTo(30);
+        assertThat(sent.stream().mapToInt(Batch::count).sum()).isEqualTo(30);
         assertThat(retriesMs).isEmpty();
         assertThat(wire.memory().received().usedBytes()).isZero();
     }
@@ -229,7 +279,7 @@ final class HeldPublishersTest {
     @Test
     void senderWaitsWhileItsProducerCannotBeOpenedYet() {
         publishers.sender(wire, new Answers()).publish("orders", to("a", 1));
-        publishers.accept(new Failure(requestId, ErrorCode.THROTTLED, "too many operations", 500));
+        opening.fail(new Refusal(ErrorCode.THROTTLED, "too many operations", 500));
         loop.pass(500);
         open(1 << 20);
         assertThat(sent).hasSize(1);

@@ -6,16 +6,16 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Frame;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.tenantmanager.api.Credential;
 import java.util.ArrayList;
@@ -82,13 +82,18 @@ class PartitionChoiceTest implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
-    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
-        throw new AssertionError(message);
+    public void rejected(HeldPublish publish, Refusal refusal) {
+        throw refusal;
     }
 
     @Override
-    public void send(Frame frame) {
-        publishers.accept(frame);
+    public LinkTraits traits() {
+        return LinkTraits.of("other");
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        throw refusal;
     }
 
     @Override

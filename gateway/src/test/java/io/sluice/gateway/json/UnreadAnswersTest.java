@@ -2,20 +2,22 @@ package io.sluice.gateway.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeWire;
-import io.sluice.protocol.frame.Received;
+import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -24,15 +26,19 @@ import org.junit.jupiter.api.Test;
 final class UnreadAnswersTest {
     @Test
     void emptyReceivesEndAClientThatIsOverItsShare() {
-        FakeWire wire = new FakeWire();
-        wire.memory().join(1, 1);
+        AdapterRig rig = new AdapterRig();
+        FakeWire wire = new FakeWire(rig.loop.openMemory(), rig.time::nowNs);
+        JsonLink link = new JsonLink(wire, new LinkMeters("ws-json", n -> {}, n -> {}, n -> {}, n -> {}));
+        ClientConnection connection = rig.loop.connect(link);
+        connection.open(Login.of(new Credential.Key("acme", AdapterRig.KEY), 0));
         wire.memory().unsent().add(20 << 20);
-        JsonRequestIds ids = new JsonRequestIds();
-        JsonLink link = new JsonLink(wire, new LinkMeters("ws-json", n -> {}, n -> {}, n -> {}, n -> {}), ids);
+        JsonPulls pulls = new JsonPulls(connection, link);
 
         for (int i = 0; i < 200; i++) {
-            link.send(new Received(ids.remember(i, "jobs"), List.of(), 0));
+            pulls.receive(new JsonFields(JsonObject.of("id", i, "queue", AdapterRig.JOBS)));
         }
+        assertThat(wire.aborted).isFalse();
+        rig.time.pass(5);
 
         assertThat(wire.aborted).isTrue();
     }

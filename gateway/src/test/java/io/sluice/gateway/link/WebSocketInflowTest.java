@@ -13,11 +13,12 @@ import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
-import io.sluice.protocol.frame.Frame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class WebSocketInflowTest {
@@ -58,7 +59,12 @@ final class WebSocketInflowTest {
         public void received(int bytes) {}
 
         @Override
-        public void accept(Frame frame) {}
+        public int silenceMs(int heartbeatMs) {
+            return 0;
+        }
+
+        @Override
+        public void run(Consumer<Operations> task) {}
 
         @Override
         public void broken(String problem) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.api.FailedLogins;
 import io.sluice.gateway.session.Harness.Client;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.testkit.FakeGate;
 import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.TestClient;
@@ -132,7 +133,7 @@ final class ConnectionTest {
         Client client = harness.client();
         for (int i = 0; i < 10 && client.link.frames().isEmpty(); i++) {
             client.connection.received(8000);
-            client.connection.accept(new Heartbeat());
+            client.link.accept(client.connection, new Heartbeat());
         }
         assertThat(failure(client).message()).contains("32768 bytes");
     }
@@ -198,7 +199,9 @@ final class ConnectionTest {
     @Test
     void anIsolatedNodeAsksClientsToTryOthersServesThoseThatStayAndTakesNoNewOnes() {
         Client acme = harness.connected("acme");
-        harness.loop.diversion().begin(new GoAway(ErrorCode.UNAVAILABLE, "cut off", List.of("127.0.0.2:7610")), false);
+        harness.loop
+                .diversion()
+                .begin(new Dismissal(ErrorCode.UNAVAILABLE, "cut off", List.of("127.0.0.2:7610")), false);
         harness.time.pass(1000);
         assertThat(acme.link.last(GoAway.class).endpoints()).containsExactly("127.0.0.2:7610");
         assertThat(acme.link.closed()).isFalse();
@@ -250,7 +253,7 @@ final class ConnectionTest {
     }
 
     private void turnAway(String reason, boolean othersServe) {
-        harness.loop.diversion().begin(new GoAway(ErrorCode.UNAVAILABLE, reason, List.of()), othersServe);
+        harness.loop.diversion().begin(new Dismissal(ErrorCode.UNAVAILABLE, reason, List.of()), othersServe);
     }
 
     @Test

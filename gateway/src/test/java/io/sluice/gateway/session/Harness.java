@@ -145,7 +145,7 @@ final class Harness {
         Client send(Frame... frames) {
             for (Frame frame : frames) {
                 connection.received(1);
-                connection.accept(frame);
+                link.accept(connection, frame);
             }
             time.run();
             return this;

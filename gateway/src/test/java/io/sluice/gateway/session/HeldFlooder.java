@@ -6,15 +6,17 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
-import io.sluice.gateway.testkit.TestClient;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Frame;
+import io.sluice.tenantmanager.api.Credential;
 
 /** A client that knows no publish credit, as one that speaks JSON, and publishes whenever its socket is read. */
 final class HeldFlooder implements ClientLink, HeldPublishers.Answers {
@@ -38,7 +40,7 @@ final class HeldFlooder implements ClientLink, HeldPublishers.Answers {
         wire = new FakeWire(loop.openMemory(), time::nowNs);
         connection = loop.connect(this);
         publishers = loop.publishers(connection, wire, this, HELD);
-        connection.accept(TestClient.connect("acme"));
+        connection.open(Login.of(new Credential.Key("acme", "key-of-acme"), connection.silenceMs(0)));
     }
 
     /** @param batches as AMQP and MQTT do */
@@ -66,8 +68,13 @@ final class HeldFlooder implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
-    public void send(Frame frame) {
-        publishers.accept(frame);
+    public LinkTraits traits() {
+        return LinkTraits.of("other");
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        throw refusal;
     }
 
     @Override
@@ -76,8 +83,8 @@ final class HeldFlooder implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
-    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
-        assertThat(code).isEqualTo(ErrorCode.THROTTLED);
+    public void rejected(HeldPublish publish, Refusal refusal) {
+        assertThat(refusal.code).isEqualTo(ErrorCode.THROTTLED);
     }
 
     @Override

@@ -147,7 +147,7 @@ final class HostileInputTest {
             for (int j = random.nextInt(6); j >= 0; j--) {
                 bytes.setByte(random.nextInt(bytes.writerIndex()), random.nextInt(256));
             }
-            var bad = decoder.decode(bytes, client.connection::accept);
+            var bad = decoder.decode(bytes, frame -> client.link.accept(client.connection, frame));
             if (bad != null) {
                 client.connection.broken(bad.message());
                 assertThat(client.link.all(Failure.class)).isNotEmpty();

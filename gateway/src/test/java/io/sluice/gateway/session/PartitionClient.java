@@ -56,7 +56,7 @@ final class PartitionClient {
 
     PartitionClient send(Frame frame) {
         connection.received(1);
-        connection.accept(frame);
+        link.accept(connection, frame);
         rig.time.run();
         return this;
     }

@@ -64,13 +64,13 @@ final class PublishRateTest {
         final void connect(Loop on) {
             memory = on.openMemory();
             connection = Objects.requireNonNull(on.connect(this));
-            connection.accept(TestClient.connect("acme"));
+            accept(connection, TestClient.connect("acme"));
             open();
         }
 
         void open() {
             handle = 0;
-            connection.accept(new OpenProducer(1, false, "orders", ""));
+            accept(connection, new OpenProducer(1, false, "orders", ""));
         }
 
         void leave() {
@@ -78,7 +78,7 @@ final class PublishRateTest {
         }
 
         void closeProducer() {
-            connection.accept(new CloseProducer(handle, true));
+            accept(connection, new CloseProducer(handle, true));
         }
 
         void step() {
@@ -96,7 +96,7 @@ final class PublishRateTest {
             Publish publish = TestClient.publish(handle, sequence + 1, "created", bodies);
             sequence += count;
             used += PublishCredit.cost(publish.messages().remaining(), count);
-            connection.accept(publish);
+            accept(connection, publish);
         }
 
         @Override

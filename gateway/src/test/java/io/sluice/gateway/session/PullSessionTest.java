@@ -195,7 +195,7 @@ class PullSessionTest {
         List<Client> clients =
                 Stream.generate(() -> harness.connected("acme")).limit(1_400).toList();
 
-        clients.forEach(each -> each.connection.accept(longest));
+        clients.forEach(each -> each.link.accept(each.connection, longest));
         harness.time.run();
 
         assertThat(harness.shards.count(CommandType.RECEIVE)).isEqualTo(2);
@@ -289,7 +289,7 @@ class PullSessionTest {
         harness.time.run();
 
         harness.shards.announce(new ShardEvent.LeaderChanged(0));
-        harness.time.execute(() -> client.connection.accept(receive(3, 1, 0)));
+        harness.time.execute(() -> client.link.accept(client.connection, receive(3, 1, 0)));
         harness.shards.release();
         harness.time.run();
         assertThat(client.link.all(Received.class).stream()

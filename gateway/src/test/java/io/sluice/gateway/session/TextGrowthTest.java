@@ -42,7 +42,7 @@ final class TextGrowthTest {
 
     @Test
     void deliveriesWaitInOrderForTheMemoryOfTheirEscapes() {
-        connection.accept(new Subscribe(1, 10, 0, AdapterRig.JOBS));
+        link.accept(connection, new Subscribe(1, 10, 0, AdapterRig.JOBS));
         rig.time.pass(100);
         assertThat(link.all(Deliver.class)).isEmpty();
 
@@ -53,12 +53,12 @@ final class TextGrowthTest {
 
     @Test
     void aReceiveIsThrottledAndItsMessagesReturn() {
-        connection.accept(new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        link.accept(connection, new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
         rig.time.pass(2_100);
         assertThat(link.last(Failure.class).code()).isEqualTo(ErrorCode.THROTTLED);
 
         relieve.run();
-        connection.accept(new Receive(2, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        link.accept(connection, new Receive(2, 10, 0, 0, 30_000, AdapterRig.JOBS));
         rig.time.pass(100);
         assertThat(link.last(Received.class).items()).hasSize(2);
         assertThat(link.memory.unsent().usedBytes()).isZero();
@@ -66,13 +66,13 @@ final class TextGrowthTest {
 
     @Test
     void aCancelledReceiveThatWaitsForMemoryReturnsItsMessages() {
-        connection.accept(new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        link.accept(connection, new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
         rig.time.pass(100);
-        connection.accept(new CancelReceive(1));
+        link.accept(connection, new CancelReceive(1));
         relieve.run();
         assertThat(link.last(Received.class).items()).isEmpty();
 
-        connection.accept(new Receive(2, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        link.accept(connection, new Receive(2, 10, 0, 0, 30_000, AdapterRig.JOBS));
         rig.time.pass(3_000);
         assertThat(link.last(Received.class).items()).hasSize(2);
         assertThat(link.all(Failure.class)).isEmpty();
@@ -84,7 +84,7 @@ final class TextGrowthTest {
         FakeWire busy = new FakeWire(rig.loop.openMemory(), rig.time::nowNs);
         busy.memory().join(link.memory.tenantId(), 1);
         Reservation lent = Objects.requireNonNull(Reservation.forOutput(busy, 100 << 20, null));
-        connection.accept(new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        link.accept(connection, new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
         rig.time.pass(1_000);
         assertThat(link.all(Received.class)).isEmpty();
 

@@ -11,6 +11,7 @@ import io.sluice.gateway.session.Loop;
 import io.sluice.gateway.session.NodeServices;
 import io.sluice.gateway.session.ResumeTokens;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopProtocol;
@@ -21,7 +22,6 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Confirm;
-import io.sluice.protocol.frame.GoAway;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.ProducerOpened;
@@ -122,7 +122,7 @@ public final class AdapterRig {
     public String awaitReplies(FakeLink asker) {
         ClientConnection connection = loop.connect(asker);
         connection.open(Login.of(new Credential.Key("acme", KEY), 0));
-        connection.accept(new OpenReplies(1));
+        asker.accept(connection, new OpenReplies(1));
         settle();
         return asker.last(RepliesOpened.class).address();
     }
@@ -133,10 +133,10 @@ public final class AdapterRig {
         FakeLink link = new FakeLink("10.0.0.3");
         ClientConnection producer = loop.connect(link);
         producer.open(Login.of(new Credential.Key("acme", KEY), 0));
-        producer.accept(new OpenProducer(1, false, queue.group(), ""));
+        link.accept(producer, new OpenProducer(1, false, queue.group(), ""));
         settle();
         List<Publish.Section> sections = List.of(new Publish.Section(queue.queue(), 1, message.remaining()));
-        producer.accept(new Publish(link.last(ProducerOpened.class).handle(), 0, 1, sections, message));
+        link.accept(producer, new Publish(link.last(ProducerOpened.class).handle(), 0, 1, sections, message));
         settle();
         link.last(Confirm.class);
         producer.closed();
@@ -169,7 +169,7 @@ public final class AdapterRig {
 
     /** The node begins to shut down. */
     public void drain() {
-        loop.drain(new GoAway(ErrorCode.UNAVAILABLE, "the node stops", List.of()));
+        loop.drain(new Dismissal(ErrorCode.UNAVAILABLE, "the node stops", List.of()));
         settle();
     }
 

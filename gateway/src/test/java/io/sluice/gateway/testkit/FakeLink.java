@@ -2,22 +2,22 @@ package io.sluice.gateway.testkit;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
-import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.Inflow;
-import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameDecoder;
 import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.FrameType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** A client's side of a connection that keeps what it is sent, in the form that went over the wire. */
-public final class FakeLink implements ClientLink, Peer {
+public final class FakeLink implements OpenLink {
     private final String host;
     private final List<Frame> frames = new ArrayList<>();
     public boolean readable = true;
@@ -31,16 +31,6 @@ public final class FakeLink implements ClientLink, Peer {
 
     public FakeLink(String host) {
         this.host = host;
-    }
-
-    @Override
-    public Peer peer() {
-        return this;
-    }
-
-    @Override
-    public Inflow inflow() {
-        return new ChargedInflow(memory, on -> {}, System::nanoTime, 0);
     }
 
     @Override
@@ -64,13 +54,12 @@ public final class FakeLink implements ClientLink, Peer {
     }
 
     @Override
-    public boolean escapesMessages() {
-        return escapes;
-    }
-
-    @Override
-    public boolean resumable() {
-        return resumable;
+    public LinkTraits traits() {
+        return LinkTraits.of(
+                "other",
+                Stream.of(resumable ? Trait.RESUMABLE : null, escapes ? Trait.ESCAPES_MESSAGES : null)
+                        .filter(Objects::nonNull)
+                        .toArray(Trait[]::new));
     }
 
     @Override

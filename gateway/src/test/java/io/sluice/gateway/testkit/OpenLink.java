@@ -1,12 +1,16 @@
 package io.sluice.gateway.testkit;
 
+import io.sluice.gateway.binary.FrameLink;
+import io.sluice.gateway.binary.FrameRequests;
 import io.sluice.gateway.link.ChargedInflow;
-import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Inflow;
+import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.protocol.frame.Frame;
 
 /** A link to a client that may log in, is read, and takes what it is sent. */
-public interface OpenLink extends ClientLink, Peer {
+public interface OpenLink extends FrameLink, Peer {
     @Override
     default Peer peer() {
         return this;
@@ -33,8 +37,13 @@ public interface OpenLink extends ClientLink, Peer {
     }
 
     @Override
-    default boolean resumable() {
-        return true;
+    default LinkTraits traits() {
+        return LinkTraits.of("other", LinkTraits.Trait.RESUMABLE);
+    }
+
+    /** The client sends a frame. */
+    default void accept(ClientConnection connection, Frame frame) {
+        new FrameRequests(connection, this).accept(frame);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.bucket4j.TimeMeter;
 import io.sluice.config.SluiceConfig.TracingSettings;
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.SpanSink;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
@@ -76,8 +77,7 @@ class MessageTracerTest implements TimeMeter {
         for (int i = 1; i <= 10_000; i++) {
             nowNs += 10_000_000;
             ByteBuffer bytes = MessageWriter.toBuffer(traced(i));
-            producer.published(
-                    new Publish(1, 0, i, List.of(new Publish.Section("orders", 1, bytes.remaining())), bytes));
+            producer.published(new Batch(0, i, List.of(new Publish.Section("orders", 1, bytes.remaining())), bytes));
             producer.confirmed(new ShardEvent.Confirmed(1, i, i));
             deliver(consumer, traced(i));
             consumer.settled(SettleCommand.Outcome.ACK, tag, tag);

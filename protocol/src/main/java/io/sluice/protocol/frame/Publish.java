@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param receipts of messages that are done with this, at most {@link SettleReceipts#MAX_RECEIPTS}
  * @param messages the messages of all sections, in order
  * @param settlements of pushed deliveries, only with {@link #TRANSACTION}; on the wire they follow the receipts
- * @param stamp makes it one atomic batch for one stream. It is not on the wire: only a node's adapters set it
+ * @param stamp makes it one atomic batch for one stream. It is not on the wire, so no node sees it
  */
 public record Publish(
         int handle,

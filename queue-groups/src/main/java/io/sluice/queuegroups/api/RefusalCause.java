@@ -1,19 +1,33 @@
 package io.sluice.queuegroups.api;
 
+import io.sluice.config.HeapUse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 /**
  * The causes of a shard's refusal that a gateway tells apart within one error code.
  *
  * <p>The released formats carry only a code and a text between nodes. So these texts are part of the format and never
- * change, and {@link #of} is the one place that decodes them.
+ * change. Only the events that carry them decode them, and all other code asks for their {@code cause()}.
  */
 public enum RefusalCause {
     NO_QUEUE("the queue does not exist"),
     TOO_NEW(ShardCommand.TOO_NEW),
     /** The shard took only the start of a PUBLISH. */
     SEND_THE_REST("selectors took all steps of this command; send the rest"),
+    /** The heap account refused. Each {@link HeapUse} has its own text. */
+    NO_HEAP(""),
     OTHER("");
 
     private static final String OF_SECTION = "the queue of section ";
+
+    private static final Map<String, RefusalCause> BY_TEXT = new HashMap<>();
+
+    static {
+        List.of(NO_QUEUE, TOO_NEW, SEND_THE_REST).forEach(cause -> BY_TEXT.put(cause.text, cause));
+        List.of(HeapUse.values()).forEach(use -> BY_TEXT.put(use.refusal(), NO_HEAP));
+    }
 
     private final String text;
 
@@ -30,12 +44,7 @@ public enum RefusalCause {
         return OF_SECTION + number + " does not exist";
     }
 
-    public static RefusalCause of(String text) {
-        for (RefusalCause cause : values()) {
-            if (cause.text.equals(text)) {
-                return cause;
-            }
-        }
-        return text.startsWith(OF_SECTION) ? NO_QUEUE : OTHER;
+    static RefusalCause of(String text) {
+        return BY_TEXT.getOrDefault(text, text.startsWith(OF_SECTION) ? NO_QUEUE : OTHER);
     }
 }

@@ -47,7 +47,11 @@ public sealed interface ShardEvent extends Effect {
      * sequences are used up.
      */
     record Rejected(long sender, long firstSequence, long lastSequence, ErrorCode code, String message)
-            implements ShardEvent {}
+            implements ShardEvent {
+        public RefusalCause cause() {
+            return RefusalCause.of(message);
+        }
+    }
 
     /** The consumer exists; deliveries of this epoch follow. @param bounds of what the queue keeps */
     record Subscribed(long sender, int epoch, boolean ordersByKey, QueueBounds bounds) implements ShardEvent {
@@ -208,7 +212,11 @@ public sealed interface ShardEvent extends Effect {
      * A command other than PUBLISH was refused, or any command could not be logged ({@code UNAVAILABLE}). The outcome
      * of a PUBLISH is then unknown: it must be sent again under the same sequence.
      */
-    record Failed(long sender, CommandType type, ErrorCode code, String message) implements ShardEvent {}
+    record Failed(long sender, CommandType type, ErrorCode code, String message) implements ShardEvent {
+        public RefusalCause cause() {
+            return RefusalCause.of(message);
+        }
+    }
 
     /**
      * A memory shard was replaced, and knows no producer or consumer of before. Never on the wire; {@code sender} is 0.

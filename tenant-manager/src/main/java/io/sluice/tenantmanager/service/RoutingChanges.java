@@ -58,7 +58,7 @@ public final class RoutingChanges {
                                     ChangeRoutingCommand.of(change, onlyRepeats).forGroup(tenant.id(), group.id())));
                     String denial = deniedAnew(requester, group.name(), change);
                     return sender.sendUnless(denial)
-                            .map(answer -> denial != null && denial.equals(answer.message())
+                            .map(answer -> denial != null && answer.refusal() == ErrorCode.FORBIDDEN
                                     ? Made.of(new Refused(Reason.FORBIDDEN, "", denial))
                                     : made(answer))
                             .otherwise(failure -> Made.of(requester.unanswered(group, failure)));

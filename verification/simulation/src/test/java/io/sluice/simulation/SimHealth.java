@@ -1,12 +1,12 @@
 package io.sluice.simulation;
 
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.log.api.health.Ailment;
 import io.sluice.log.api.health.HealthRule;
 import io.sluice.log.api.health.Judgement;
 import io.sluice.log.api.health.Observation;
 import io.sluice.log.api.health.Vitals;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.GoAway;
 import java.util.List;
 import java.util.Locale;
 
@@ -110,7 +110,7 @@ final class SimHealth {
             node.loop().diversion().end();
         } else {
             cluster.world.note(node.id + " sends its clients away: " + reason);
-            GoAway away = new GoAway(ErrorCode.UNAVAILABLE, reason.text(), List.of());
+            Dismissal away = new Dismissal(ErrorCode.UNAVAILABLE, reason.text(), List.of());
             node.loop().diversion().begin(away, reason != Ailment.NO_LEADER);
         }
     }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.session.Loop;
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.testkit.OpenLink;
@@ -14,6 +15,8 @@ import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.Publish;
 import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -73,7 +76,7 @@ final class Socket {
         toNode(() -> {
             if (connection != null && !closedByNode) {
                 connection.received(bytes.readableBytes());
-                new FrameDecoder(FrameType.Sender.CLIENT, 1 << 24).decode(bytes, connection::accept);
+                new FrameDecoder(FrameType.Sender.CLIENT, 1 << 24).decode(bytes, each -> link.accept(connection, each));
             }
         });
     }
@@ -82,7 +85,15 @@ final class Socket {
     private void append(Publish batch) {
         toNode(() -> {
             if (connection != null && !closedByNode) {
-                connection.accept(batch);
+                connection.run(session -> Optional.ofNullable(session.producer(batch.handle(), "PUBLISH"))
+                        .ifPresent(producer -> producer.append(new Batch(
+                                batch.flags(),
+                                batch.firstSequence(),
+                                batch.sections(),
+                                List.of(),
+                                batch.messages(),
+                                List.of(),
+                                batch.stamp()))));
             }
         });
     }

@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp.wire;
 
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
@@ -51,7 +51,7 @@ public final class AmqpFault extends RuntimeException {
         if (cause instanceof AmqpFault fault) {
             return fault;
         }
-        if (cause instanceof GatewayRefusal refusal) {
+        if (cause instanceof Refusal refusal) {
             return of(refusal.code, refusal.reason);
         }
         LOG.error("a frame of an AMQP 1.0 client could not be served", cause);

@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.produce;
 
-import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewaykafka.wire.KafkaError;
 
 /** Why a batch has no offset. */
@@ -19,7 +19,7 @@ record BatchRefusal(KafkaError error, String message) {
         return new BatchRefusal(KafkaError.NOT_ENOUGH_REPLICAS, "not stored, send it again: " + cause);
     }
 
-    static BatchRefusal of(GatewayRefusal refusal) {
+    static BatchRefusal of(Refusal refusal) {
         KafkaError error = switch (refusal.code) {
             case CONFLICT -> KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER;
             case ALREADY_EXISTS -> KafkaError.INVALID_PRODUCER_EPOCH;

@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.produce;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterAppender;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
@@ -247,7 +247,7 @@ final class ProduceLane {
         }
 
         @Override
-        public void refused(GatewayRefusal refusal) {
+        public void refused(Refusal refusal) {
             owner.underWay(-batch.bytes());
             ErrorCode code = refusal.code;
             batch.inDoubt |= code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL;

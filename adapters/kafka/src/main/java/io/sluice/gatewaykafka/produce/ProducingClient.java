@@ -3,8 +3,8 @@ package io.sluice.gatewaykafka.produce;
 import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterAppender;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.records.RecordDecoder;
 import io.sluice.gatewaykafka.topics.TopicConfigs;
@@ -124,7 +124,7 @@ final class ProducingClient implements AdapterAppender.Listener {
             String refusal =
                     lanes.size() < ASSURED_LANES && KafkaNames.isTopic(key.topic()) ? null : heap.refusal(bytesOf(key));
             if (refusal != null) {
-                throw new GatewayRefusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0);
+                throw new Refusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0);
             }
             if (lanes.isEmpty()) {
                 after(IDLE_WATCH_MS, this::forgetIdleLanes);
@@ -298,7 +298,7 @@ final class ProducingClient implements AdapterAppender.Listener {
     }
 
     @Override
-    public void notOpened(String group, GatewayRefusal refusal) {
+    public void notOpened(String group, Refusal refusal) {
         busy.forEach(lane -> lane.notOpened(group, refusal.reason));
     }
 

@@ -109,15 +109,17 @@ final class FetchRig {
     void publish(int partition, int count, ByteBuffer messages) {
         FakeLink link = new FakeLink("10.0.0.1");
         ClientConnection producer = node.loop.connect(link);
-        producer.accept(TestClient.connect("acme"));
-        producer.accept(new OpenProducer(1, false, "kafka~" + partition, ""));
+        link.accept(producer, TestClient.connect("acme"));
+        link.accept(producer, new OpenProducer(1, false, "kafka~" + partition, ""));
         node.time.pass(1);
-        producer.accept(new Publish(
-                link.last(ProducerOpened.class).handle(),
-                0,
-                1,
-                List.of(new Publish.Section("t", count, messages.remaining())),
-                messages));
+        link.accept(
+                producer,
+                new Publish(
+                        link.last(ProducerOpened.class).handle(),
+                        0,
+                        1,
+                        List.of(new Publish.Section("t", count, messages.remaining())),
+                        messages));
         node.time.pass(4);
         assertThat(link.all(Confirm.class)).isNotEmpty();
         lastPublishIndex = node.reads.machine().appliedIndex();

@@ -6,6 +6,7 @@ import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gatewaykafka.KafkaRig;
@@ -19,7 +20,6 @@ import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.Claimed;
 import io.sluice.protocol.frame.Features;
@@ -150,14 +150,16 @@ class CoordinatorFaultsTest {
         claim(
                         new Credential.Vouched(AdapterRig.ACME, "acme", ConsumerGroupEntries.KEY_NAME, List.of()),
                         new FakeLink("127.0.0.1"))
-                .accept(ChangePresence.set(2, "kafka", Map.of(offset.name(), offset.value())));
+                .ask(session ->
+                        session.changePresence("kafka", PresenceChange.set(Map.of(offset.name(), offset.value()))));
         rig.node.time.pass(5);
     }
 
     private ClientConnection claim(Credential credential, FakeLink link) {
         ClientConnection connection = rig.node.loop.connect(link);
         connection.open(new Login(credential, "", 0, Features.PRESENCES, new byte[0]));
-        connection.accept(new Claim(1, "kafka", ConsumerGroupEntries.clientId("g"), ClaimMode.RESUME, 1_000, null));
+        link.accept(
+                connection, new Claim(1, "kafka", ConsumerGroupEntries.clientId("g"), ClaimMode.RESUME, 1_000, null));
         rig.node.time.pass(5);
         return connection;
     }

@@ -1,20 +1,15 @@
 package io.sluice.gateway.spi.session;
 
+import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
-import io.sluice.protocol.frame.Confirm;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.OpenProducer;
-import io.sluice.protocol.frame.ProducerClosed;
-import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
-import io.sluice.protocol.frame.PublishCredit;
-import io.sluice.protocol.frame.Reject;
-import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
+import io.sluice.protocol.frame.Ranges;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends the batches of one client to streams, and tells their offsets. It has a producer for each queue group, and
@@ -34,11 +30,6 @@ public final class AdapterAppender {
     private final Listener listener;
     private final Runnable turn;
     private final Map<String, GroupProducer> byGroup = new HashMap<>(2);
-    private final Int2ObjectOpenHashMap<GroupProducer> opening = new Int2ObjectOpenHashMap<>(2);
-    private final Int2ObjectOpenHashMap<GroupProducer> byHandle = new Int2ObjectOpenHashMap<>(2);
-
-    /** Negative, so that {@link GatewayRequests} may have all other ids. */
-    private int lastRequestId;
 
     /** Hears when batches that were not ready may go. It may append only during {@link #rateAllows}. */
     public interface Listener {
@@ -49,7 +40,7 @@ public final class AdapterAppender {
         void creditChanged();
 
         /** No producer could be opened. The next {@link AdapterAppender#isReady} tries again. */
-        void notOpened(String group, GatewayRefusal refusal);
+        void notOpened(String group, Refusal refusal);
     }
 
     /** Told once, perhaps before the append returns. It must not append. */
@@ -60,19 +51,17 @@ public final class AdapterAppender {
          * {@code CONFLICT}: another sequence is due. {@code ALREADY_EXISTS}: the epoch is outdated. After
          * {@code UNAVAILABLE} and {@code INTERNAL} the batch may be stored, and a repeat with its stamp will tell.
          */
-        void refused(GatewayRefusal refusal);
+        void refused(Refusal refusal);
     }
 
-    private static final class GroupProducer {
+    private final class GroupProducer implements Producer.Listener {
         final String group;
 
         /** By their first sequences. */
         final TreeMap<Long, Appended> unanswered = new TreeMap<>();
 
-        int handle;
-        long nextSequence;
-        long sentCost;
-        long creditLimit;
+        @Nullable
+        Producer open;
 
         GroupProducer(String group) {
             this.group = group;
@@ -82,6 +71,33 @@ public final class AdapterAppender {
             for (Long at = unanswered.ceilingKey(first); at != null && at <= last; at = unanswered.higherKey(at)) {
                 outcome.accept(unanswered.remove(at));
             }
+        }
+
+        @Override
+        public void creditRaised() {
+            listener.creditChanged();
+        }
+
+        @Override
+        public void confirmed(Ranges sequences, long firstOffset) {
+            Consumer<Appended> outcome = firstOffset != 0
+                    ? each -> each.stored(firstOffset)
+                    : each -> each.refused(Refusal.of(ErrorCode.INTERNAL, "its offset is no longer recorded"));
+            for (int i = 0; i < sequences.count(); i++) {
+                answer(sequences.first(i), sequences.last(i), outcome);
+            }
+        }
+
+        @Override
+        public void rejected(long first, long last, Refusal refusal) {
+            answer(first, last, each -> each.refused(refusal));
+        }
+
+        @Override
+        public void closed(Refusal why) {
+            byGroup.remove(group);
+            rejected(0, Long.MAX_VALUE, Refusal.of(ErrorCode.UNAVAILABLE, why.reason));
+            listener.creditChanged();
         }
     }
 
@@ -99,7 +115,7 @@ public final class AdapterAppender {
         }
         GroupProducer producer = byGroup.get(partition.group());
         producer = producer == null ? open(partition.group()) : producer;
-        return producer.sentCost < producer.creditLimit && !pace.holdsBatch(partition, turn);
+        return producer.open != null && producer.open.room() > 0 && !pace.holdsBatch(partition, turn);
     }
 
     /** For how long a rate would hold a batch back. */
@@ -111,77 +127,27 @@ public final class AdapterAppender {
     private GroupProducer open(String group) {
         GroupProducer producer = new GroupProducer(group);
         byGroup.put(group, producer);
-        lastRequestId = lastRequestId == Integer.MIN_VALUE ? -1 : lastRequestId - 1;
-        opening.put(lastRequestId, producer);
         // A producer that rejects reserves no tokens for its credit. Batches wait for the rates in isReady.
-        core.openInternal(new OpenProducer(lastRequestId, true, group, ""));
+        Producer.Wish wish = new Producer.Wish(group, "", true, true);
+        core.ask(session -> session.openProducer(wish, producer)).onComplete(outcome -> {
+            if (outcome.cause() instanceof Refusal refusal) {
+                byGroup.remove(group);
+                listener.notOpened(group, refusal);
+            } else {
+                producer.open = outcome.result();
+                listener.creditChanged();
+            }
+        });
         return producer;
     }
 
     /** Only right after {@link #isReady}. @param messages in wire form, which must not change any more */
     public void append(QueueAddress partition, Stamp stamp, int count, ByteBuffer messages, Appended outcome) {
         GroupProducer producer = Objects.requireNonNull(byGroup.get(partition.group()));
-        Publish publish = new Publish(
-                producer.handle,
-                Publish.ATOMIC,
-                producer.nextSequence,
-                List.of(new Publish.Section(partition.queue(), count, messages.remaining())),
-                List.of(),
-                messages.duplicate(),
-                List.of(),
-                stamp);
-        producer.unanswered.put(producer.nextSequence, outcome);
-        producer.nextSequence += count;
-        producer.sentCost += publish.cost();
-        core.accept(publish);
-    }
-
-    /** Returns false for a frame that is not about its producers. */
-    boolean accept(Frame frame) {
-        if (frame instanceof Confirm confirm && byHandle.containsKey(confirm.handle())) {
-            confirmed(byHandle.get(confirm.handle()), confirm);
-        } else if (frame instanceof Reject reject && byHandle.containsKey(reject.handle())) {
-            GatewayRefusal refusal = new GatewayRefusal(reject.code(), reject.message(), reject.retryAfterMs());
-            byHandle.get(reject.handle())
-                    .answer(reject.firstSequence(), reject.lastSequence(), each -> each.refused(refusal));
-        } else if (frame instanceof PublishCredit credit && byHandle.containsKey(credit.handle())) {
-            byHandle.get(credit.handle()).creditLimit = credit.creditLimit();
-            listener.creditChanged();
-        } else if (frame instanceof ProducerOpened opened && opening.containsKey(opened.requestId())) {
-            opened(opening.remove(opened.requestId()), opened);
-        } else if (frame instanceof ProducerClosed closed && byHandle.containsKey(closed.handle())) {
-            closed(byHandle.remove(closed.handle()), closed.message());
-        } else if (frame instanceof Failure failure && opening.containsKey(failure.requestId())) {
-            String group = opening.remove(failure.requestId()).group;
-            byGroup.remove(group);
-            listener.notOpened(group, new GatewayRefusal(failure.code(), failure.message(), failure.retryAfterMs()));
-        } else {
-            return false;
-        }
-        return true;
-    }
-
-    private static void confirmed(GroupProducer producer, Confirm confirm) {
-        Consumer<Appended> outcome = confirm.firstOffset() != 0
-                ? each -> each.stored(confirm.firstOffset())
-                : each -> each.refused(new GatewayRefusal(ErrorCode.INTERNAL, "its offset is no longer recorded", 0));
-        for (int i = 0; i < confirm.sequences().count(); i++) {
-            producer.answer(confirm.sequences().first(i), confirm.sequences().last(i), outcome);
-        }
-    }
-
-    private void opened(GroupProducer producer, ProducerOpened opened) {
-        producer.handle = opened.handle();
-        producer.nextSequence = opened.lastSequence() + 1;
-        producer.creditLimit = opened.creditLimit();
-        byHandle.put(producer.handle, producer);
-        listener.creditChanged();
-    }
-
-    private void closed(GroupProducer producer, String reason) {
-        byGroup.remove(producer.group);
-        GatewayRefusal unknown = new GatewayRefusal(ErrorCode.UNAVAILABLE, reason, 0);
-        producer.answer(0, Long.MAX_VALUE, each -> each.refused(unknown));
-        listener.creditChanged();
+        Producer open = Objects.requireNonNull(producer.open);
+        List<Publish.Section> section = List.of(new Publish.Section(partition.queue(), count, messages.remaining()));
+        long sequence = open.nextSequence();
+        producer.unanswered.put(sequence, outcome);
+        open.append(new Batch(Publish.ATOMIC, sequence, section, List.of(), messages.duplicate(), List.of(), stamp));
     }
 }

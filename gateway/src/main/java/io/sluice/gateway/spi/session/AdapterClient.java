@@ -1,15 +1,16 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.Peer;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.Replied;
-import org.jspecify.annotations.Nullable;
+import java.nio.ByteBuffer;
 
 /** An adapter's side of an {@link AdapterSession}. It hears nothing once that has ended. */
-public interface AdapterClient extends ClientLink {
-    AdapterSession gateway();
+public interface AdapterClient {
+    Peer peer();
+
+    LinkTraits traits();
 
     default void loggedIn() {}
 
@@ -24,22 +25,14 @@ public interface AdapterClient extends ClientLink {
     /** Too many publishes wait for credit, or there is room again. It must not publish during this call. */
     default void publisherFull(boolean full) {}
 
-    default void replied(Replied reply) {}
+    default void replied(long number, ByteBuffer message) {}
 
     default void heartbeatDue() {}
 
-    @Override
-    default void send(Frame frame) {
-        gateway().accept(frame);
-    }
+    /** This and the next two are those of {@link ClientLink}, and are also told after the end. */
+    void close();
 
-    @Override
-    default void replyEnded(int requestId, @Nullable Failure failure) {
-        gateway().requests.replyEnded(requestId, failure);
-    }
+    default void aborting() {}
 
-    @Override
-    default boolean closesOnGoAway() {
-        return true;
-    }
+    void abort();
 }

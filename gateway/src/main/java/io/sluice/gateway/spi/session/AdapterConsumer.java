@@ -1,44 +1,39 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.ConsumerControl;
-import io.sluice.protocol.frame.Ack;
-import io.sluice.protocol.frame.ConsumerClosed;
-import io.sluice.protocol.frame.Deliver;
-import io.sluice.protocol.frame.Frame;
+import io.sluice.gateway.spi.ConsumerListener;
+import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Ranges;
-import io.sluice.protocol.frame.SetPrefetch;
-import io.sluice.protocol.frame.Settled;
-import io.sluice.protocol.frame.Subscribed;
-import io.sluice.protocol.frame.Unsubscribe;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One consumer of the gateway. Once it is closing, settlements of its messages are ignored. */
 public final class AdapterConsumer {
-    public final Subscribed granted;
+    public final Operations.Grant granted;
 
     private final AdapterSession session;
     private final int handle;
     private final UnackedBytes unackedBytes;
-    private Consumer<Deliver> delivered = run -> {};
-    private Consumer<ConsumerClosed> ended = end -> {};
-    private @Nullable Promise<ConsumerClosed> closed;
+    Consumer<ConsumerListener.Run> delivered = run -> {};
+    private Consumer<Refusal> ended = end -> {};
+    private @Nullable Promise<Refusal> closed;
     private @Nullable Promise<Void> applied;
     private long writtenTag;
-    private long sentFrames;
-    private long awaitedFrame;
-    private int prefetchRequestId;
+    private long settleCount;
+    private long awaitedCount;
+    private int prefetchChanges;
     /** Adjacent acks that wait for the end of the turn; 0 for none. */
     private long firstAck;
 
     private long lastAck;
 
-    AdapterConsumer(AdapterSession session, Subscribed granted) {
+    AdapterConsumer(AdapterSession session, Operations.Grant granted) {
         this.session = session;
         this.granted = granted;
         this.handle = granted.handle();
@@ -47,25 +42,19 @@ public final class AdapterConsumer {
     }
 
     /** @param onEnd told also after {@link #close} */
-    public void listen(Consumer<Deliver> onDelivery, Consumer<ConsumerClosed> onEnd) {
+    public void listen(Consumer<ConsumerListener.Run> onDelivery, Consumer<Refusal> onEnd) {
         delivered = onDelivery;
         ended = onEnd;
     }
 
-    void accept(Frame frame) {
-        if (frame instanceof Deliver run) {
-            delivered.accept(run);
-        } else if (frame instanceof Settled settled) {
-            appliedUpTo(settled.frames());
-        } else if (frame instanceof ConsumerClosed end) {
-            session.consumers.remove(handle);
-            session.requests.forget(prefetchRequestId);
-            Promise<ConsumerClosed> closing = closed == null ? Promise.promise() : closed;
-            closed = closing;
-            appliedUpTo(Long.MAX_VALUE);
-            ended.accept(end);
-            closing.complete(end);
-        }
+    void closed(Refusal why) {
+        session.consumers.remove(handle);
+        prefetchChanges++;
+        Promise<Refusal> closing = closed == null ? Promise.promise() : closed;
+        closed = closing;
+        appliedUpTo(Long.MAX_VALUE);
+        ended.accept(why);
+        closing.complete(why);
     }
 
     /**
@@ -104,10 +93,8 @@ public final class AdapterConsumer {
     /** @param delayMs before it is delivered again, or {@link Nack#QUEUE_BACKOFF} */
     public void settle(TagOutcome outcome, long delayMs, long firstTag, long lastTag) {
         if (closed == null) {
-            Ranges tags = Ranges.of(firstTag, lastTag);
-            sentFrames++;
-            session.core.accept(
-                    outcome.pushed == null ? new Ack(handle, tags) : new Nack(handle, outcome.pushed, delayMs, tags));
+            settleCount++;
+            session.core.run(core -> core.settle(handle, outcome.pushed, delayMs, Ranges.of(firstTag, lastTag)));
         }
     }
 
@@ -131,14 +118,14 @@ public final class AdapterConsumer {
 
     /** Completes when the next settlement is applied, or the consumer has ended. Needs the feature SETTLED. */
     public Future<Void> nextApplied() {
-        awaitedFrame = sentFrames + 1;
+        awaitedCount = settleCount + 1;
         applied = applied == null ? Promise.promise() : applied;
         return applied.future();
     }
 
-    private void appliedUpTo(long frames) {
+    void appliedUpTo(long count) {
         Promise<Void> waiting = applied;
-        if (waiting != null && frames >= awaitedFrame) {
+        if (waiting != null && count >= awaitedCount) {
             applied = null;
             waiting.complete();
         }
@@ -146,36 +133,35 @@ public final class AdapterConsumer {
 
     /** The prefetch grows up to that count as it is used. {@link Integer#MAX_VALUE} stands for no limit. */
     public void growPrefetch(int count) {
-        session.core.accept(SetPrefetch.growing(handle, count).withBytes(granted.prefetchBytes()));
+        session.core.run(
+                core -> core.setPrefetch(handle, new PrefetchWish(count, granted.prefetchBytes(), true, false)));
     }
 
     /** Completes when it is in force; never if a later change replaces it, or the consumer ends. */
-    public Future<Frame> setPrefetch(int count, int bytes, boolean grows) {
-        return changePrefetch(id -> new SetPrefetch(handle, count, bytes, id, grows ? SetPrefetch.GROW : 0));
+    public Future<?> setPrefetch(int count, int bytes, boolean grows) {
+        return changePrefetch(new PrefetchWish(count, bytes, grows, false));
     }
 
     /** As {@link #setPrefetch}, and no delivery follows. It keeps its unacked messages. */
-    public Future<Frame> stop() {
-        return changePrefetch(id -> SetPrefetch.stop(id, handle));
+    public Future<?> stop() {
+        return changePrefetch(new PrefetchWish(0, 1, false, true));
     }
 
-    private Future<Frame> changePrefetch(IntFunction<Frame> request) {
-        session.requests.forget(prefetchRequestId);
-        int id = session.requests.nextId();
-        prefetchRequestId = id;
-        return session.requests.patiently(
-                () -> id == prefetchRequestId && closed == null
-                        ? session.requests.send(id, request)
-                        : Promise.<Frame>promise().future(),
-                session.services.timers().nowNs());
+    private Future<?> changePrefetch(PrefetchWish wish) {
+        int number = ++prefetchChanges;
+        Future<Long> never = Promise.<Long>promise().future();
+        return session.requests.ask(core -> number == prefetchChanges && closed == null
+                ? core.awaitPrefetch(handle, wish)
+                        .compose(tag -> number == prefetchChanges ? Future.succeededFuture(tag) : never)
+                : never);
     }
 
     /** @param delete whether its durable subscription ends too */
-    public Future<ConsumerClosed> close(boolean delete) {
+    public Future<Refusal> close(boolean delete) {
         flushAcks();
         if (closed == null) {
             closed = Promise.promise();
-            session.core.accept(new Unsubscribe(handle, delete));
+            session.core.run(core -> core.unsubscribe(handle, delete));
         }
         return closed.future();
     }

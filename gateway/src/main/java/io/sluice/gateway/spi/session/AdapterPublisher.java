@@ -1,12 +1,11 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.BatchSender;
+import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
-import io.sluice.protocol.ErrorCode;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.Throttled;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
@@ -28,10 +27,10 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
     /** Told once. Outcomes may come out of order, and before the publish returns. */
     public interface Outcome {
         /** @param refusal null for a confirm */
-        void answered(@Nullable GatewayRefusal refusal);
+        void answered(@Nullable Refusal refusal);
 
         /** Takes the place of {@link #answered} for a refusal after the session has ended. */
-        default void refusedUnheard(GatewayRefusal refusal) {}
+        default void refusedUnheard(Refusal refusal) {}
 
         /** Mandatory messages of a transaction have reached no queue. */
         default void unrouted(int firstIndex, int count) {}
@@ -93,11 +92,10 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
         return idle.future();
     }
 
-    boolean accept(Frame frame) {
-        if (frame instanceof Throttled throttled && throttled.limit().startsWith("publish")) {
+    void throttled(ClientLink.Throttling throttled) {
+        if (throttled.limit().startsWith("publish")) {
             waitReason = "the " + throttled.scope().replace(':', ' ') + " is over its limit " + throttled.limit();
         }
-        return producers != null && producers.accept(frame);
     }
 
     @Override
@@ -106,8 +104,8 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
     }
 
     @Override
-    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
-        answer(publish, new GatewayRefusal(code, message, retryAfterMs));
+    public void rejected(HeldPublish publish, Refusal refusal) {
+        answer(publish, refusal);
     }
 
     @Override
@@ -126,7 +124,7 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
         return session.hasEnded() ? unheard -> {} : (Outcome) Objects.requireNonNull(publish.id());
     }
 
-    private void answer(HeldPublish publish, @Nullable GatewayRefusal refusal) {
+    private void answer(HeldPublish publish, @Nullable Refusal refusal) {
         openBytes -= publish.heldBytes();
         if (refusal != null && session.hasEnded() && publish.id() instanceof Outcome late) {
             late.refusedUnheard(refusal);
@@ -140,7 +138,7 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
 
     /** The next publish to that group opens a producer again. */
     public void closeProducer(String group) {
-        Objects.requireNonNull(producers).close(new HeldPublishers.Producer(group, ""), true);
+        Objects.requireNonNull(producers).close(new HeldPublishers.ProducerName(group, ""), true);
     }
 
     /** No outcome follows, so it is idle from now on. */

@@ -1,31 +1,27 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
+import io.sluice.gateway.spi.ClientLink.Throttling;
+import io.sluice.gateway.spi.ConsumerListener.Run;
+import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.Connected;
-import io.sluice.protocol.frame.ConsumerClosed;
-import io.sluice.protocol.frame.Deliver;
-import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.GoAway;
-import io.sluice.protocol.frame.Heartbeat;
-import io.sluice.protocol.frame.PresenceLost;
-import io.sluice.protocol.frame.Replied;
-import io.sluice.protocol.frame.Settled;
-import io.sluice.protocol.frame.Subscribe;
-import io.sluice.protocol.frame.Subscribed;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.vertx.core.Future;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
-/** One client of an adapter from its login to its end. Gives each frame of the gateway to the part that it is for. */
+/** One client of an adapter from its login to its end. Gives what the core tells to the part that it is for. */
 public final class AdapterSession {
     private static final int LINGER_MS = 300;
     private static final int FINISH_MS = 3_000;
@@ -40,7 +36,6 @@ public final class AdapterSession {
     /** Of all open transactions. */
     long uncommittedBytes;
 
-    private @Nullable AdapterAppender appender;
     private int maxPublishBytes;
     private boolean ended;
     private boolean sentAway;
@@ -48,7 +43,7 @@ public final class AdapterSession {
     public AdapterSession(LoopServices services, AdapterClient client) {
         this.services = services;
         this.client = client;
-        this.core = services.connect(client);
+        this.core = services.connect(new Link());
         this.requests = new GatewayRequests(core, services.timers());
         this.publisher = new AdapterPublisher(this);
     }
@@ -81,7 +76,7 @@ public final class AdapterSession {
     /** Call {@link AdapterConsumer#listen} as soon as the future completes: deliveries follow at once. */
     public Future<AdapterConsumer> subscribe(
             String queue, SubscriptionSpec spec, int prefetchCount, int prefetchBytes) {
-        return requests.ask(Subscribed.class, id -> new Subscribe(id, prefetchCount, prefetchBytes, queue, spec))
+        return requests.ask(session -> session.subscribe(queue, spec, prefetchCount, prefetchBytes))
                 .map(granted -> {
                     AdapterConsumer consumer = new AdapterConsumer(this, granted);
                     consumers.put(granted.handle(), consumer);
@@ -91,49 +86,11 @@ public final class AdapterSession {
 
     /** For a client that sends whole batches to streams. Call it once. */
     public AdapterAppender appender(AdapterAppender.Listener listener) {
-        appender = new AdapterAppender(core, listener);
-        return appender;
+        return new AdapterAppender(core, listener);
     }
 
     public int consumerCount() {
         return consumers.size();
-    }
-
-    void accept(Frame frame) {
-        if (appender != null && appender.accept(frame) || publisher.accept(frame) || ended) {
-            return;
-        }
-        if (frame instanceof Deliver run) {
-            toConsumer(run.handle(), frame);
-        } else if (frame instanceof Settled settled) {
-            toConsumer(settled.handle(), frame);
-        } else if (frame instanceof ConsumerClosed closed) {
-            toConsumer(closed.handle(), frame);
-        } else if (frame instanceof Connected connected) {
-            maxPublishBytes = connected.maxMessageBytes();
-            client.loggedIn();
-        } else if (frame instanceof Failure failure && failure.requestId() == 0) {
-            sentAway |= failure.code() != ErrorCode.BAD_FRAME;
-            client.refused(failure.code(), failure.message());
-        } else if (frame instanceof GoAway away) {
-            sentAway = true;
-            client.sentAway(away.code(), away.message());
-        } else if (frame instanceof PresenceLost lost) {
-            client.presenceLost(lost.code(), lost.message());
-        } else if (frame instanceof Replied reply) {
-            client.replied(reply);
-        } else if (frame instanceof Heartbeat) {
-            client.heartbeatDue();
-        } else {
-            requests.answered(frame);
-        }
-    }
-
-    private void toConsumer(int handle, Frame frame) {
-        AdapterConsumer consumer = consumers.get(handle);
-        if (consumer != null) {
-            consumer.accept(frame);
-        }
     }
 
     public void after(long delayMs, Runnable task) {
@@ -176,5 +133,98 @@ public final class AdapterSession {
 
     public boolean hasEnded() {
         return ended;
+    }
+
+    private final class Link implements ClientLink {
+        @Override
+        public Peer peer() {
+            return client.peer();
+        }
+
+        @Override
+        public LinkTraits traits() {
+            return client.traits();
+        }
+
+        private void tell(Runnable news) {
+            if (!ended) {
+                news.run();
+            }
+        }
+
+        private void toConsumer(int handle, Consumer<AdapterConsumer> news) {
+            AdapterConsumer consumer = consumers.get(handle);
+            if (consumer != null && !ended) {
+                news.accept(consumer);
+            }
+        }
+
+        @Override
+        public void delivered(Run run) {
+            toConsumer(run.handle(), consumer -> consumer.delivered.accept(run));
+        }
+
+        @Override
+        public void settled(int handle, long count) {
+            toConsumer(handle, consumer -> consumer.appliedUpTo(count));
+        }
+
+        @Override
+        public void consumerClosed(int handle, Refusal why) {
+            toConsumer(handle, consumer -> consumer.closed(why));
+        }
+
+        @Override
+        public void loggedIn(Welcome welcome) {
+            maxPublishBytes = ended ? 0 : welcome.maxMessageBytes();
+            tell(client::loggedIn);
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            sentAway |= !ended && refusal.code != ErrorCode.BAD_FRAME;
+            tell(() -> client.refused(refusal.code, refusal.reason));
+        }
+
+        @Override
+        public void sentAway(Dismissal dismissal) {
+            sentAway |= !ended;
+            tell(() -> client.sentAway(dismissal.code(), dismissal.message()));
+        }
+
+        @Override
+        public void presenceLost(String group, Refusal why) {
+            tell(() -> client.presenceLost(why.code, why.reason));
+        }
+
+        @Override
+        public void replied(long number, ByteBuffer message) {
+            tell(() -> client.replied(number, message));
+        }
+
+        @Override
+        public void heartbeatDue() {
+            tell(client::heartbeatDue);
+        }
+
+        @Override
+        public void throttled(Throttling by) {
+            publisher.throttled(by);
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+
+        @Override
+        public void aborting() {
+            client.aborting();
+        }
+
+        @Override
+        public void abort() {
+            client.abort();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.SettleReceipts;
@@ -12,8 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Gathers publishes and settlements, and commits them as one PUBLISH. Direct replies pass through no log, and follow its
- * confirm. What exceeds a limit throws a {@link GatewayRefusal}.
+ * Gathers publishes and settlements, and commits them as one batch. Direct replies pass through no log, and follow its
+ * confirm. What exceeds a limit throws a {@link Refusal}.
  */
 public final class AdapterTransaction {
     private static final int REPLY_BYTES = 128;
@@ -40,11 +41,11 @@ public final class AdapterTransaction {
     }
 
     /** @param refused told after the commit, unless the caller has only gone */
-    public void reply(String address, ByteBuffer message, Consumer<GatewayRefusal> refused) {
+    public void reply(String address, ByteBuffer message, Consumer<Refusal> refused) {
         reply(
                 message,
                 () -> session.requests.reply(address, message).onFailure(cause -> {
-                    if (cause instanceof GatewayRefusal refusal && !isCallerGone(refusal)) {
+                    if (cause instanceof Refusal refusal && !isCallerGone(refusal)) {
                         refused.accept(refusal);
                     }
                 }));
@@ -57,7 +58,7 @@ public final class AdapterTransaction {
     }
 
     /** Whether the refusal of a reply says that its address is wrong, or that the node of that address is silent. */
-    public static boolean isCallerGone(GatewayRefusal refusal) {
+    public static boolean isCallerGone(Refusal refusal) {
         return refusal.code == ErrorCode.NOT_FOUND || refusal.code == ErrorCode.UNAVAILABLE;
     }
 
@@ -102,8 +103,8 @@ public final class AdapterTransaction {
         }
     }
 
-    private static GatewayRefusal refusal(String problem) {
-        return new GatewayRefusal(ErrorCode.QUOTA_EXCEEDED, problem + ": commit more often", 0);
+    private static Refusal refusal(String problem) {
+        return new Refusal(ErrorCode.QUOTA_EXCEEDED, problem + ": commit more often", 0);
     }
 
     /** Sends the replies, and is empty then. */

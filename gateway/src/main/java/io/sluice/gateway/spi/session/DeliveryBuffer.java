@@ -1,8 +1,8 @@
 package io.sluice.gateway.spi.session;
 
+import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.frame.Deliver;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
@@ -21,7 +21,7 @@ public final class DeliveryBuffer<T> {
     private int copiedCount;
 
     /** One message. @param at its position in the buffer */
-    public record Delivery<T>(T to, Deliver run, int at, long tag) {
+    public record Delivery<T>(T to, Run run, int at, long tag) {
         public ByteBuffer messages() {
             return run.messages();
         }
@@ -41,7 +41,7 @@ public final class DeliveryBuffer<T> {
     }
 
     /** @param pump takes what can go now. The rest is copied, since a run may be a view of a whole log entry. */
-    public void add(T to, Deliver run, Runnable pump) {
+    public void add(T to, Run run, Runnable pump) {
         runs.add(new Delivery<>(to, run, run.messages().position(), run.firstTag()));
         pump.run();
         copyRest();
@@ -53,20 +53,10 @@ public final class DeliveryBuffer<T> {
         }
         Delivery<T> last = runs.removeLast();
         copyRest();
-        Deliver run = last.run;
+        Run run = last.run;
         int bytes = run.messages().limit() - last.at;
-        Deliver copy = new Deliver(
-                run.handle(),
-                run.firstTag(),
-                run.count(),
-                run.deliveryCount(),
-                run.timestampMs(),
-                run.settledFrames(),
-                run.deadLetter(),
-                ByteBuffer.allocate(bytes).put(0, run.messages(), last.at, bytes),
-                run.firstOffset(),
-                run.failureCount(),
-                run.partition());
+        ByteBuffer rest = ByteBuffer.allocate(bytes).put(0, run.messages(), last.at, bytes);
+        Run copy = run.as(run.handle(), run.firstTag(), run.settledCount(), rest);
         runs.add(new Delivery<>(last.to, copy, 0, last.tag));
         copiedCount++;
         peer.holdUnsent(RUN_BYTES + bytes);

@@ -1,23 +1,21 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
-import io.sluice.gateway.spi.Footprint;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.PresenceState;
-import io.sluice.protocol.frame.ChangePresence;
-import io.sluice.protocol.frame.Claim;
-import io.sluice.protocol.frame.Claimed;
 import io.sluice.protocol.frame.Features;
-import io.sluice.protocol.frame.Frame;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.AsyncResult;
@@ -90,11 +88,11 @@ final class GroupPresence implements AdapterClient {
         }
         String clientId = ConsumerGroupEntries.clientId(key.groupId());
         gateway.requests
-                .askOnce(id -> new Claim(id, key.home(), clientId, ClaimMode.RESUME, RETENTION_MS, null))
+                .askOnce(session -> session.claim(key.home(), clientId, ClaimMode.RESUME, RETENTION_MS, null))
                 .onComplete(answer -> {
-                    if (answer.result() instanceof Claimed found) {
+                    if (answer.succeeded()) {
                         asking = false;
-                        found.state().forEach(this::copy);
+                        answer.result().state().forEach(this::copy);
                         fence = stored().fence();
                         fence.keySet().forEach(name -> copy(name, ""));
                         claimed.complete();
@@ -195,18 +193,18 @@ final class GroupPresence implements AdapterClient {
         asking = true;
         waitedMs = 0;
         gateway.requests
-                .askOnce(id -> ChangePresence.set(id, key.home(), merged))
+                .askOnce(session -> session.changePresence(key.home(), PresenceChange.set(merged)))
                 .onComplete(answer -> answered(sentCount, answer));
     }
 
-    private void answered(int count, AsyncResult<Frame> answer) {
+    private void answered(int count, AsyncResult<Void> answer) {
         if (answer.succeeded()) {
             for (int left = count; left > 0 && !hasEnded(); left--) {
                 Piece piece = take();
                 piece.entries.forEach(this::copy);
                 piece.done.complete();
             }
-        } else if (!GatewayRefusal.is(answer.cause(), ErrorCode.TOO_LARGE)) {
+        } else if (!Refusal.is(answer.cause(), ErrorCode.TOO_LARGE)) {
             close();
         } else if (count > 1) {
             singleCount = count;
@@ -260,7 +258,8 @@ final class GroupPresence implements AdapterClient {
 
     /** Ends, and lets the presence expire so long after its last use. No write may be open. */
     void release(long expiryMs) {
-        gateway.requests.askOnce(id -> new ChangePresence(id, key.home(), ChangePresence.LEAVE, expiryMs, fence));
+        gateway.requests.askOnce(
+                session -> session.changePresence(key.home(), new PresenceChange(fence, false, true, expiryMs)));
         close();
     }
 
@@ -299,27 +298,13 @@ final class GroupPresence implements AdapterClient {
     }
 
     @Override
-    public AdapterSession gateway() {
-        return gateway;
-    }
-
-    @Override
     public Peer peer() {
         return peer;
     }
 
     @Override
-    public String protocol() {
-        return "kafka";
-    }
-
-    @Override
-    public boolean isInternal() {
-        return true;
-    }
-
-    @Override
-    public Footprint footprint() {
-        return new Footprint(1_500 + 2 * key.groupId().length(), 0, 0);
+    public LinkTraits traits() {
+        return LinkTraits.of("kafka", Trait.CLOSES_WHEN_SENT_AWAY, Trait.INTERNAL)
+                .withHeap(1_500 + 2 * key.groupId().length(), 0, 0);
     }
 }

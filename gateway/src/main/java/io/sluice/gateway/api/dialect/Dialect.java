@@ -1,4 +1,4 @@
-package io.sluice.gateway.spi;
+package io.sluice.gateway.api.dialect;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.protocol.frame.Frame;

@@ -1,8 +1,8 @@
-package io.sluice.queuegroups.api.command;
+package io.sluice.queuegroups.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.queuegroups.api.RefusalCause;
+import io.sluice.config.HeapUse;
 import org.junit.jupiter.api.Test;
 
 class RefusalCauseTest {
@@ -14,6 +14,8 @@ class RefusalCauseTest {
                 .isEqualTo(RefusalCause.SEND_THE_REST);
         assertThat(RefusalCause.of("not all nodes of the queue group's shard can do this yet: finish their upgrade"))
                 .isEqualTo(RefusalCause.TOO_NEW);
+        assertThat(RefusalCause.of(HeapUse.BACKLOG.refusal())).isEqualTo(RefusalCause.NO_HEAP);
+        assertThat(RefusalCause.of("")).isEqualTo(RefusalCause.OTHER);
         assertThat(RefusalCause.of("the group does not exist")).isEqualTo(RefusalCause.OTHER);
     }
 }

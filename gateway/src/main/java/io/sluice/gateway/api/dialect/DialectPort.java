@@ -1,4 +1,4 @@
-package io.sluice.gateway.spi;
+package io.sluice.gateway.api.dialect;
 
 import io.sluice.protocol.frame.Frame;
 import java.util.function.Consumer;

@@ -1,0 +1,38 @@
+package io.sluice.gateway.binary;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.gateway.spi.Wire;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.BadFrame;
+import io.sluice.protocol.frame.Connect;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.FrameDecoder;
+import io.sluice.protocol.frame.FrameEncoder;
+import io.sluice.protocol.frame.FrameType;
+import io.sluice.tenantmanager.api.Credential;
+import org.jspecify.annotations.Nullable;
+
+/** The binary protocol at a socket that has no connection yet. Stateless. */
+public final class BinaryGreeting {
+    private BinaryGreeting() {}
+
+    /** The key that a client shows, if its first bytes are a whole CONNECT. */
+    public static Credential.@Nullable Key keyIn(ByteBuf bytes) {
+        Frame[] first = new Frame[1];
+        FrameDecoder decoder = new FrameDecoder(FrameType.Sender.CLIENT, Wire.MAX_BYTES_BEFORE_LOGIN);
+        BadFrame unused = decoder.decode(bytes.duplicate(), frame -> {
+            first[0] = frame;
+            decoder.pause();
+        });
+        return first[0] instanceof Connect connect ? new Credential.Key(connect.tenant(), connect.key()) : null;
+    }
+
+    /** Tells a client that its CONNECT has not come in time. */
+    public static ByteBuf tooLate(long limitMs) {
+        ByteBuf out = Unpooled.buffer();
+        FrameEncoder.encode(new Failure(0, ErrorCode.BAD_FRAME, "no CONNECT within " + limitMs + " ms"), out);
+        return out;
+    }
+}

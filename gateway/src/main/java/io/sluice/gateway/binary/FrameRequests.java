@@ -1,0 +1,221 @@
+package io.sluice.gateway.binary;
+
+import io.sluice.gateway.spi.Batch;
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Operations.Grant;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PresenceChange;
+import io.sluice.gateway.spi.Operations.Pull;
+import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.protocol.frame.Ack;
+import io.sluice.protocol.frame.Browse;
+import io.sluice.protocol.frame.Browsed;
+import io.sluice.protocol.frame.CancelReceive;
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.frame.ChangeRouting;
+import io.sluice.protocol.frame.Claim;
+import io.sluice.protocol.frame.Claimed;
+import io.sluice.protocol.frame.Close;
+import io.sluice.protocol.frame.CloseProducer;
+import io.sluice.protocol.frame.Connect;
+import io.sluice.protocol.frame.Declare;
+import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.Heartbeat;
+import io.sluice.protocol.frame.Nack;
+import io.sluice.protocol.frame.OpenProducer;
+import io.sluice.protocol.frame.OpenReplies;
+import io.sluice.protocol.frame.PrefetchSet;
+import io.sluice.protocol.frame.PresenceChanged;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.ReceiptsSettled;
+import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.protocol.frame.ResumeConsumer;
+import io.sluice.protocol.frame.RoutingChanged;
+import io.sluice.protocol.frame.SendReply;
+import io.sluice.protocol.frame.SetPrefetch;
+import io.sluice.protocol.frame.SettleReceipts;
+import io.sluice.protocol.frame.Subscribe;
+import io.sluice.protocol.frame.Subscribed;
+import io.sluice.protocol.frame.Unsubscribe;
+import io.sluice.tenantmanager.api.Credential;
+import io.vertx.core.Future;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the frames of one client into operations, and their outcomes into frames. It keeps no state. */
+public record FrameRequests(ClientConnection connection, FrameLink link) {
+    /** Messages in the frame must stay readable as long as they are reachable (unpooled memory). */
+    public void accept(Frame frame) {
+        if (frame instanceof Heartbeat) {
+            connection.answerHeartbeat();
+        } else if (frame instanceof Connect connect) {
+            connect(connect);
+        } else if (connection.principal() == null) {
+            connection.broken("the first frame must be CONNECT, got " + frame.type());
+        } else {
+            connection.run(session -> serve(session, frame));
+        }
+    }
+
+    private void connect(Connect connect) {
+        if (connect.minVersion() > Connect.VERSION || connect.maxVersion() < Connect.VERSION) {
+            connection.broken("this node speaks protocol version " + Connect.VERSION + ", the client "
+                    + connect.minVersion() + " to " + connect.maxVersion());
+            return;
+        }
+        Credential key = new Credential.Key(connect.tenant(), connect.key());
+        int silenceMs = connection.silenceMs(connect.heartbeatMs());
+        connection.open(new Login(key, connect.clientName(), silenceMs, connect.features(), connect.resumeToken()));
+    }
+
+    private void serve(Operations session, Frame frame) {
+        if (frame instanceof Publish publish) {
+            publish(session.producer(publish.handle(), "PUBLISH"), publish);
+        } else if (frame instanceof Ack ack) {
+            session.settle(ack.handle(), null, 0, ack.tags());
+        } else if (frame instanceof Nack nack) {
+            session.settle(nack.handle(), nack.outcome(), nack.delayMs(), nack.tags());
+        } else if (frame instanceof OpenProducer open) {
+            new ProducerFrames(link).open(open, this);
+        } else if (frame instanceof CloseProducer close) {
+            Optional.ofNullable(session.producer(close.handle(), "CLOSE_PRODUCER"))
+                    .ifPresent(producer -> producer.close(close.forget()));
+        } else if (frame instanceof SetPrefetch wanted) {
+            setPrefetch(session, wanted);
+        } else if (frame instanceof Unsubscribe unsubscribe) {
+            session.unsubscribe(unsubscribe.handle(), unsubscribe.delete());
+        } else if (frame instanceof CancelReceive cancel) {
+            session.cancelReceive(cancel.requestId());
+        } else if (frame instanceof SendReply reply) {
+            connection
+                    .ask(ops -> ops.reply(reply.address(), reply.messages(), false))
+                    .onFailure(cause -> refuse(reply.requestId(), cause));
+        } else if (frame instanceof Close) {
+            connection.logOut();
+        } else if (!read(frame) && !manage(frame)) {
+            connection.broken(frame.type() + " is not for this side or not for this moment");
+        }
+    }
+
+    private static void publish(@Nullable Producer producer, Publish it) {
+        if (producer != null) {
+            producer.append(new Batch(
+                    it.flags(),
+                    it.firstSequence(),
+                    it.sections(),
+                    it.receipts(),
+                    it.messages(),
+                    it.settlements(),
+                    null));
+        }
+    }
+
+    private void setPrefetch(Operations session, SetPrefetch it) {
+        boolean grows = (it.flags() & SetPrefetch.GROW) != 0;
+        boolean stops = (it.flags() & SetPrefetch.STOP) != 0;
+        PrefetchWish wish = new PrefetchWish(it.prefetchCount(), it.prefetchBytes(), grows, stops);
+        int id = it.requestId();
+        if (id == 0) {
+            session.setPrefetch(it.handle(), wish);
+        } else {
+            ask(id, ops -> ops.awaitPrefetch(it.handle(), wish), tag -> new PrefetchSet(id, it.handle(), tag));
+        }
+    }
+
+    private boolean read(Frame frame) {
+        if (frame instanceof Subscribe it) {
+            consume(
+                    it.requestId(),
+                    ops -> ops.subscribe(it.queue(), it.subscription(), it.prefetchCount(), it.prefetchBytes()));
+        } else if (frame instanceof ResumeConsumer it) {
+            consume(
+                    it.requestId(),
+                    ops -> ops.resume(
+                            it.queue(),
+                            it.prefetchCount(),
+                            it.prefetchBytes(),
+                            it.consumerId(),
+                            it.lastTag(),
+                            it.repeatedFrames()));
+        } else if (frame instanceof Receive it) {
+            int id = it.requestId();
+            Pull pull = new Pull(it.queue(), it.spec(), it.maxMessages(), it.maxBytes(), it.waitMs(), it.leaseMs());
+            ask(id, ops -> ops.receive(id, pull), got -> new Received(id, got.items(), got.partition()));
+        } else if (frame instanceof SettleReceipts it) {
+            int id = it.requestId();
+            ask(
+                    id,
+                    ops -> ops.settleReceipts(it.action(), it.delayMs(), it.receipts()),
+                    states -> new ReceiptsSettled(id, states));
+        } else if (frame instanceof Browse it) {
+            ask(
+                    it.requestId(),
+                    ops -> ops.browse(it.queue(), it.after(), it.maxMessages(), it.where()),
+                    page -> new Browsed(it.requestId(), page.next(), page.items()));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void consume(int id, Function<Operations, Future<Grant>> request) {
+        ask(
+                id,
+                request,
+                it -> new Subscribed(
+                        id,
+                        it.handle(),
+                        it.consumerId(),
+                        it.prefetchCount(),
+                        it.prefetchBytes(),
+                        it.ordersByKey(),
+                        it.bounds()));
+    }
+
+    private boolean manage(Frame frame) {
+        if (frame instanceof Declare it) {
+            int id = it.requestId();
+            ask(
+                    id,
+                    ops -> ops.declare(it.action(), it.queue(), it.conditions(), it.spec()),
+                    now -> new Declared(id, now.created(), now.local(), now.messages(), now.consumers(), now.spec()));
+        } else if (frame instanceof ChangeRouting it) {
+            int id = it.requestId();
+            ask(id, ops -> ops.changeRouting(it.group(), it.change()), done -> new RoutingChanged(id));
+        } else if (frame instanceof Claim it) {
+            int id = it.requestId();
+            ask(
+                    id,
+                    ops -> ops.claim(it.group(), it.clientId(), it.mode(), it.expiryMs(), it.will()),
+                    held -> new Claimed(id, held.id(), held.resumed(), held.state()));
+        } else if (frame instanceof ChangePresence it) {
+            int id = it.requestId();
+            boolean dropWill = (it.flags() & ChangePresence.DROP_WILL) != 0;
+            boolean leave = (it.flags() & ChangePresence.LEAVE) != 0;
+            PresenceChange change = new PresenceChange(it.state(), dropWill, leave, it.expiryMs());
+            ask(id, ops -> ops.changePresence(it.group(), change), done -> new PresenceChanged(id));
+        } else if (frame instanceof OpenReplies it) {
+            ask(it.requestId(), Operations::openReplies, address -> new RepliesOpened(it.requestId(), address));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    <T> void ask(int id, Function<Operations, Future<T>> request, Function<T, Frame> answer) {
+        connection.ask(request).onComplete(result -> link.send(answer.apply(result)), cause -> refuse(id, cause));
+    }
+
+    private void refuse(int id, Throwable cause) {
+        Refusal refusal = (Refusal) cause;
+        link.send(new Failure(id, refusal.code, refusal.reason, refusal.retryAfterMs));
+    }
+}

@@ -1,0 +1,19 @@
+package io.sluice.gateway.json;
+
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.Refusal;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A client of the JSON protocol, on a WebSocket or in one HTTP request. */
+interface JsonClient extends ClientLink, HeldPublishers.Answers {
+    void answer(JsonObject json, boolean hasMessages);
+
+    /** Answers a request by its outcome. @param id what the client calls it */
+    default <T> void answer(@Nullable Object id, Future<T> outcome, Function<T, JsonObject> form) {
+        outcome.onComplete(result -> answer(form.apply(result), false), cause -> refused(id, (Refusal) cause));
+    }
+}

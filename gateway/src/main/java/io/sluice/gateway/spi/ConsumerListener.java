@@ -1,0 +1,55 @@
+package io.sluice.gateway.spi;
+
+import io.sluice.protocol.DeadLetter;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Hears of open consumers, by their handles. <em>Confined to:</em> the connection's event loop. */
+public interface ConsumerListener {
+    /**
+     * Messages with adjacent tags and a common history.
+     *
+     * @param settledCount so many calls of {@link Operations#settle} were applied when the shard gave them out
+     * @param firstOffset 0 unless they are of a stream
+     */
+    record Run(
+            int handle,
+            long firstTag,
+            int count,
+            int deliveryCount,
+            long timestampMs,
+            long settledCount,
+            @Nullable DeadLetter deadLetter,
+            ByteBuffer messages,
+            long firstOffset,
+            int failureCount,
+            int partition) {
+        /** The same messages for another consumer, or in another buffer. */
+        public Run as(int newHandle, long tag, long settled, ByteBuffer buffer) {
+            return new Run(
+                    newHandle,
+                    tag,
+                    count,
+                    deliveryCount,
+                    timestampMs,
+                    settled,
+                    deadLetter,
+                    buffer,
+                    firstOffset,
+                    failureCount,
+                    partition);
+        }
+
+        public long offsetOf(long tag) {
+            return firstOffset == 0 ? 0 : firstOffset + tag - firstTag;
+        }
+    }
+
+    default void delivered(Run run) {}
+
+    /** So many calls of {@link Operations#settle} are applied. Needs the feature {@code SETTLED}. */
+    default void settled(int handle, long count) {}
+
+    /** @param why {@code NOT_FOUND} after {@link Operations#unsubscribe} */
+    default void consumerClosed(int handle, Refusal why) {}
+}

@@ -1,0 +1,134 @@
+package io.sluice.gateway.spi;
+
+import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.DeclareAction;
+import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.QueueBounds;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.frame.Claim.Will;
+import io.sluice.protocol.frame.Nack.Outcome;
+import io.sluice.protocol.frame.Ranges;
+import io.sluice.protocol.frame.ReceiptsSettled.State;
+import io.sluice.protocol.frame.Received.Item;
+import io.sluice.protocol.frame.SettleReceipts.Action;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client that has logged in can do, in any protocol. Permissions, limits, memory and flow control are applied
+ * below. Each operation has the rules of its frame in docs/reference/protocol.md; queues are {@code group/queue}.
+ *
+ * <p>Call them through {@link ClientConnection#ask} or {@link ClientConnection#run}, which catch the {@link Refusal}
+ * that they may throw. Futures fail only with a refusal. They complete before anything that follows from them, and may
+ * never do so once the session has ended. <em>Confined to:</em> the connection's event loop.
+ */
+public interface Operations {
+    /** An open consumer. @param consumerId by which it is resumed */
+    record Grant(
+            int handle,
+            long consumerId,
+            int prefetchCount,
+            int prefetchBytes,
+            boolean ordersByKey,
+            QueueBounds bounds) {}
+
+    /**
+     * @param grows whether it grows up to the count as it is used. {@link Integer#MAX_VALUE} stands for no limit
+     * @param stops whether no delivery follows, for good. The consumer keeps its unacked messages
+     */
+    record PrefetchWish(int count, int bytes, boolean grows, boolean stops) {}
+
+    /** A pull receive. Bytes and lease may be 0 for the default. */
+    record Pull(String queue, SubscriptionSpec spec, int maxMessages, int maxBytes, int waitMs, int leaseMs) {}
+
+    /** Messages of one partition; none if nothing came in time. */
+    record Pulled(List<Item> items, int partition) {}
+
+    /** @param next the place to go on after; 0 at the end */
+    record Page(long next, List<Item> items) {}
+
+    /** A queue as a declaration found or left it. */
+    record QueueFacts(boolean created, boolean local, long messages, int consumers, LocalQueueSpec spec) {}
+
+    /** @param state its entries */
+    record Presence(long id, boolean resumed, Map<String, String> state) {}
+
+    /** @param state entries to set; an empty value removes one @param expiryMs negative to keep it */
+    record PresenceChange(Map<String, String> state, boolean dropWill, boolean leave, long expiryMs) {
+        /** Ends the presence at once, without its will. */
+        public static final PresenceChange END = new PresenceChange(Map.of(), true, true, 0);
+
+        public static PresenceChange set(Map<String, String> state) {
+            return new PresenceChange(state, false, false, ChangePresence.SAME_EXPIRY);
+        }
+    }
+
+    Future<Producer> openProducer(Producer.Wish wish, Producer.Listener listener);
+
+    /** Null once it has ended. @param use names the request in the error for a handle that never was */
+    @Nullable
+    Producer producer(int handle, String use);
+
+    /** The client's {@link ClientLink} hears of the consumer from then on. */
+    Future<Grant> subscribe(String queue, SubscriptionSpec spec, int prefetchCount, int prefetchBytes);
+
+    /**
+     * Takes over a consumer of the connection whose token the login showed.
+     *
+     * @param repeatedCount settlements that the client sends again, and that precede further deliveries
+     */
+    Future<Grant> resume(
+            String queue, int prefetchCount, int prefetchBytes, long consumerId, long lastTag, int repeatedCount);
+
+    /** @param outcome null for an ack @param delayMs for a requeue */
+    void settle(int handle, @Nullable Outcome outcome, long delayMs, Ranges tags);
+
+    /** A refusal for the tenant's quota is told as {@link ClientLink#throttled}. */
+    void setPrefetch(int handle, PrefetchWish wish);
+
+    /** Completes with the last tag of the earlier prefetch; never if a later call replaces it, or the consumer ends. */
+    Future<Long> awaitPrefetch(int handle, PrefetchWish wish);
+
+    /** @param delete whether its durable subscription ends too */
+    void unsubscribe(int handle, boolean delete);
+
+    /** @param name for {@link #cancelReceive}; no other waiting receive of the client may have it */
+    Future<Pulled> receive(Object name, Pull pull);
+
+    /** A receive that still waits completes without messages. */
+    void cancelReceive(Object name);
+
+    Future<List<State>> settleReceipts(Action action, long delayMs, List<byte[]> receipts);
+
+    Future<Page> browse(String queue, long after, int maxMessages, String where);
+
+    /** @param conditions bits of {@link DeclareAction} */
+    Future<QueueFacts> declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec);
+
+    Future<Void> changeRouting(String group, RoutingChange change);
+
+    Future<Presence> claim(String group, String clientId, ClaimMode mode, long expiryMs, @Nullable Will will);
+
+    /** Changes take effect in the order of the calls. */
+    Future<Void> changePresence(String group, PresenceChange change);
+
+    /** Completes at once, with the address to which others send this client's replies. */
+    Future<String> openReplies();
+
+    /** @param confirmed whether to complete only when the asking connection has the reply, or is gone */
+    Future<Void> reply(String address, ByteBuffer message, boolean confirmed);
+
+    /**
+     * Finds a durable subscription by its name, in the topics that the client may consume. Each topic that is searched
+     * costs an operation.
+     *
+     * @param likelyQueue is searched first, or empty
+     */
+    Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue);
+}
