@@ -2,13 +2,13 @@ package io.sluice.gatewaysqs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaysqs.message.AttributeFilter;
 import io.sluice.gatewaysqs.message.ReceivedView;
 import io.sluice.gatewaysqs.wire.WireProtocol;
-import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Future;

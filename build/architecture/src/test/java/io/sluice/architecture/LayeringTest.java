@@ -1,10 +1,10 @@
 package io.sluice.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameStartingWith;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameStartingWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -84,14 +84,22 @@ final class LayeringTest {
                 .orShould()
                 .beRecords()
                 .orShould()
-                .beEnums().orShould().beAssignableTo(Throwable.class)); }
+                .beEnums()
+                .orShould()
+                .beAssignableTo(Throwable.class));
+    }
 
     @Test
     void inANodeOnlyTheBinaryProtocolAndItsDialectsKnowFrames() {
         Ours.obey(noClasses()
                 .that()
-                .resideOutsideOfPackages("io.sluice.protocol..", "io.sluice.client..", "io.sluice.benchmark..",
-                        "io.sluice.gateway.binary", "io.sluice.gateway.api.dialect", "io.sluice.format0.wire")
+                .resideOutsideOfPackages(
+                        "io.sluice.protocol..",
+                        "io.sluice.client..",
+                        "io.sluice.benchmark..",
+                        "io.sluice.gateway.binary",
+                        "io.sluice.gateway.api.dialect",
+                        "io.sluice.format0.wire")
                 .should()
                 .dependOnClassesThat(assignableTo("io.sluice.protocol.frame.Frame")
                         .or(resideInAPackage("io.sluice.protocol.frame").and(simpleNameStartingWith("Frame")))));

@@ -38,7 +38,6 @@ final class MergedConsumer implements ClientConsumer {
     /** A search for followers costs one scattered ack for so many open stretches. */
     private static final int STRETCHES_PER_ACK = 16;
 
-    private static final Refusal UNSUBSCRIBED = Refusal.of(ErrorCode.NOT_FOUND, "unsubscribed");
 
     private enum State {
         OPENING,
@@ -75,7 +74,7 @@ final class MergedConsumer implements ClientConsumer {
     private boolean watchesBarrier;
     private boolean ordersByKey;
     private QueueBounds bounds = QueueBounds.NONE;
-    private Refusal leaveAnswer = UNSUBSCRIBED;
+    private Refusal leaveAnswer = Refusal.of(ErrorCode.NOT_FOUND, "unsubscribed");
     private @Nullable LongSupplier lastFailingTag;
     private @Nullable ConsumerSession adopted;
 

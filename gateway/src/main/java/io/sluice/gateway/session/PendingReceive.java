@@ -39,9 +39,8 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     /** How long received messages wait for the memory of their text, and at most half of their lease. */
     private static final int ROOM_WAIT_MS = 2_000;
 
-    private static final Refusal NO_ROOM = Refusal.of(
-            ErrorCode.THROTTLED,
-            "the node has no memory for an answer of this size now: ask again, or for fewer messages");
+    private static final String NO_ROOM =
+            "the node has no memory for an answer of this size now: ask again, or for fewer messages";
 
     final Promise<Pulled> result = Promise.promise();
 
@@ -179,7 +178,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         MemoryAccount memory = scope.peer.memory().unsent();
         boolean isShort = whole.bytes > 0 && memory.mustWaitFor(whole.bytes);
         if (isShort && !(whole.textBytes > 0 && memory.fitsBesideLoan(whole.bytes))) {
-            refused(NO_ROOM);
+            refused(Refusal.of(ErrorCode.THROTTLED, NO_ROOM));
             return false;
         }
         Reservation text = scope.reserveAnswer(whole.textBytes, null);
@@ -280,7 +279,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
             scope.loop.timers().after(Math.max(1, waitMs), () -> {
                 if (unsent != null) {
                     giveBack();
-                    refused(NO_ROOM);
+                    refused(Refusal.of(ErrorCode.THROTTLED, NO_ROOM));
                 }
             });
             run();
