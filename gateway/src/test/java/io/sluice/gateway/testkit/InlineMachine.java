@@ -50,15 +50,15 @@ final class InlineMachine {
     }
 
     void answer(long asker, ConsumerAsk ask, BiConsumer<Long, ShardEvent> emit) {
-        machine.answer(asker, ask, (group, origin, effect) -> tell(origin, effect, emit));
+        machine.consumers().answer(asker, ask, (group, origin, effect) -> tell(origin, effect, emit));
     }
 
     List<SubscriptionStats> subscriptions(long groupId, long queueId, String after, int most) {
-        return machine.subscriptions(groupId, queueId, after, most);
+        return machine.queues().subscriptions(groupId, queueId, after, most);
     }
 
     QueueStats stats(long groupId, long queueId) {
-        return Objects.requireNonNull(machine.stats(groupId, queueId));
+        return Objects.requireNonNull(machine.queues().stats(groupId, queueId));
     }
 
     private void tell(long origin, Effect effect, BiConsumer<Long, ShardEvent> emit) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public record OfflineExpiry(ShardMachine machine) {
     private List<GroupMachine> groups() {
-        return machine.groups().all().stream()
+        return machine.groupState().all().stream()
                 .filter(group -> !group.deleted() && group.quarantinedIndex() == 0)
                 .toList();
     }
@@ -28,7 +28,7 @@ public record OfflineExpiry(ShardMachine machine) {
         for (GroupMachine group : groups()) {
             group.expiry().setAll(ExpiryPause.Reason.HELD, true);
             group.settleDue();
-            machine.groups().changed(group);
+            machine.groupState().changed(group);
         }
         machine.scope().discardEffects();
     }

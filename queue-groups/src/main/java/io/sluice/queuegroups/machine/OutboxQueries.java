@@ -6,15 +6,24 @@ import io.sluice.queuegroups.api.OutboxLoads.Load;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.group.Groups;
+import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.queue.Outboxes;
 import io.sluice.queuegroups.machine.queue.Queues;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Sums up what waits in a tenant's outboxes, also in those of deleted groups. Changes nothing. */
+/** Tells what waits in outboxes, also in those of deleted groups. Changes no state. */
 public final class OutboxQueries {
-    private OutboxQueries() {}
+    private final Groups groups;
+
+    OutboxQueries(Groups groups) {
+        this.groups = groups;
+    }
 
     private record Target(long groupId, long queueId, boolean own) {}
 
@@ -31,10 +40,36 @@ public final class OutboxQueries {
         return count == 0 ? details : details.with(name, count);
     }
 
-    public static OutboxLoads answer(ShardMachine machine, OutboxLoads.Query query) {
+    /** The outboxes that the leader must forward. */
+    public List<OutboxId> toForward() {
+        List<OutboxId> ids = new ArrayList<>();
+        groups.withOutboxes()
+                .forEach(group -> ids.addAll(group.queues().outboxes().ids()));
+        ids.removeIf(id -> !Objects.requireNonNull(groups.find(id.groupId())).forwards(id));
+        return ids;
+    }
+
+    /** Whether the group has an outbox for another group. */
+    public boolean forwardsToOthers(long groupId) {
+        GroupMachine group = groups.find(groupId);
+        return group != null && group.queues().outboxes().ids().stream().anyMatch(id -> id.toGroupId() != groupId);
+    }
+
+    /** The first messages of an outbox; null if it is empty, or its group is held or quarantined. */
+    public @Nullable OutboxHead head(OutboxId id, int maxCount) {
+        GroupMachine group = groups.find(id.groupId());
+        return group == null || !group.forwards(id)
+                ? null
+                : group.queues().outboxes().head(id.toQueueId(), maxCount);
+    }
+
+    /** Sums up what waits in a tenant's outboxes. */
+    public OutboxLoads loads(OutboxLoads.Query query) {
         Map<Target, Load> loads = new LinkedHashMap<>();
         boolean oneSum = query.toGroupIds().isEmpty();
-        for (GroupMachine group : machine.groups().withOutboxes(query.tenantId())) {
+        for (GroupMachine group : groups.withOutboxes().stream()
+                .filter(each -> each.tenantId() == query.tenantId())
+                .toList()) {
             Outboxes outboxes = group.queues().outboxes();
             for (OutboxId id : outboxes.ids()) {
                 if (oneSum || query.toGroupIds().contains(id.toGroupId())) {

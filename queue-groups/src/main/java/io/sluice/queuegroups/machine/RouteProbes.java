@@ -17,7 +17,7 @@ public final class RouteProbes {
     private RouteProbes() {}
 
     public static RouteProbe.Result answer(ShardMachine machine, RouteProbe probe) {
-        GroupMachine group = machine.groups().find(probe.groupId());
+        GroupMachine group = machine.groupState().find(probe.groupId());
         if (group == null) {
             return RouteProbe.Result.refused("the group is being made or moved: try again", 0);
         }

@@ -40,7 +40,7 @@ public final class ShardAlignment {
     /** The log index of the newest message in each queue of a group, by {@code group/queue}. Omits empty queues. */
     public static Map<String, Long> newestEntries(ShardMachine shard, long groupId) {
         Map<String, Long> indexes = new TreeMap<>();
-        GroupMachine group = Objects.requireNonNull(shard.groups().find(groupId));
+        GroupMachine group = Objects.requireNonNull(shard.groupState().find(groupId));
         String name = withoutTenant(group);
         for (Queue queue : group.queues().all()) {
             String address = name + "/" + queue.definition().name();
@@ -52,30 +52,30 @@ public final class ShardAlignment {
     /** The copy that has seen the later move counts. */
     private void chooseCopies(int shard) {
         ShardMachine machine = shards.get(shard);
-        machine.moves().abandonAll();
-        for (GroupMachine group : List.copyOf(machine.groups().all())) {
-            Copy copy = new Copy(shard, group, machine.moves().lastEndedId(group.groupId()));
+        machine.moveState().abandonAll();
+        for (GroupMachine group : List.copyOf(machine.groupState().all())) {
+            Copy copy = new Copy(shard, group, machine.moveState().lastEndedId(group.groupId()));
             Copy other = group.deleted() ? null : copies.putIfAbsent(group.groupId(), copy);
             if (other != null) {
                 boolean newer = copy.lastMoveId() > other.lastMoveId();
                 Copy stale = newer ? other : copy;
                 copies.put(group.groupId(), newer ? copy : other);
-                shards.get(stale.shard()).moves().sendAway(stale.group());
+                shards.get(stale.shard()).moveState().sendAway(stale.group());
             }
         }
     }
 
     /** An outbox that is behind its target would give new messages positions that the target drops as repeats. */
     private void advanceOutboxes(ShardMachine machine) {
-        for (OutboxId id : machine.outboxes()) {
+        for (OutboxId id : machine.outboxes().toForward()) {
             Copy target = copies.get(id.toGroupId());
-            GroupMachine source = Objects.requireNonNull(machine.groups().find(id.groupId()));
+            GroupMachine source = Objects.requireNonNull(machine.groupState().find(id.groupId()));
             if (target != null) {
                 long next = OutboxId.partitionIn(id.toQueueId()) > 0
                         ? nextInPartition(source, id)
                         : target.group().queues().inboxes().nextPosition(id.toQueueId(), id.groupId());
                 source.queues().outboxes().release(id.toQueueId(), next);
-                machine.groups().changed(source);
+                machine.groupState().changed(source);
             }
         }
     }
@@ -91,9 +91,10 @@ public final class ShardAlignment {
                 .map(GroupMachine::queues)
                 .flatMapToLong(sibling -> sibling.all().stream()
                         .mapToLong(queue -> queue.definition().queueId())
-                        .filter(queueId ->
-                                sibling.name(queueId).equals(home.queues().name(firstId))
-                                        && deletion(sibling, queueId) == deletion(home.queues(), firstId))
+                        .filter(queueId -> sibling.deadLetters()
+                                        .name(queueId)
+                                        .equals(home.queues().deadLetters().name(firstId))
+                                && deletion(sibling, queueId) == deletion(home.queues(), firstId))
                         .map(queueId -> sibling.inboxes().nextPosition(OutboxId.fromHome(queueId), id.groupId())))
                 .max()
                 .orElse(0);

@@ -81,7 +81,7 @@ public final class StreamLookup {
     }
 
     private @Nullable TopicLine stream(ShardMachine machine, Cursor cursor) {
-        GroupMachine group = machine.groups().find(cursor.groupId());
+        GroupMachine group = machine.groupState().find(cursor.groupId());
         if (group == null
                 || group.tenantId() != request.tenantId()
                 || group.deleted()

@@ -12,8 +12,6 @@ import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.ShardAsk;
-import io.sluice.queuegroups.machine.ConsumerGroupQueries;
-import io.sluice.queuegroups.machine.OutboxQueries;
 import io.sluice.queuegroups.machine.RouteProbes;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
@@ -51,17 +49,20 @@ final class ShardAnswers {
         fromMachine(ShardQuestion.STATS, this::stats);
         fromMachine(ShardQuestion.SUBSCRIPTIONS, this::subscriptions);
 
-        fromMachine(ShardQuestion.SURVEY, (machine, query) -> machine.survey(query, nowMs(machine)));
-        fromMachine(ShardQuestion.EXPIRY, (machine, query) -> machine.expiry(query, nowMs(machine)));
-        fromMachine(ShardQuestion.LOCALS, (machine, query) -> machine.locals(query));
-        fromMachine(ShardQuestion.ROUTING, (machine, query) -> machine.routing(query));
-        fromMachine(ShardQuestion.POLICIES, (machine, query) -> machine.policies(query));
+        fromMachine(ShardQuestion.SURVEY, (machine, query) -> machine.groups().survey(query, nowMs(machine)));
+        fromMachine(ShardQuestion.EXPIRY, (machine, query) -> machine.groups().expiry(query, nowMs(machine)));
+        fromMachine(ShardQuestion.LOCALS, (machine, query) -> machine.groups().locals(query));
+        fromMachine(ShardQuestion.ROUTING, (machine, query) -> machine.groups().routing(query));
+        fromMachine(ShardQuestion.POLICIES, (machine, query) -> machine.groups().policies(query));
         fromMachine(ShardQuestion.ROUTE, RouteProbes::answer);
-        fromMachine(ShardQuestion.OUTBOXES, OutboxQueries::answer);
-        fromMachine(ShardQuestion.CONSUMER_GROUPS, ConsumerGroupQueries::answer);
+        fromMachine(
+                ShardQuestion.OUTBOXES, (machine, query) -> machine.outboxes().loads(query));
+        fromMachine(
+                ShardQuestion.CONSUMER_GROUPS,
+                (machine, query) -> machine.groups().consumerGroups(query));
         add(
                 ShardQuestion.MOVE_STATUS,
-                query -> leader.ask(machine -> machine.moveStatus(query.groupId(), query.moveId())));
+                query -> leader.ask(machine -> machine.moves().status(query.groupId(), query.moveId())));
         add(ShardQuestion.USAGE, this::usage);
         add(ShardQuestion.PEEK, query -> peek(query, peeks));
         add(ShardQuestion.STREAMS, reads::answer);
@@ -102,7 +103,7 @@ final class ShardAnswers {
     private QueueReports stats(ShardMachine machine, QueueReports.Query query) {
         Map<Long, QueueReports.Report> reports = new HashMap<>();
         for (QueueId queue : query.queues()) {
-            QueueDetails details = machine.details(queue.groupId(), queue.queueId());
+            QueueDetails details = machine.queues().details(queue.groupId(), queue.queueId());
             if (details != null) {
                 reports.put(
                         queue.queueId(),
@@ -110,7 +111,7 @@ final class ShardAnswers {
                                 details.after(idleMs(machine)),
                                 node.figures().traffic().in(queue.queueId(), details.stats()),
                                 node.figures().traffic().out(queue.queueId(), details.stats()),
-                                machine.quarantinedIndex(queue.groupId()) > 0));
+                                machine.groups().quarantinedIndex(queue.groupId()) > 0));
             }
         }
         return new QueueReports(reports);
@@ -118,13 +119,13 @@ final class ShardAnswers {
 
     private SubscriptionList subscriptions(ShardMachine machine, SubscriptionList.Query query) {
         return new SubscriptionList(
-                machine.subscriptions(query.groupId(), query.queueId(), query.after(), query.most()).stream()
+                machine.queues().subscriptions(query.groupId(), query.queueId(), query.after(), query.most()).stream()
                         .map(stats -> stats.after(idleMs(machine)))
                         .toList());
     }
 
     private Future<PeekedMessages> peek(Peek peek, PeekReader peeks) {
-        return look(machine -> Optional.ofNullable(machine.peek(peek)))
+        return look(machine -> Optional.ofNullable(machine.queues().peek(peek)))
                 .compose(stored -> stored.isPresent()
                         ? peeks.read(peek, stored.get())
                         : Future.failedFuture(ShardRequests.refusal(ErrorCode.NOT_FOUND, "no such queue")));
@@ -135,7 +136,7 @@ final class ShardAnswers {
         long term =
                 ShardNumbers.isMemoryShard(replica.shard()) ? replica.machine().term() : 0;
         long source = term * ShardNumbers.COUNT + replica.shard() + 1;
-        return look(machine -> machine.usagePage(source, query));
+        return look(machine -> machine.groups().usagePage(source, query));
     }
 
     private long nowMs(ShardMachine machine) {

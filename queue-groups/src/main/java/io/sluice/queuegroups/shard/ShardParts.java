@@ -216,7 +216,7 @@ final class ShardParts {
         return MessageFormat.areBareKeys(publish.messages())
                 && MessageFormat.areBareKeys(command.tail())
                 && machine.read(now -> publish.sections().stream()
-                        .allMatch(section -> now.deletesKeysAtOnce(command.groupId(), section.queueId())));
+                        .allMatch(section -> now.queues().deletesKeysAtOnce(command.groupId(), section.queueId())));
     }
 
     private Forwarder newForwarder() {
@@ -283,7 +283,7 @@ final class ShardParts {
 
     /** Asked by those who have the machine. */
     private long tenantOf(long groupId) {
-        return machine.read(now -> now.tenantOf(groupId));
+        return machine.read(now -> now.groups().tenantOf(groupId));
     }
 
     /** Called with the machine locked. */

@@ -139,7 +139,7 @@ final class ShardRequests {
             return logOwn(command);
         }
         long queueId = ForwardCommand.read(new PayloadReader(command)).queueId();
-        return leader.ask(machine -> machine.isStateQueue(command.groupId(), queueId))
+        return leader.ask(machine -> machine.queues().isStateQueue(command.groupId(), queueId))
                 .compose(state -> state
                         ? Future.failedFuture(refusal(ErrorCode.UNAVAILABLE, HeapUse.BACKLOG.refusal()))
                         : logOwn(command));

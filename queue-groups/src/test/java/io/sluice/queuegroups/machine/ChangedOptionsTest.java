@@ -162,7 +162,7 @@ class ChangedOptionsTest {
         h.restart();
 
         assertThat(ahead.ids()).hasSize(700);
-        assertThat(h.machine.subscriptions(GROUP, QUEUE, "", 2))
+        assertThat(h.machine.queues().subscriptions(GROUP, QUEUE, "", 2))
                 .map(stats -> List.of(stats.lag(), stats.missed()))
                 .containsExactly(List.of(850L, 250L), List.of(1_200L, 600L));
         assertThat(consumer().ids()).hasSize(1_200).allMatch(id -> id >= 2_000 || id % 2 == 0);
@@ -319,7 +319,7 @@ class ChangedOptionsTest {
         assertThat(h.stats(DEAD).delayed()).isEqualTo(1);
         clients.pass(1);
 
-        assertThat(h.machine.peek(new Peek(Harness.TENANT, GROUP, DEAD, Peek.Part.READY, 0, 10, false)))
+        assertThat(h.machine.queues().peek(new Peek(Harness.TENANT, GROUP, DEAD, Peek.Part.READY, 0, 10, false)))
                 .map(message -> List.of(message.deliveries(), message.failures()))
                 .containsExactly(List.of(1, 1));
     }
@@ -341,11 +341,11 @@ class ChangedOptionsTest {
     @Test
     void agesGrowOnlyWhileAMessageWaits() {
         define(PLAIN);
-        assertThat(h.machine.details(GROUP, QUEUE).after(500).stats().oldestAgeMs())
+        assertThat(h.machine.queues().details(GROUP, QUEUE).after(500).stats().oldestAgeMs())
                 .isZero();
         clients.send(QUEUE, plain(1, 1));
 
-        assertThat(h.machine.details(GROUP, QUEUE).after(500).stats().oldestAgeMs())
+        assertThat(h.machine.queues().details(GROUP, QUEUE).after(500).stats().oldestAgeMs())
                 .isEqualTo(500);
     }
 

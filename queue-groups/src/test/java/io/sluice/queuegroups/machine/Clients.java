@@ -169,14 +169,14 @@ final class Clients {
         long from = 0;
         List<CopyPlan.Piece> pieces;
         do {
-            pieces = h.machine.copyPlan(GROUP, from, 1_000).pieces();
+            pieces = h.machine.moves().copyPlan(GROUP, from, 1_000).pieces();
             for (CopyPlan.Piece piece : pieces) {
                 to.apply(new ImportMessagesCommand(moveId, from, piece.ranges(), Messages.read(h.log, piece.ranges()))
                         .forGroup(TENANT, GROUP));
                 from = piece.end();
             }
         } while (!pieces.isEmpty());
-        GroupImage image = h.machine.image(GROUP);
+        GroupImage image = h.machine.moves().image(GROUP);
         to.apply(new ImportStateCommand(moveId, image.state(), 0, image.slice(0, Integer.MAX_VALUE))
                 .forGroup(TENANT, GROUP));
         List<Sent> sent = to.apply(new AdoptGroupCommand(moveId, image.state()).forGroup(TENANT, GROUP));

@@ -119,7 +119,7 @@ final class CompactedStream {
         ShardCommand command = payload.forGroup(Harness.TENANT, Harness.GROUP);
         assertThat(CommandCheck.problem(command)).isNull();
         List<Harness.Sent> sent = clients.apply(command);
-        assertThat(h.machine.quarantineCause(Harness.GROUP)).isNull();
+        assertThat(h.machine.groups().quarantineCause(Harness.GROUP)).isNull();
         assertThat(h.machine.malformedCount()).isZero();
         return sent;
     }
@@ -162,7 +162,7 @@ final class CompactedStream {
     }
 
     TopicQueue queue() {
-        return (TopicQueue) h.machine.groups().find(Harness.GROUP).queues().find(QUEUE);
+        return (TopicQueue) h.machine.groupState().find(Harness.GROUP).queues().find(QUEUE);
     }
 
     /** Also checks that each offset still leads to its message. */
@@ -182,6 +182,6 @@ final class CompactedStream {
     }
 
     Map<String, Long> figures() {
-        return h.machine.details(Harness.GROUP, QUEUE).figures();
+        return h.machine.queues().details(Harness.GROUP, QUEUE).figures();
     }
 }

@@ -123,7 +123,7 @@ final class CompactionSimulation {
     }
 
     private void relocate() {
-        List<MessageRange> moves = Harness.found(s.h.machine.liveRuns(0, s.h.index, Long.MAX_VALUE)).stream()
+        List<MessageRange> moves = Harness.found(s.h.machine.groups().liveRuns(0, s.h.index, Long.MAX_VALUE)).stream()
                 .filter(run -> random.nextBoolean())
                 .limit(30)
                 .map(run -> new MessageRange(run.index(), run.firstOrdinal(), 1 + random.nextInt(run.count())))
@@ -190,6 +190,6 @@ final class CompactionSimulation {
         assertThat(s.state().hasWork()).isFalse();
         s.apply(new DeleteQueueCommand(s.h.nextControlIndex(), QUEUE));
         s.clients.pass(1);
-        assertThat(s.h.machine.liveBytes(0, s.h.index)).isZero();
+        assertThat(s.h.machine.ledgers().liveBytes(0, s.h.index)).isZero();
     }
 }

@@ -137,7 +137,7 @@ final class CompactionTest {
         Update large = new Update("a", false, 900);
         s.send(List.of(Update.of("a"), Update.of("a"), large));
         s.compactAfter(LAG_MS);
-        assertThat(s.h.machine.usage(Harness.TENANT).storageBytes()).isEqualTo(large.sizeBytes());
+        assertThat(s.h.machine.ledgers().usage(Harness.TENANT).storageBytes()).isEqualTo(large.sizeBytes());
     }
 
     @Test
@@ -164,7 +164,7 @@ final class CompactionTest {
                     .mapToObj(key -> Update.of("" + key))
                     .toList());
             s.compactAfter(LAG_MS / 2);
-            assertThat(s.h.machine.liveBytes(0, s.h.index)).isLessThan(2L * keyCount * messageBytes);
+            assertThat(s.h.machine.ledgers().liveBytes(0, s.h.index)).isLessThan(2L * keyCount * messageBytes);
             assertThat(s.queue().heap().backlogBytes()).isLessThan(8L * keyCount);
         }
         assertThat(s.readBytes).isLessThan(7 * messageBytes * s.published.size());
@@ -184,6 +184,6 @@ final class CompactionTest {
         assertThat(LongStream.of(5, 3, 2, TruncateCommand.END).map(s::truncate))
                 .containsExactly(TruncateCommand.BEYOND_END, 3L, 3L, 4L);
         s.clients.pass(0);
-        assertThat(s.h.machine.usage(Harness.TENANT).storageBytes()).isZero();
+        assertThat(s.h.machine.ledgers().usage(Harness.TENANT).storageBytes()).isZero();
     }
 }

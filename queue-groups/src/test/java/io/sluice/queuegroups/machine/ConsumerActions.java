@@ -225,7 +225,7 @@ final class ConsumerActions {
     Action relocate() {
         long last = Math.max(1, s.index - random.nextInt(10));
         List<LiveRun> live = Harness.found(
-                s.machine.liveRuns(Math.max(1, last - random.nextInt(40)), last, 1 + random.nextInt(3000)));
+                s.machine.groups().liveRuns(Math.max(1, last - random.nextInt(40)), last, 1 + random.nextInt(3000)));
         if (live.isEmpty()) {
             return new Actions(s).tick();
         }

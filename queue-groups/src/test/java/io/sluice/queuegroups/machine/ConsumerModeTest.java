@@ -123,7 +123,7 @@ class ConsumerModeTest {
         assertThat(billing.ids()).containsExactly(1L);
         assertThat(audit.ids()).containsExactly(1L);
         audit.unsubscribe();
-        assertThat(h.machine.subscriptions(Harness.GROUP, 10, "", 5))
+        assertThat(h.machine.queues().subscriptions(Harness.GROUP, 10, "", 5))
                 .as("who was refused did not make it durable")
                 .hasSize(1);
     }

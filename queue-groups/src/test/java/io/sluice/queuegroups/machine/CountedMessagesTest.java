@@ -56,7 +56,7 @@ class CountedMessagesTest {
                             List.of(new Messages.Spec(
                                     published++, "k" + random.nextInt(4), 200L * random.nextInt(2), 0, 8)));
             }
-            assertThat(h.machine.subscriptions(Harness.GROUP, QUEUE, "", 3))
+            assertThat(h.machine.queues().subscriptions(Harness.GROUP, QUEUE, "", 3))
                     .extracting(SubscriptionStats::in)
                     .containsExactly(published, published, published);
         }

@@ -58,8 +58,9 @@ final class DeadLetterActions {
 
     /** Some of those that are there now; by the time it is applied they may be gone. */
     Action pick() {
-        List<StoredMessage> stored =
-                s.machine.peek(new Peek(Simulation.TENANT, Simulation.GROUP, queueId, Peek.Part.READY, 0, 20, false));
+        List<StoredMessage> stored = s.machine
+                .queues()
+                .peek(new Peek(Simulation.TENANT, Simulation.GROUP, queueId, Peek.Part.READY, 0, 20, false));
         TreeMap<Long, Message> picked = new TreeMap<>();
         for (StoredMessage message : stored == null ? List.<StoredMessage>of() : stored) {
             if (random.nextInt(3) == 0) {

@@ -61,7 +61,13 @@ class DeadLettersTest {
         var query = new QueueSurvey.Query(
                 Harness.GROUP, 0, List.of(QueueSurvey.Proposed.of(11, dropping)), ByteBuffer.allocate(0), 0);
 
-        assertThat(h.machine.survey(query, h.nowMs).queues().get(0).excess().overflowing())
+        assertThat(h.machine
+                        .groups()
+                        .survey(query, h.nowMs)
+                        .queues()
+                        .get(0)
+                        .excess()
+                        .overflowing())
                 .isEqualTo(3);
         h.queue(11, dropping);
         clients.pass(8_000);

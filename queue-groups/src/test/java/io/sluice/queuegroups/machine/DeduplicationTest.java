@@ -105,11 +105,11 @@ class DeduplicationTest {
         h.queue(11, OPTIONS);
         clients.send(10, messages("", "a", "b"));
         clients.send(11, messages("", "a"));
-        assertThat(h.machine.usage(TENANT).dedupeIds()).isEqualTo(3);
+        assertThat(h.machine.ledgers().usage(TENANT).dedupeIds()).isEqualTo(3);
         h.apply(new DeleteQueueCommand(h.nextControlIndex(), 11).forGroup(TENANT, GROUP));
-        assertThat(h.machine.usage(TENANT).dedupeIds()).isEqualTo(2);
+        assertThat(h.machine.ledgers().usage(TENANT).dedupeIds()).isEqualTo(2);
         clients.pass(2 * WINDOW_MS);
-        assertThat(h.machine.usage(TENANT).dedupeIds()).isZero();
+        assertThat(h.machine.ledgers().usage(TENANT).dedupeIds()).isZero();
         assertThat(h.machine.nextDueMs()).isGreaterThan(h.nowMs);
     }
 

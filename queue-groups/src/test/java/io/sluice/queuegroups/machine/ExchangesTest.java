@@ -105,10 +105,12 @@ class ExchangesTest {
         }
         PublishCommand publish = group.next(Routing.to(FANOUT), Harness.plain(1, 1_000), false);
         assertThat(group.publish(publish)).startsWith("OK").endsWith("UNAVAILABLE");
-        assertThat(group.home().machine.usage(Harness.TENANT).unacked()).isEqualTo(64);
+        assertThat(group.home().machine.ledgers().usage(Harness.TENANT).unacked())
+                .isEqualTo(64);
         assertThat(group.publish(publish)).containsOnly("OK");
         group.pass(0);
-        assertThat(group.home().machine.usage(Harness.TENANT).unacked()).isEqualTo(100);
+        assertThat(group.home().machine.ledgers().usage(Harness.TENANT).unacked())
+                .isEqualTo(100);
         assertThat(group.home().stats(109).ready()).isEqualTo(999);
     }
 

@@ -48,7 +48,7 @@ class ExpiryHoldsTest {
     }
 
     private void suspend(boolean on) {
-        group.home().machine.suspensions(tenant -> on).forEach(group.shards::apply);
+        group.home().machine.groups().suspensions(tenant -> on).forEach(group.shards::apply);
     }
 
     private long expiredAfter(long ms) {
@@ -59,6 +59,7 @@ class ExpiryHoldsTest {
     private List<ExpiryPage.Row> report() {
         return group.home()
                 .machine
+                .groups()
                 .expiry(new ExpiryPage.Query(GROUP, 0), group.home().nowMs)
                 .rows();
     }
@@ -164,7 +165,7 @@ class ExpiryHoldsTest {
         suspend(false);
         group.pass(60_000);
         assertThat(group.drain(queueId, SettleCommand.Outcome.ACK)).containsExactly(3L);
-        assertThat(group.home().machine.stats(GROUP, queueId)).isNull();
+        assertThat(group.home().machine.queues().stats(GROUP, queueId)).isNull();
     }
 
     @ParameterizedTest

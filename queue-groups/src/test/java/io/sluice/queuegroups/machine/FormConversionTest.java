@@ -95,10 +95,10 @@ class FormConversionTest {
         publish(5, true);
         define(GroupForm.STATE);
         publish(1, true);
-        assertThat(shards.of(GROUP).machine.details(GROUP, QUEUE))
+        assertThat(shards.of(GROUP).machine.queues().details(GROUP, QUEUE))
                 .satisfies(details -> assertThat(details.figures()).containsEntry("refilling", 6L));
         readAll(ALL);
-        assertThat(shards.of(GROUP).machine.details(GROUP, QUEUE))
+        assertThat(shards.of(GROUP).machine.queues().details(GROUP, QUEUE))
                 .satisfies(details -> assertThat(details.figures()).doesNotContainKey("refilling"));
     }
 
@@ -206,7 +206,7 @@ class FormConversionTest {
         assertThat(readAll(ALL)).containsExactly(0L, 1L, 2L, 3L);
         assertThat(shards.of(GROUP)
                         .machine
-                        .groups()
+                        .groupState()
                         .find(GROUP)
                         .queues()
                         .find(QUEUE)

@@ -85,7 +85,9 @@ final class FormsLog {
 
     private void refill() {
         OutboxId id = new OutboxId(Harness.TENANT, Harness.GROUP, Harness.GROUP, QUEUE);
-        for (OutboxHead head = h.machine.outbox(id, 3); head != null; head = h.machine.outbox(id, 3)) {
+        for (OutboxHead head = h.machine.outboxes().head(id, 3);
+                head != null;
+                head = h.machine.outboxes().head(id, 3)) {
             clients.apply(new ForwardCommand(
                             QUEUE,
                             Harness.GROUP,

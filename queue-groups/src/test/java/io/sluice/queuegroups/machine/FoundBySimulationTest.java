@@ -71,7 +71,7 @@ class FoundBySimulationTest {
 
     private static int subscribedEpoch(Harness harness) {
         int[] epoch = new int[1];
-        harness.machine.forEachConsumer(Harness.GROUP, 10, (state, origin) -> epoch[0] = state.epoch());
+        harness.machine.consumers().forEachConsumer(Harness.GROUP, 10, (state, origin) -> epoch[0] = state.epoch());
         return epoch[0];
     }
 
@@ -98,7 +98,7 @@ class FoundBySimulationTest {
         assertThat(only(sent, ShardEvent.Rejected.class)).hasSize(1);
         assertThat(h.stats(10).ready()).isEqualTo(5);
         h.apply(h.settle(1, epoch, 1, ack(1, 10)));
-        assertThat(h.machine.quarantinedIndex(GROUP)).isZero();
+        assertThat(h.machine.groups().quarantinedIndex(GROUP)).isZero();
     }
 
     @Test

@@ -57,7 +57,7 @@ class GroupImportTest {
     void anImageFromTheFutureIsRefused() {
         Harness h = new Harness();
         h.tick(1_000);
-        GroupImage image = finish(h.machine.captureGroup(Harness.GROUP));
+        GroupImage image = finish(h.machine.moves().capture(Harness.GROUP));
         ForeignImage early =
                 new ForeignImage(image.state().version(), bytes(image), 1, Map.of(), h.machine.timeMs() - 1, 0, false);
         assertThatThrownBy(() -> DetachedGroup.localize(early)).hasMessageContaining("ahead of this cluster's clock");
@@ -73,9 +73,9 @@ class GroupImportTest {
     }
 
     private static List<GroupCapture> capture(ShardMachine machine) {
-        return machine.groups().all().stream()
+        return machine.groupState().all().stream()
                 .filter(group -> !group.deleted())
-                .map(group -> machine.captureGroup(group.groupId()))
+                .map(group -> machine.moves().capture(group.groupId()))
                 .toList();
     }
 

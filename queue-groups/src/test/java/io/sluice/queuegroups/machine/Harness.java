@@ -223,7 +223,7 @@ final class Harness {
     }
 
     QueueStats stats(long queueId) {
-        return machine.stats(GROUP, queueId);
+        return machine.queues().stats(GROUP, queueId);
     }
 
     /** Replaces the machine by one restored from its snapshot. */

@@ -65,9 +65,13 @@ class IdleClockTest {
     private List<Integer> counts() {
         ShardMachine machine = group.home().machine;
         return List.of(
-                machine.locals(new LocalsPage.Query(GROUP, false, "", 0, 1)).total(),
-                machine.subscriptions(GROUP, TOPIC, "", 5).size(),
-                machine.locals(new LocalsPage.Query(GROUP, true, "", 0, 1)).total());
+                machine.groups()
+                        .locals(new LocalsPage.Query(GROUP, false, "", 0, 1))
+                        .total(),
+                machine.queues().subscriptions(GROUP, TOPIC, "", 5).size(),
+                machine.groups()
+                        .locals(new LocalsPage.Query(GROUP, true, "", 0, 1))
+                        .total());
     }
 
     private void assertAllEndAfter(long ms) {
@@ -107,21 +111,22 @@ class IdleClockTest {
 
     @Test
     void aSuspensionLastsThroughOutagesAndMoves() {
-        group.home().machine.suspensions(tenant -> true).forEach(group.shards::apply);
+        group.home().machine.groups().suspensions(tenant -> true).forEach(group.shards::apply);
         outage(0);
         group.shards.move(GROUP, () -> {});
         group.pass(HOUR_MS);
-        assertThat(group.home().machine.suspensions(tenant -> true)).isEmpty();
+        assertThat(group.home().machine.groups().suspensions(tenant -> true)).isEmpty();
         assertThat(group.home().machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);
 
-        group.home().machine.suspensions(tenant -> false).forEach(group.shards::apply);
+        group.home().machine.groups().suspensions(tenant -> false).forEach(group.shards::apply);
         assertAllEndAfter(600);
     }
 
     @Test
     void theGracePeriodOfADeletedGroupDoesNotCount() {
         QueueSurvey.Query ofPresence = new QueueSurvey.Query(GROUP, 0, List.of(), ByteBuffer.allocate(0), 1);
-        assertThat(group.home().machine.survey(ofPresence, 0).messages()).isOne();
+        assertThat(group.home().machine.groups().survey(ofPresence, 0).messages())
+                .isOne();
         group.apply(new KeepDeletedCommand(100, 0));
         group.pass(HOUR_MS);
         assertThat(group.home().machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);

@@ -97,7 +97,7 @@ class KeptQueuesTest {
     }
 
     private void assertNothingCounts() {
-        TenantUsage usage = group.home().machine.usage(TENANT);
+        TenantUsage usage = group.home().machine.ledgers().usage(TENANT);
         assertThat(List.of(usage.storageBytes(), usage.unacked(), usage.looseRuns(), usage.subscriptions()))
                 .containsOnly(0L);
     }
@@ -130,14 +130,14 @@ class KeptQueuesTest {
         group.shards.move(GROUP, () -> {});
         group.pass(DAY_MS);
         assertNothingCounts();
-        assertThat(group.home().machine.kept(TENANT).storageBytes()).isPositive();
+        assertThat(group.home().machine.ledgers().kept(TENANT).storageBytes()).isPositive();
         assertThat(drain(QUEUE)).isEmpty();
 
         define(QUEUE, "other", options);
         publish(1);
         assertThat(drain(QUEUE)).containsExactly(0L, 1L, 2L, 4L);
         group.shards.shards.forEach(
-                shard -> assertThat(shard.machine.kept(TENANT)).isEqualTo(KeptLoad.NONE));
+                shard -> assertThat(shard.machine.ledgers().kept(TENANT)).isEqualTo(KeptLoad.NONE));
     }
 
     @Test
@@ -164,7 +164,10 @@ class KeptQueuesTest {
         group.pass(DAY_MS);
         group.shards.relocate(group.home());
         assertNothingCounts();
-        group.home().machine.takeCounts((tenant, counts) -> assertThat(counts).isEqualTo(TenantCounts.NONE));
+        group.home()
+                .machine
+                .ledgers()
+                .takeCounts((tenant, counts) -> assertThat(counts).isEqualTo(TenantCounts.NONE));
         assertThat(group.change(new RoutingChange.FindExchange("amq.fanout"))).isEqualTo("NOT_FOUND");
 
         undeleteGroup();
@@ -190,7 +193,7 @@ class KeptQueuesTest {
         assertNothingCounts();
         group.pass(1);
         assertThat(group.shards.liveBytes()).isZero();
-        assertThat(group.home().machine.kept(TENANT)).isEqualTo(KeptLoad.NONE);
+        assertThat(group.home().machine.ledgers().kept(TENANT)).isEqualTo(KeptLoad.NONE);
     }
 
     @Test
@@ -209,7 +212,7 @@ class KeptQueuesTest {
         group.pass(999);
         group.publish("x", Harness.plain(0, 2));
 
-        assertThat(group.home().machine.subscriptions(GROUP, QUEUE, "", 5))
+        assertThat(group.home().machine.queues().subscriptions(GROUP, QUEUE, "", 5))
                 .extracting(SubscriptionStats::lag)
                 .containsExactly(2L, 2L);
     }
@@ -228,6 +231,7 @@ class KeptQueuesTest {
         assertThat(drain(QUEUE)).containsExactly(0L, 1L, 2L, 3L);
         assertThat(group.home()
                         .machine
+                        .groups()
                         .locals(new LocalsPage.Query(GROUP, false, "", 0, 1))
                         .total())
                 .isZero();
@@ -251,6 +255,7 @@ class KeptQueuesTest {
         group.pass(8 * DAY_MS);
         assertThat(group.home()
                         .machine
+                        .groups()
                         .locals(new LocalsPage.Query(GROUP, false, "", 0, 1))
                         .total())
                 .isZero();

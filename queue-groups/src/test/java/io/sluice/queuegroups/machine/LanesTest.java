@@ -91,7 +91,7 @@ class LanesTest {
         assertThat(taker.ids()).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);
         taker.ackAll();
         h.queue(10, QueueOptions.DEFAULT);
-        assertThat(h.machine.usage(TENANT).lanes()).isZero();
+        assertThat(h.machine.ledgers().usage(TENANT).lanes()).isZero();
     }
 
     @Test
@@ -103,7 +103,7 @@ class LanesTest {
                 IntStream.range(0, customers)
                         .mapToObj(id -> new Messages.Spec(id).withKey("k" + id))
                         .toList());
-        assertThat(h.machine.usage(TENANT).lanes())
+        assertThat(h.machine.ledgers().usage(TENANT).lanes())
                 .isBetween((long) LaneSource.MOST_LANES, LaneSource.MOST_LANES + 64L);
         assertThat(h.stats(10).ready()).isEqualTo(customers);
     }

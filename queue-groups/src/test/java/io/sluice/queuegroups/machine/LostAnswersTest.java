@@ -49,10 +49,12 @@ class LostAnswersTest {
     private List<Sent> ask(long sender, int askedEpoch, long afterTag) {
         List<Sent> answers = new ArrayList<>();
         long hash = h.machine.stateHash();
-        h.machine.answer(
-                ORIGIN,
-                new ConsumerAsk(GROUP, sender, askedEpoch, afterTag, ConsumerAsk.NO_TAG),
-                (group, origin, effect) -> answers.add(new Sent(origin, effect)));
+        h.machine
+                .consumers()
+                .answer(
+                        ORIGIN,
+                        new ConsumerAsk(GROUP, sender, askedEpoch, afterTag, ConsumerAsk.NO_TAG),
+                        (group, origin, effect) -> answers.add(new Sent(origin, effect)));
         assertThat(h.machine.stateHash()).isEqualTo(hash);
         return answers;
     }
@@ -79,10 +81,12 @@ class LostAnswersTest {
 
     private List<Long> tagsUpTo(long upToTag) {
         List<Sent> answers = new ArrayList<>();
-        h.machine.answer(
-                ORIGIN,
-                new ConsumerAsk(GROUP, 1, epoch, 2, upToTag),
-                (group, origin, effect) -> answers.add(new Sent(origin, effect)));
+        h.machine
+                .consumers()
+                .answer(
+                        ORIGIN,
+                        new ConsumerAsk(GROUP, 1, epoch, 2, upToTag),
+                        (group, origin, effect) -> answers.add(new Sent(origin, effect)));
         return only(answers, Effect.Deliver.class).stream()
                 .map(Effect.Deliver::firstTag)
                 .toList();

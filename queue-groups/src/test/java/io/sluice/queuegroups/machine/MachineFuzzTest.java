@@ -61,7 +61,7 @@ class MachineFuzzTest {
                         random.nextBoolean() ? (byte) (bytes[at] ^ 1 << random.nextInt(8)) : (byte) random.nextInt();
             }
             machine.apply(i + 1, ByteBuffer.wrap(bytes), Effects.DROP);
-            assertThat(machine.quarantineCause(Simulation.GROUP))
+            assertThat(machine.groups().quarantineCause(Simulation.GROUP))
                     .as("%s at index %s", name, i + 1)
                     .isNull();
             try {

@@ -184,10 +184,10 @@ class MachineSimulationTest {
             s.forgetDeadEntries();
         }
         s.settleTime();
-        assertThat(s.machine.liveBytes(0, Long.MAX_VALUE))
+        assertThat(s.machine.ledgers().liveBytes(0, Long.MAX_VALUE))
                 .as("bytes alive in the end")
                 .isZero();
-        TenantUsage usage = s.machine.usage(Harness.TENANT);
+        TenantUsage usage = s.machine.ledgers().usage(Harness.TENANT);
         assertThat(usage.storageBytes() + usage.unacked()).isZero();
         s.crash();
         s.restartReplica();

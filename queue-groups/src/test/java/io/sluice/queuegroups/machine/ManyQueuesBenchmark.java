@@ -39,8 +39,8 @@ class ManyQueuesBenchmark {
     private static void measure(ManyQueues shard, Harness h) {
         report("snapshot", () -> h.machine.capture()::step);
         report("state hash", () -> h.machine.beginHash()::step);
-        report("live runs", () -> h.machine.liveRuns(h.index - 1_000, h.index, Long.MAX_VALUE)::step);
-        report("origins", () -> h.machine.origins()::step);
+        report("live runs", () -> h.machine.groups().liveRuns(h.index - 1_000, h.index, Long.MAX_VALUE)::step);
+        report("origins", () -> h.machine.consumers().origins()::step);
         report("limits", shard, MachineLimits.DEFAULT.forShard());
         report("gateway lost", shard, new GatewayLostCommand(1, 1, 100).forShard());
         report("group deleted", shard, new DeleteGroupCommand(2).forGroup(1, 1));

@@ -29,7 +29,7 @@ class ManyQueuesTest {
     }
 
     private static int consumers(Harness h) {
-        return h.machine.groups().all().stream()
+        return h.machine.groupState().all().stream()
                 .mapToInt(group -> group.consumers().all().size())
                 .sum();
     }
@@ -76,14 +76,15 @@ class ManyQueuesTest {
     void searchesReachTheLastQueueInSeveralSteps() {
         for (ManyQueues shard : shapes()) {
             Harness h = shard.h;
-            long last = h.machine.groups().all().size();
+            long last = h.machine.groupState().all().size();
             long other = new Origin(2, 1, 0).pack();
             h.applyUnverified(new SubscribeCommand(QUEUES, 1, 1).from(last, last, other, 1));
 
-            assertThat(h.machine.origins().step()).isTrue();
-            assertThat(Harness.found(h.machine.origins())).containsExactly(Harness.ORIGIN, other);
-            assertThat(h.machine.liveRuns(1, h.index, Long.MAX_VALUE).step()).isTrue();
-            assertThat(Harness.found(h.machine.liveRuns(1, h.index, Long.MAX_VALUE)))
+            assertThat(h.machine.consumers().origins().step()).isTrue();
+            assertThat(Harness.found(h.machine.consumers().origins())).containsExactly(Harness.ORIGIN, other);
+            assertThat(h.machine.groups().liveRuns(1, h.index, Long.MAX_VALUE).step())
+                    .isTrue();
+            assertThat(Harness.found(h.machine.groups().liveRuns(1, h.index, Long.MAX_VALUE)))
                     .hasSize(QUEUES);
         }
     }
@@ -100,7 +101,7 @@ class ManyQueuesTest {
             h.tick(100);
             assertThat(consumers(h)).isBetween(1, QUEUES - 1);
             tickToTheEnd(shard);
-            assertThat(Harness.found(h.machine.origins())).isEmpty();
+            assertThat(Harness.found(h.machine.consumers().origins())).isEmpty();
         }
     }
 
@@ -116,7 +117,7 @@ class ManyQueuesTest {
         h.applyUnverified(ManyQueues.publish(1, 1, QUEUES + 1));
         h.tick(5);
 
-        assertThat(h.machine.usage(2).unacked()).isEqualTo(QUEUES - 1);
+        assertThat(h.machine.ledgers().usage(2).unacked()).isEqualTo(QUEUES - 1);
     }
 
     @Test
@@ -126,8 +127,8 @@ class ManyQueuesTest {
         assertThat(consumers(shard.h)).isBetween(1, QUEUES - 1);
 
         tickToTheEnd(shard);
-        assertThat(shard.h.machine.groups().all()).isEmpty();
-        assertThat(shard.h.machine.liveBytes(0, shard.h.index)).isZero();
+        assertThat(shard.h.machine.groupState().all()).isEmpty();
+        assertThat(shard.h.machine.ledgers().liveBytes(0, shard.h.index)).isZero();
     }
 
     @Test
@@ -140,6 +141,6 @@ class ManyQueuesTest {
         assertThat(shard.h.tick(QUEUES)).hasSizeBetween(1, QUEUES - 1);
 
         tickToTheEnd(shard);
-        assertThat(shard.h.machine.usage(1).unacked()).isEqualTo(QUEUES);
+        assertThat(shard.h.machine.ledgers().usage(1).unacked()).isEqualTo(QUEUES);
     }
 }

@@ -66,8 +66,8 @@ class MovesTest {
     /** Copies what is alive and was not copied yet. @return how many messages that were */
     private long copy() {
         long copied = 0;
-        long missing = to.machine.moveStatus(GROUP, MOVE).from();
-        for (Piece piece : from.machine.copyPlan(GROUP, missing, 200).pieces()) {
+        long missing = to.machine.moves().status(GROUP, MOVE).from();
+        for (Piece piece : from.machine.moves().copyPlan(GROUP, missing, 200).pieces()) {
             assertThat(to.apply(piece(missing, piece))).isEmpty();
             missing = piece.end();
             copied += MessageRange.messages(piece.ranges());
@@ -84,7 +84,7 @@ class MovesTest {
     private GroupImage bring() {
         assertThat(from.apply(hold(Step.HOLD))).isEmpty();
         copy();
-        GroupImage image = from.machine.image(GROUP);
+        GroupImage image = from.machine.moves().image(GROUP);
         to.apply(new ImportStateCommand(MOVE, image.state(), 0, image.slice(0, Integer.MAX_VALUE))
                 .forGroup(TENANT, GROUP));
         assertThat(from.apply(hold(Step.SEAL))).isEmpty();
@@ -113,12 +113,12 @@ class MovesTest {
     @Test
     void copiesOfMessagesThatWereAckedMeanwhileAreReleasedWhenTheGroupIsAdopted() {
         copy();
-        long copiedBytes = to.machine.liveBytes(0, Long.MAX_VALUE);
+        long copiedBytes = to.machine.ledgers().liveBytes(0, Long.MAX_VALUE);
         from.apply(from.settle(2, 2, 1, Harness.ack(1, 3)));
         adopt();
         assertThat(to.stats(QUEUE).ready() + to.stats(QUEUE).unacked()).isEqualTo(7);
-        assertThat(to.machine.liveBytes(0, Long.MAX_VALUE))
-                .isEqualTo(to.machine.usage(TENANT).storageBytes())
+        assertThat(to.machine.ledgers().liveBytes(0, Long.MAX_VALUE))
+                .isEqualTo(to.machine.ledgers().usage(TENANT).storageBytes())
                 .isEqualTo(copiedBytes * 7 / 10);
     }
 
@@ -168,29 +168,29 @@ class MovesTest {
 
     @Test
     void aPieceBeforeWhichSomethingIsMissingIsRefusedAndOneThatComesTwiceLeftOut() {
-        List<Piece> pieces = from.machine.copyPlan(GROUP, 0, 50).pieces();
+        List<Piece> pieces = from.machine.moves().copyPlan(GROUP, 0, 50).pieces();
         assertThat(pieces).hasSizeGreaterThan(2);
         assertThat(refusal(to.apply(piece(pieces.get(0).end(), pieces.get(1))))).isEqualTo(ErrorCode.OUT_OF_SEQUENCE);
         assertThat(to.apply(piece(0, pieces.get(0)))).isEmpty();
-        long bytes = to.machine.liveBytes(0, Long.MAX_VALUE);
+        long bytes = to.machine.ledgers().liveBytes(0, Long.MAX_VALUE);
         assertThat(to.apply(piece(0, pieces.get(0)))).isEmpty();
-        assertThat(to.machine.liveBytes(0, Long.MAX_VALUE)).isEqualTo(bytes);
+        assertThat(to.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isEqualTo(bytes);
     }
 
     @Test
     void aGroupOfWhichAMessageIsMissingIsNotAdoptedAndLeavesNothingBehind() {
         from.apply(hold(Step.HOLD));
-        Piece all = from.machine.copyPlan(GROUP, 0, 1_000).pieces().get(0);
+        Piece all = from.machine.moves().copyPlan(GROUP, 0, 1_000).pieces().get(0);
         MessageRange last = all.ranges().get(all.ranges().size() - 1);
         to.apply(piece(0, new Piece(List.of(new MessageRange(last.index(), last.firstOrdinal(), 3)), all.end())));
-        GroupImage image = from.machine.image(GROUP);
+        GroupImage image = from.machine.moves().image(GROUP);
         to.apply(new ImportStateCommand(MOVE, image.state(), 0, image.slice(0, Integer.MAX_VALUE))
                 .forGroup(TENANT, GROUP));
         assertThat(refusal(to.apply(new AdoptGroupCommand(MOVE, image.state()).forGroup(TENANT, GROUP))))
                 .isEqualTo(ErrorCode.INTERNAL);
-        assertThat(to.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
-        assertThat(to.machine.usage(TENANT).storageBytes()).isZero();
-        assertThat(to.machine.usage(TENANT).unacked()).isZero();
+        assertThat(to.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(to.machine.ledgers().usage(TENANT).storageBytes()).isZero();
+        assertThat(to.machine.ledgers().usage(TENANT).unacked()).isZero();
     }
 
     @Test
@@ -215,7 +215,7 @@ class MovesTest {
     }
 
     private CopyPlan plan(long missing) {
-        return from.machine.copyPlan(GROUP, missing, 20);
+        return from.machine.moves().copyPlan(GROUP, missing, 20);
     }
 
     @Test
@@ -232,10 +232,12 @@ class MovesTest {
     void whatIsCheckedOutCanBeAskedForAgainWhereTheGroupIsNow() {
         adopt();
         List<Harness.Sent> sent = new ArrayList<>();
-        to.machine.answer(
-                ORIGIN,
-                new ConsumerAsk(GROUP, 2, 2, 1, ConsumerAsk.NO_TAG),
-                (group, origin, effect) -> sent.add(new Harness.Sent(origin, effect)));
+        to.machine
+                .consumers()
+                .answer(
+                        ORIGIN,
+                        new ConsumerAsk(GROUP, 2, 2, 1, ConsumerAsk.NO_TAG),
+                        (group, origin, effect) -> sent.add(new Harness.Sent(origin, effect)));
         assertThat(to.ids(sent)).containsExactly(101L, 102L);
     }
 
@@ -252,14 +254,16 @@ class MovesTest {
     @Test
     void nothingIsLeftInTheOldShardAndItSaysNothingToLateCommands() {
         adopt();
-        assertThat(from.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
-        assertThat(from.machine.moveStatus(GROUP, MOVE).stage()).isEqualTo(Stage.LEFT);
+        assertThat(from.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(from.machine.moves().status(GROUP, MOVE).stage()).isEqualTo(Stage.LEFT);
         assertThat(from.apply(Harness.publish(1, epoch, 11, false, QUEUE, Harness.plain(200, 1))))
                 .isEmpty();
         assertThat(from.apply(from.settle(2, 2, 1, Harness.ack(1, 3)))).isEmpty();
-        from.machine.answer(ORIGIN, new ConsumerAsk(GROUP, 2, 2, 1, ConsumerAsk.NO_TAG), (group, origin, effect) -> {
-            throw new AssertionError("answers for a group that went away: " + effect);
-        });
+        from.machine
+                .consumers()
+                .answer(ORIGIN, new ConsumerAsk(GROUP, 2, 2, 1, ConsumerAsk.NO_TAG), (group, origin, effect) -> {
+                    throw new AssertionError("answers for a group that went away: " + effect);
+                });
         assertThat(refusal(from.queue(11, QueueOptions.DEFAULT))).isEqualTo(ErrorCode.UNAVAILABLE);
     }
 
@@ -269,7 +273,7 @@ class MovesTest {
         assertThat(refusal(from.apply(
                         new DefineGroupCommand(1, GroupForm.WORK, "acme", "orders").forGroup(TENANT, GROUP))))
                 .isEqualTo(ErrorCode.UNAVAILABLE);
-        assertThat(from.machine.stats(GROUP, QUEUE)).isNull();
+        assertThat(from.machine.queues().stats(GROUP, QUEUE)).isNull();
     }
 
     @Test
@@ -279,18 +283,18 @@ class MovesTest {
         from.restart();
         assertThat(from.apply(Harness.publish(1, epoch, 11, false, QUEUE, Harness.plain(200, 1))))
                 .isEmpty();
-        assertThat(from.machine.groups().wasDeleted(GROUP)).isFalse();
+        assertThat(from.machine.groupState().wasDeleted(GROUP)).isFalse();
     }
 
     /** Another leader goes on with the move later: what arrived must still be a part of the same. */
     @Test
     void theStateOfAHeldGroupIsTheSameLaterAndAfterARestart() {
         from.apply(hold(Step.HOLD));
-        GroupState held = from.machine.image(GROUP).state();
+        GroupState held = from.machine.moves().image(GROUP).state();
         from.tick(60_000);
-        assertThat(from.machine.image(GROUP).state()).isEqualTo(held);
+        assertThat(from.machine.moves().image(GROUP).state()).isEqualTo(held);
         from.restart();
-        assertThat(from.machine.image(GROUP).state()).isEqualTo(held);
+        assertThat(from.machine.moves().image(GROUP).state()).isEqualTo(held);
     }
 
     @Test
@@ -303,12 +307,12 @@ class MovesTest {
     @Test
     void whatArrivesPinsItsEntriesButCountsForNobody() {
         bring();
-        assertThat(to.machine.liveBytes(0, Long.MAX_VALUE)).isPositive();
-        assertThat(to.machine.usage(TENANT).storageBytes()).isZero();
+        assertThat(to.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isPositive();
+        assertThat(to.machine.ledgers().usage(TENANT).storageBytes()).isZero();
         to.restart();
-        assertThat(to.machine.moveStatus(GROUP, MOVE).from()).isPositive();
+        assertThat(to.machine.moves().status(GROUP, MOVE).from()).isPositive();
         to.apply(new ForgetImportCommand(MOVE).forGroup(TENANT, GROUP));
-        assertThat(to.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(to.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
     }
 
     @Test
@@ -330,7 +334,7 @@ class MovesTest {
     void aMoveThatWasCalledOffBeforeItBeganNeverBegins() {
         assertThat(from.apply(hold(Step.LIFT))).isEmpty();
         assertThat(refusal(from.apply(hold(Step.HOLD)))).isEqualTo(ErrorCode.FORBIDDEN);
-        assertThat(from.machine.moveStatus(GROUP, MOVE)).isEqualTo(MoveStatus.of(Stage.CALLED_OFF));
+        assertThat(from.machine.moves().status(GROUP, MOVE)).isEqualTo(MoveStatus.of(Stage.CALLED_OFF));
     }
 
     @Test
@@ -342,17 +346,17 @@ class MovesTest {
         assertThat(refusal(to.apply(new AdoptGroupCommand(MOVE, image.state()).forGroup(TENANT, GROUP))))
                 .isEqualTo(ErrorCode.FORBIDDEN);
         assertThat(from.apply(hold(Step.LIFT_SEALED))).hasSize(2);
-        assertThat(from.machine.fixedFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(from.machine.moves().fixedFrom()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void entriesFromBeforeTheFirstCopyMayBeEmptiedWhileAGroupArrives() {
         to.tick(1);
         copy();
-        assertThat(to.machine.fixedFrom()).isEqualTo(2);
-        assertThat(from.machine.fixedFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(to.machine.moves().fixedFrom()).isEqualTo(2);
+        assertThat(from.machine.moves().fixedFrom()).isEqualTo(Long.MAX_VALUE);
         from.apply(hold(Step.HOLD));
-        assertThat(from.machine.fixedFrom()).isZero();
+        assertThat(from.machine.moves().fixedFrom()).isZero();
     }
 
     @Test
@@ -380,14 +384,14 @@ class MovesTest {
     @Test
     void aStateWithAFlippedBitIsNotAdoptedAndForgotten() {
         from.apply(hold(Step.HOLD));
-        GroupImage image = from.machine.image(GROUP);
+        GroupImage image = from.machine.moves().image(GROUP);
         ByteBuffer bytes = ByteBuffer.allocate((int) image.state().sizeBytes());
         bytes.put(image.slice(0, Integer.MAX_VALUE)).flip();
         bytes.put(20, (byte) (bytes.get(20) ^ 1));
         to.apply(new ImportStateCommand(MOVE, image.state(), 0, bytes).forGroup(TENANT, GROUP));
         assertThat(refusal(to.apply(new AdoptGroupCommand(MOVE, image.state()).forGroup(TENANT, GROUP))))
                 .isEqualTo(ErrorCode.INTERNAL);
-        assertThat(to.machine.moveStatus(GROUP, MOVE).stage()).isEqualTo(Stage.FORGOTTEN);
+        assertThat(to.machine.moves().status(GROUP, MOVE).stage()).isEqualTo(Stage.FORGOTTEN);
     }
 
     @Test
@@ -395,7 +399,7 @@ class MovesTest {
         bring();
 
         assertRecoveredIn(0);
-        assertThat(to.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(to.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
     }
 
     @Test
@@ -403,7 +407,7 @@ class MovesTest {
         adopt();
 
         assertRecoveredIn(1);
-        assertThat(from.machine.tenantOf(GROUP)).isZero();
+        assertThat(from.machine.groups().tenantOf(GROUP)).isZero();
     }
 
     private void assertRecoveredIn(int shard) {
@@ -414,6 +418,6 @@ class MovesTest {
         to.restart();
         Harness home = shard == 0 ? from : to;
         home.apply(Harness.publish(1, epoch, 11, false, QUEUE, Harness.plain(200, 1)));
-        assertThat(home.machine.stats(GROUP, QUEUE).ready()).isEqualTo(8);
+        assertThat(home.machine.queues().stats(GROUP, QUEUE).ready()).isEqualTo(8);
     }
 }

@@ -94,7 +94,7 @@ final class MqttTopic {
     /** Appends all live messages again, and forgets the log before that. */
     void relocate() {
         long last = h.index;
-        List<MessageRange> moves = Harness.found(h.machine.liveRuns(0, last, Long.MAX_VALUE)).stream()
+        List<MessageRange> moves = Harness.found(h.machine.groups().liveRuns(0, last, Long.MAX_VALUE)).stream()
                 .map(run -> new MessageRange(run.index(), run.firstOrdinal(), run.count()))
                 .toList();
         if (!moves.isEmpty()) {
@@ -104,7 +104,7 @@ final class MqttTopic {
     }
 
     long storedBytes() {
-        return h.machine.usage(TENANT).storageBytes();
+        return h.machine.ledgers().usage(TENANT).storageBytes();
     }
 
     /** A connected one, with these filters of QoS 1. */

@@ -64,7 +64,7 @@ class OutboxesTest {
     }
 
     private long ready(long queueId) {
-        return shards.of(TARGET).machine.stats(TARGET, queueId).ready();
+        return shards.of(TARGET).machine.queues().stats(TARGET, queueId).ready();
     }
 
     @Test
@@ -72,7 +72,7 @@ class OutboxesTest {
         transact(20, 20, 20, 21);
         shards.forward(10);
         assertThat(List.of(ready(20), ready(21))).containsExactly(1L, 1L);
-        assertThat(shards.of(GROUP).machine.usage(TENANT).storageBytes())
+        assertThat(shards.of(GROUP).machine.ledgers().usage(TENANT).storageBytes())
                 .isEqualTo(2L * new Messages.Spec(0).sizeBytes());
 
         shards.queue(TARGET, 20, QueueOptions.DEFAULT);
@@ -89,7 +89,7 @@ class OutboxesTest {
         shards.of(GROUP).restart();
         shards.forward(10);
         assertThat(ready(21)).isEqualTo(2);
-        assertThat(shards.of(GROUP).machine.groups().all()).isEmpty();
+        assertThat(shards.of(GROUP).machine.groupState().all()).isEmpty();
     }
 
     @Test
@@ -116,7 +116,7 @@ class OutboxesTest {
         shards.forward(10);
         shards.shards.forEach(Harness::restart);
         shards.tick();
-        assertThat(shards.of(GROUP).machine.usage(TENANT).storageBytes())
+        assertThat(shards.of(GROUP).machine.ledgers().usage(TENANT).storageBytes())
                 .isEqualTo(arriving * new Messages.Spec(0).sizeBytes());
 
         shards.undelete(TARGET, 21, QueueOptions.DEFAULT);
@@ -155,7 +155,7 @@ class OutboxesTest {
     void aMemoryShardRepeatsTheOutcomeOfATransactionButOpensNoOutbox() {
         ShardCommand committed = transaction(21);
         shards.apply(committed);
-        assertThat(shards.of(GROUP).machine.forwardsToOthers(GROUP)).isTrue();
+        assertThat(shards.of(GROUP).machine.outboxes().forwardsToOthers(GROUP)).isTrue();
         shards.forward(10);
         assertThat(only(
                         shards.apply(MemoryShardTransactions.confine(committed, group -> true)),
@@ -166,7 +166,7 @@ class OutboxesTest {
                         ShardEvent.Rejected.class))
                 .extracting(ShardEvent.Rejected::code)
                 .containsExactly(ErrorCode.FORBIDDEN);
-        assertThat(shards.of(GROUP).machine.forwardsToOthers(GROUP)).isFalse();
+        assertThat(shards.of(GROUP).machine.outboxes().forwardsToOthers(GROUP)).isFalse();
     }
 
     @Test
@@ -178,7 +178,12 @@ class OutboxesTest {
             shards.apply(new ForwardCommand(22, GROUP, 1, 3, three).forGroup(TENANT, TARGET));
         }
         assertThat(ready(22)).isEqualTo(2);
-        assertThat(shards.of(TARGET).machine.stats(TARGET, 22).counters().dropped(DropReason.OVERFLOW))
+        assertThat(shards.of(TARGET)
+                        .machine
+                        .queues()
+                        .stats(TARGET, 22)
+                        .counters()
+                        .dropped(DropReason.OVERFLOW))
                 .isOne();
     }
 

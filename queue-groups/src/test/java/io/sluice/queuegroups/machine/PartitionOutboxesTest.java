@@ -131,7 +131,7 @@ class PartitionOutboxesTest {
                     Harness shard = shards.of(GROUP + each);
                     return shard
                             .machine
-                            .groups()
+                            .groupState()
                             .find(GROUP + each)
                             .queues()
                             .find(QUEUE + each)
@@ -163,7 +163,8 @@ class PartitionOutboxesTest {
         assertThat(stored()).isEqualTo("[[0, 6, 9], [1, 4, 7], [2, 5, 8]]");
         assertThat(shards.outboxes()).isEmpty();
         assertThat(shards.shards.stream()
-                        .flatMap(shard -> shard.machine.usagePage(1, UsagePage.Query.counts(0, 0, 9)).rows().stream())
+                        .flatMap(shard ->
+                                shard.machine.groups().usagePage(1, UsagePage.Query.counts(0, 0, 9)).rows().stream())
                         .mapToLong(row -> row.counts().published())
                         .sum())
                 .isEqualTo(9);
@@ -244,7 +245,8 @@ class PartitionOutboxesTest {
     void outboxesAreKeptPurgedAndDeletedWithTheirQueue() {
         publish(0, 1, 2);
         shards.apply(new KeepDeletedCommand(++controlIndex, QUEUE).forGroup(TENANT, GROUP));
-        assertThat(shards.outboxes()).allMatch(id -> group.home().machine.outbox(id, 1) == null);
+        assertThat(shards.outboxes())
+                .allMatch(id -> group.home().machine.outboxes().head(id, 1) == null);
         define(Map.of());
         shards.apply(
                 new PurgeQueueCommand(0, QUEUE, false).forGroup(TENANT, GROUP).placed());
@@ -256,7 +258,7 @@ class PartitionOutboxesTest {
         publish(5);
         shards.apply(new DeleteQueueCommand(++controlIndex, QUEUE).forGroup(TENANT, GROUP));
         shards.tick();
-        assertThat(group.home().machine.liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(group.home().machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
     }
 
     @Test
@@ -273,7 +275,7 @@ class PartitionOutboxesTest {
     @Test
     void importedOutboxFollowsItsQueue() {
         publish(2);
-        GroupCapture capture = group.home().machine.captureGroup(GROUP);
+        GroupCapture capture = group.home().machine.moves().capture(GROUP);
         while (capture.step()) {
             // Until it is complete.
         }

@@ -36,7 +36,7 @@ class PeekTest {
     }
 
     private List<StoredMessage> peek(Part part, long after, int most) {
-        return Objects.requireNonNull(h.machine.peek(new Peek(TENANT, GROUP, 10, part, after, most, true)));
+        return Objects.requireNonNull(h.machine.queues().peek(new Peek(TENANT, GROUP, 10, part, after, most, true)));
     }
 
     private List<Long> idsOf(List<StoredMessage> messages) {
@@ -110,7 +110,7 @@ class PeekTest {
 
     @Test
     void findsNoQueueThatIsNotThere() {
-        assertThat(h.machine.peek(new Peek(TENANT, GROUP, 11, Part.READY, 0, 1, true)))
+        assertThat(h.machine.queues().peek(new Peek(TENANT, GROUP, 11, Part.READY, 0, 1, true)))
                 .isNull();
     }
 }

@@ -39,7 +39,7 @@ class PoliciesTest {
     }
 
     private List<String> policiesOf(List<Long> queueIds) {
-        return group.home().machine.policies(new PolicyQuery(Harness.GROUP, 0, 0, queueIds)).items().stream()
+        return group.home().machine.groups().policies(new PolicyQuery(Harness.GROUP, 0, 0, queueIds)).items().stream()
                 .map(item -> ((RoutingChange.PutPolicy) item.decoded()).policy().name())
                 .toList();
     }

@@ -341,7 +341,7 @@ final class PresenceSimulation {
     }
 
     private void lose(int node) {
-        assertThat(Harness.found(home().machine.origins())).contains(new Origin(node, 1, 0).pack());
+        assertThat(Harness.found(home().machine.consumers().origins())).contains(new Origin(node, 1, 0).pack());
         shards.apply(home(), new GatewayLostCommand(node, 1, 0).forShard());
         visits.stream().filter(visit -> visit.node == node).forEach(this::leave);
         new TreeMap<>(queues).forEach((name, queue) -> {
@@ -387,7 +387,7 @@ final class PresenceSimulation {
                         .map(LocalsPage.LocalQueueRow::name)
                         .toList())
                 .isEqualTo(List.copyOf(queues.keySet()));
-        assertThat(home().machine.subscriptions(GROUP, TOPIC, "", 100).stream()
+        assertThat(home().machine.queues().subscriptions(GROUP, TOPIC, "", 100).stream()
                         .map(SubscriptionStats::name)
                         .toList())
                 .isEqualTo(visits.stream()
@@ -398,7 +398,7 @@ final class PresenceSimulation {
     }
 
     private LocalsPage page(boolean ofPresences) {
-        return home().machine.locals(new LocalsPage.Query(GROUP, ofPresences, "", 0, 100));
+        return home().machine.groups().locals(new LocalsPage.Query(GROUP, ofPresences, "", 0, 100));
     }
 
     /** Only what has no end of its own is deleted. */
@@ -426,7 +426,8 @@ final class PresenceSimulation {
         shards.apply(new DeleteQueueCommand(NEVER, WILLS).forGroup(TENANT, GROUP));
         shards.tick();
         assertThat(shards.liveBytes()).isZero();
-        assertThat(home().machine.groupHeap(GROUP)).isEqualTo(new Harness().machine.groupHeap(GROUP));
-        assertThat(home().machine.usage(TENANT).subscriptions()).isZero();
+        assertThat(home().machine.groups().groupHeap(GROUP))
+                .isEqualTo(new Harness().machine.groups().groupHeap(GROUP));
+        assertThat(home().machine.ledgers().usage(TENANT).subscriptions()).isZero();
     }
 }

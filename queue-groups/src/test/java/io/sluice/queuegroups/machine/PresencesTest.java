@@ -88,6 +88,7 @@ class PresencesTest {
 
     private int count(boolean ofPresences) {
         return h.machine
+                .groups()
                 .locals(new LocalsPage.Query(GROUP, ofPresences, "", 0, 1))
                 .total();
     }
@@ -111,7 +112,7 @@ class PresencesTest {
         SubscriptionSpec audit = new SubscriptionSpec("audit", "", true);
         h.apply(h.subscribe(2, TOPIC, 5, audit), claim(1, "a", 0), h.subscribe(3, TOPIC, 5, audit.withPresence(1)));
         h.apply(new EndPresenceCommand(1).forGroup(TENANT, GROUP));
-        assertThat(h.machine.subscriptions(GROUP, TOPIC, "", 5)).hasSize(1);
+        assertThat(h.machine.queues().subscriptions(GROUP, TOPIC, "", 5)).hasSize(1);
     }
 
     @Test
@@ -119,10 +120,10 @@ class PresencesTest {
         List<Effect> answers = new ArrayList<>();
         ConsumerAsk ask = new ConsumerAsk(GROUP, 1, 0, ConsumerAsk.NO_TAG, ConsumerAsk.NO_TAG);
         h.apply(claim(1, "a", 1_000));
-        h.machine.answer(Harness.ORIGIN, ask, (group, origin, effect) -> answers.add(effect));
+        h.machine.consumers().answer(Harness.ORIGIN, ask, (group, origin, effect) -> answers.add(effect));
         assertThat(answers).isEmpty();
         h.apply(new GatewayLostCommand(1, 1, 0).forShard());
-        h.machine.answer(Harness.ORIGIN, ask, (group, origin, effect) -> answers.add(effect));
+        h.machine.consumers().answer(Harness.ORIGIN, ask, (group, origin, effect) -> answers.add(effect));
         assertThat(answers).singleElement().isInstanceOf(ShardEvent.ConsumerClosed.class);
     }
 
@@ -186,14 +187,17 @@ class PresencesTest {
                     .toArray(ShardCommand[]::new));
         }
         assertThat(h.machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);
-        assertThat(h.machine.groupHeap(GROUP).subscriptionBytes()).isBetween(10_000_000L, 11_000_000L);
+        assertThat(h.machine.groups().groupHeap(GROUP).subscriptionBytes()).isBetween(10_000_000L, 11_000_000L);
 
         h.applyUnverified(new GatewayLostCommand(1, 1, 0).forShard());
         for (int before = count(true); before > 0; before = count(true)) {
             h.applyUnverified(new TickCommand().forShard());
             assertThat(before - count(true)).isBetween(1, WorkBudget.MOST_VISITS);
         }
-        assertThat(h.machine.outbox(h.machine.outboxes().get(0), 1).waitingCount())
+        assertThat(h.machine
+                        .outboxes()
+                        .head(h.machine.outboxes().toForward().get(0), 1)
+                        .waitingCount())
                 .isEqualTo(20_000);
         h.machine.verify();
     }
@@ -206,8 +210,8 @@ class PresencesTest {
         assertThat(only(h.tick(0), ShardEvent.ConsumerClosed.class))
                 .extracting(ShardEvent::sender)
                 .containsExactly(1L);
-        assertThat(h.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
-        assertThat(h.machine.groups().all()).isEmpty();
+        assertThat(h.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(h.machine.groupState().all()).isEmpty();
     }
 
     @Test

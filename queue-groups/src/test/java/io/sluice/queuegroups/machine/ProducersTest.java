@@ -193,7 +193,7 @@ class ProducersTest {
     @Test
     void producerThatNeverPublishedLeavesNothingBehind() {
         h.apply(new CloseProducerCommand(false).from(TENANT, GROUP, ORIGIN, 100));
-        assertThat(h.machine.usage(TENANT).producerBytes()).isZero();
+        assertThat(h.machine.ledgers().usage(TENANT).producerBytes()).isZero();
     }
 
     @Test
@@ -201,7 +201,9 @@ class ProducersTest {
         h.apply(new OpenProducerCommand("~1.1.0.101", "key").from(TENANT, GROUP, ORIGIN, 101));
         h.apply(publish(100, epoch, 1, false, 10, plain(1, 3)));
         h.apply(new GatewayLostCommand(1, 1, 0).forShard());
-        assertThat(h.machine.usage(TENANT).producerBytes()).as("p100 alone").isLessThan(500);
+        assertThat(h.machine.ledgers().usage(TENANT).producerBytes())
+                .as("p100 alone")
+                .isLessThan(500);
     }
 
     @Test

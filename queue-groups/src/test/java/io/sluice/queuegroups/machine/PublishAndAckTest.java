@@ -175,7 +175,7 @@ class PublishAndAckTest {
         h.apply(new HoldGroupCommand(1, HoldGroupCommand.Step.LIFT).forGroup(TENANT, OTHER_GROUP));
         h.apply(publish(2, List.of(OUT), ack(OTHER_GROUP, 1)));
         assertThat(h.stats(OUT).ready()).isEqualTo(1);
-        assertThat(h.machine.stats(OTHER_GROUP, IN).unacked()).isZero();
-        assertThat(h.machine.stats(FOREIGN_GROUP, IN).unacked()).isEqualTo(1);
+        assertThat(h.machine.queues().stats(OTHER_GROUP, IN).unacked()).isZero();
+        assertThat(h.machine.queues().stats(FOREIGN_GROUP, IN).unacked()).isEqualTo(1);
     }
 }

@@ -205,9 +205,9 @@ class PullReceiveTest {
         clients.send(QUEUE, plain(1, 1));
         h.apply(receive(1, 1, 0));
         h.apply(receive(2, 1, 50_000));
-        assertThat(Harness.found(h.machine.origins())).containsExactly(ORIGIN);
+        assertThat(Harness.found(h.machine.consumers().origins())).containsExactly(ORIGIN);
         h.apply(new GatewayLostCommand(1, 1, 0).forShard());
-        assertThat(Harness.found(h.machine.origins())).isEmpty();
+        assertThat(Harness.found(h.machine.consumers().origins())).isEmpty();
         assertThat(h.ids(new Clients(h).send(QUEUE, plain(2, 1)))).isEmpty();
         assertThat(settle(Action.ACK, 0, 1L)).containsExactly(true);
     }

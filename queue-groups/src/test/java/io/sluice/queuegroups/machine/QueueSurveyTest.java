@@ -42,6 +42,7 @@ class QueueSurveyTest {
     private void assertDrops(long count, List<QueueSurvey.Proposed> queues, byte[] policy, Runnable change) {
         QueueSurvey.Surveyed row = group.home()
                 .machine
+                .groups()
                 .survey(new QueueSurvey.Query(GROUP, 0, queues, ByteBuffer.wrap(policy), 0), group.home().nowMs)
                 .queues()
                 .get(0);
@@ -92,6 +93,7 @@ class QueueSurveyTest {
         List<QueueSurvey.Proposed> queues = List.of(QueueSurvey.Proposed.of(queueId, next));
         return group.home()
                 .machine
+                .groups()
                 .survey(new QueueSurvey.Query(GROUP, 0, queues, ByteBuffer.allocate(0), 0), group.home().nowMs)
                 .queues()
                 .get(0)
@@ -124,7 +126,7 @@ class QueueSurveyTest {
         group.pass(1_000);
         var all = new QueueSurvey.Query(GROUP, 0, List.of(), ByteBuffer.allocate(0), 0);
 
-        assertThat(group.home().machine.survey(all, 0).queues())
+        assertThat(group.home().machine.groups().survey(all, 0).queues())
                 .filteredOn(row -> row.queueId() == QUEUE)
                 .extracting(QueueSurvey.Surveyed::messages)
                 .containsExactly(count);
@@ -138,11 +140,12 @@ class QueueSurveyTest {
         ByteBuffer none = ByteBuffer.allocate(0);
         var byId = new QueueSurvey.Query(GROUP, 0, List.of(QueueSurvey.Proposed.unchanged(QUEUE)), none, 0);
 
-        assertThat(group.home().machine.survey(byId, 0).queues())
+        assertThat(group.home().machine.groups().survey(byId, 0).queues())
                 .extracting(QueueSurvey.Surveyed::bytes)
                 .containsExactly(bytes);
         assertThat(group.home()
                         .machine
+                        .groups()
                         .survey(new QueueSurvey.Query(GROUP, 0, List.of(), none, 0), 0)
                         .queues())
                 .extracting(QueueSurvey.Surveyed::queueId)

@@ -278,7 +278,10 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
                         two,
                         new TransactionParts(List.of(9L), List.of()))
                 .from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 90));
-        long position = h.machine.outbox(h.machine.outboxes().get(0), 1).firstPosition();
+        long position = h.machine
+                .outboxes()
+                .head(h.machine.outboxes().toForward().get(0), 1)
+                .firstPosition();
         h.apply(
                 new ForwardedCommand(900, position + 1).forGroup(Harness.TENANT, Harness.GROUP),
                 new ForwardCommand(RESTORED, 9, 5, 2, two).forGroup(Harness.TENANT, Harness.GROUP));

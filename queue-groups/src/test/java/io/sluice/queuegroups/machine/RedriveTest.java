@@ -45,7 +45,7 @@ class RedriveTest {
     }
 
     private RedriveStatus status(long queueId) {
-        return h.machine.details(GROUP, queueId).redrive();
+        return h.machine.queues().details(GROUP, queueId).redrive();
     }
 
     /** Of queue 11. */
@@ -57,7 +57,7 @@ class RedriveTest {
     }
 
     private List<StoredMessage> ready(long queueId) {
-        return h.machine.peek(new Peek(TENANT, GROUP, queueId, Peek.Part.READY, 0, 100, false));
+        return h.machine.queues().peek(new Peek(TENANT, GROUP, queueId, Peek.Part.READY, 0, 100, false));
     }
 
     /** Messages 1 to 4 of queue 10 are in queue 11, as dead letters. */

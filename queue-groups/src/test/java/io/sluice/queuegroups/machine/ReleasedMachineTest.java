@@ -131,7 +131,8 @@ class ReleasedMachineTest {
                 for (Step step : rest(log, machine)) {
                     assertThat(recorded.apply(restarted, step.entry()))
                             .isEqualTo(recorded.apply(machine, step.entry()));
-                    assertThat(machine.quarantineCause(Simulation.GROUP)).isNull();
+                    assertThat(machine.groups().quarantineCause(Simulation.GROUP))
+                            .isNull();
                     machine.verify();
                 }
                 assertThat(restarted.stateHash()).isEqualTo(machine.stateHash());

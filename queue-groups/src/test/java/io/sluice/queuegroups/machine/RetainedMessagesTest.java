@@ -153,7 +153,7 @@ final class RetainedMessagesTest {
         Taker taker = subscribe("k/+", 7);
         retain(0, "k/1060");
         long last = h.index;
-        List<MessageRange> moves = Harness.found(h.machine.liveRuns(0, last, Long.MAX_VALUE)).stream()
+        List<MessageRange> moves = Harness.found(h.machine.groups().liveRuns(0, last, Long.MAX_VALUE)).stream()
                 .map(run -> new MessageRange(run.index(), run.firstOrdinal(), run.count()))
                 .toList();
         clients.apply(new RelocateCommand(QUEUE, moves, Messages.read(h.log, moves)).forGroup(TENANT, GROUP));
@@ -212,7 +212,7 @@ final class RetainedMessagesTest {
         clients.apply(new PurgeQueueCommand(h.nextControlIndex(), QUEUE, false).forGroup(TENANT, GROUP));
         clients.pass(1);
         assertThat(subscribe("#", 10).ids()).isEmpty();
-        assertThat(h.machine.usage(TENANT).storageBytes()).isZero();
+        assertThat(h.machine.ledgers().usage(TENANT).storageBytes()).isZero();
     }
 
     @Test

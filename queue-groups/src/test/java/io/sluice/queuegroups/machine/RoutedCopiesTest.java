@@ -198,7 +198,8 @@ class RoutedCopiesTest {
                         .map(each -> each.withKey("k" + each.id()))
                         .toList());
         group.pass(5);
-        assertThat(group.home().machine.usage(Harness.TENANT).unacked()).isEqualTo(70 * 50);
+        assertThat(group.home().machine.ledgers().usage(Harness.TENANT).unacked())
+                .isEqualTo(70 * 50);
     }
 
     @Test

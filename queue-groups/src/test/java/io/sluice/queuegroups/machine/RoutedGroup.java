@@ -137,7 +137,7 @@ final class RoutedGroup {
 
     /** What the forwarder would log. */
     ForwardCommand deadLetters(OutboxId id, int most) {
-        OutboxHead head = home().machine.outbox(id, most);
+        OutboxHead head = home().machine.outboxes().head(id, most);
         ByteBuffer copies = ByteBuffer.allocate(1 << 16);
         for (int i = 0; i < head.ranges().size(); i++) {
             ByteBuffer stored = Messages.read(home().log, head.ranges().subList(i, i + 1));

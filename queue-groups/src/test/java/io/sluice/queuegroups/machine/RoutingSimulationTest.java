@@ -126,7 +126,7 @@ class RoutingSimulationTest {
             group.shards.forward(1);
             group.pass(0);
             assertThat(group.shards.liveBytes()).isZero();
-            assertThat(group.home().machine.groups().all()).isEmpty();
+            assertThat(group.home().machine.groupState().all()).isEmpty();
         }
 
         private void raiseAt(int step) {
@@ -273,8 +273,8 @@ class RoutingSimulationTest {
                 return;
             }
             OutboxId id = any(outboxes);
-            Expected from =
-                    allQueues.get(group.home().machine.outbox(id, 1).route().queue());
+            Expected from = allQueues.get(
+                    group.home().machine.outboxes().head(id, 1).route().queue());
             ForwardCommand forward = group.deadLetters(id, 1 + random.nextInt(12));
             long count = 0;
             while (count < forward.count() && forwardFirst(from)) {

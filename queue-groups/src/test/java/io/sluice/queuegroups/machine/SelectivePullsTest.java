@@ -168,7 +168,8 @@ class SelectivePullsTest {
             clients.pass(50);
             screen(7);
         }
-        assertThat(h.machine.details(Harness.GROUP, QUEUE).redrive().running()).isFalse();
+        assertThat(h.machine.queues().details(Harness.GROUP, QUEUE).redrive().running())
+                .isFalse();
         assertThat(clients.subscribe(TARGET, 99).ids())
                 .hasSize(20)
                 .doesNotHaveDuplicates()

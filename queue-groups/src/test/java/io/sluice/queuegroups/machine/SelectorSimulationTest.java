@@ -225,7 +225,7 @@ class SelectorSimulationTest {
             assertThat(h.machine.screens().tenants()).isEmpty();
             h.apply(new DeleteQueueCommand(h.nextControlIndex(), QUEUE).forGroup(Harness.TENANT, Harness.GROUP));
             clients.pass(1_000);
-            assertThat(h.machine.liveBytes(0, h.index)).isZero();
+            assertThat(h.machine.ledgers().liveBytes(0, h.index)).isZero();
         }
 
         private void act() {

@@ -43,6 +43,7 @@ final class SessionLinesTest {
         var query = new QueueSurvey.Query(Harness.GROUP, 0, List.of(next), ByteBuffer.allocate(0), 0);
         return topic.h
                 .machine
+                .groups()
                 .survey(query, topic.h.nowMs)
                 .queues()
                 .get(0)
@@ -160,7 +161,7 @@ final class SessionLinesTest {
         Device device = topic.device("d", "a");
         topic.publish("a", 1, 8, 8);
         device.leave();
-        assertThat(topic.h.machine.usage(TENANT).looseRuns()).isZero();
+        assertThat(topic.h.machine.ledgers().usage(TENANT).looseRuns()).isZero();
         assertThat(device.returnAndTakeAll()).isEqualTo(range(1, 8));
     }
 
@@ -223,7 +224,7 @@ final class SessionLinesTest {
         got.addAll(device.returnAndTakeAll());
 
         assertThat(got).isEqualTo(range(1, 182));
-        assertThat(old.h.machine.usage(TENANT).subscriptions()).isOne();
+        assertThat(old.h.machine.ledgers().usage(TENANT).subscriptions()).isOne();
         assertThat(old.storedBytes()).isZero();
     }
 }

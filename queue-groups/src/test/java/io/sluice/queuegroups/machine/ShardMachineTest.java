@@ -70,14 +70,14 @@ class ShardMachineTest {
         List<Sent> sent = h.apply(new DeleteGroupCommand(h.nextControlIndex()).forGroup(TENANT, GROUP));
         assertThat(only(sent, ShardEvent.ConsumerClosed.class)).hasSize(1);
         h.tick(0);
-        assertThat(h.machine.liveBytes(0, 1000)).isZero();
+        assertThat(h.machine.ledgers().liveBytes(0, 1000)).isZero();
         assertThat(h.machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);
         h.apply(new DefineGroupCommand(h.nextControlIndex(), GroupForm.WORK, "acme", "orders").forGroup(TENANT, GROUP));
         h.queue(10, QueueOptions.DEFAULT);
         assertThat(h.stats(10)).isNull();
         h.restart();
         h.apply(new DefineGroupCommand(h.nextControlIndex(), GroupForm.WORK, "acme", "orders").forGroup(TENANT, GROUP));
-        assertThat(h.machine.groups().find(GROUP)).isNull();
+        assertThat(h.machine.groupState().find(GROUP)).isNull();
     }
 
     @Test
@@ -95,19 +95,19 @@ class ShardMachineTest {
         int epoch = fill(5);
         int consumer = subscribe(1);
         h.apply(new DefineGroupCommand(h.nextControlIndex(), GroupForm.WORK, "acme", "other").forGroup(TENANT, 2));
-        Objects.requireNonNull(h.machine.groups().find(GROUP)).queues().removeAll();
+        Objects.requireNonNull(h.machine.groupState().find(GROUP)).queues().removeAll();
         List<Sent> sent = h.apply(h.settle(1, consumer, 1, ack(1, 1)));
         assertThat(only(sent, ShardEvent.ConsumerClosed.class)).hasSize(1);
         assertThat(only(sent, ShardEvent.Failed.class).get(0).message()).contains("acme/orders is quarantined");
-        assertThat(h.machine.quarantinedIndex(GROUP)).isEqualTo(h.index);
-        assertThat(h.machine.quarantineCause(GROUP)).isInstanceOf(NullPointerException.class);
+        assertThat(h.machine.groups().quarantinedIndex(GROUP)).isEqualTo(h.index);
+        assertThat(h.machine.groups().quarantineCause(GROUP)).isInstanceOf(NullPointerException.class);
         sent = h.apply(publish(100, epoch, 6, false, 10, plain(6, 1)));
         assertThat(only(sent, ShardEvent.Rejected.class).get(0).code()).isEqualTo(ErrorCode.UNAVAILABLE);
-        assertThat(h.machine.liveBytes(0, 1000)).isPositive();
+        assertThat(h.machine.ledgers().liveBytes(0, 1000)).isPositive();
         sent = h.apply(new OpenProducerCommand("p", "key").from(TENANT, 2, ORIGIN, 200));
         assertThat(only(sent, ShardEvent.ProducerOpened.class)).hasSize(1);
         h.restart();
-        assertThat(h.machine.quarantinedIndex(GROUP)).isPositive();
+        assertThat(h.machine.groups().quarantinedIndex(GROUP)).isPositive();
     }
 
     /** Sums of a tenant bound what it gets, and an error in the middle of a change leaves other sums than a restore. */
@@ -117,7 +117,7 @@ class ShardMachineTest {
         int consumer = subscribe(1);
         h.apply(new DefineGroupCommand(h.nextControlIndex(), GroupForm.WORK, "acme", "other").forGroup(TENANT, 2));
         h.apply(new OpenProducerCommand("p", "key").from(TENANT, 2, ORIGIN, 200));
-        Objects.requireNonNull(h.machine.groups().find(GROUP)).queues().removeAll();
+        Objects.requireNonNull(h.machine.groupState().find(GROUP)).queues().removeAll();
         h.apply(h.settle(1, consumer, 1, ack(1, 1)));
         List<Long> before = boundedSums();
         h.restart();
@@ -126,7 +126,7 @@ class ShardMachineTest {
     }
 
     private List<Long> boundedSums() {
-        TenantUsage usage = h.machine.usage(TENANT);
+        TenantUsage usage = h.machine.ledgers().usage(TENANT);
         return List.of(usage.producerBytes(), usage.looseRuns());
     }
 
@@ -179,7 +179,7 @@ class ShardMachineTest {
         ShardMachine restored = ShardMachine.restore(Harness.join(snapshot));
         restored.verify();
         assertThat(restored.stateHash()).isEqualTo(hash);
-        assertThat(restored.stats(GROUP, 10).ready()).isEqualTo(2999);
+        assertThat(restored.queues().stats(GROUP, 10).ready()).isEqualTo(2999);
     }
 
     @Test
@@ -218,13 +218,13 @@ class ShardMachineTest {
         subscribe(1);
         long laterBoot = new Origin(1, 2, 0).pack();
         h.apply(new SubscribeCommand(10, 10, 1 << 20).from(TENANT, GROUP, laterBoot, 3));
-        assertThat(Harness.found(h.machine.origins())).containsExactly(ORIGIN, laterBoot);
+        assertThat(Harness.found(h.machine.consumers().origins())).containsExactly(ORIGIN, laterBoot);
         List<Sent> sent = h.apply(new GatewayLostCommand(1, 1, 0).forShard());
         assertThat(only(sent, Effect.Deliver.class))
                 .extracting(Effect.Deliver::sender)
                 .containsOnly(3L);
         assertThat(h.ids(sent)).containsExactly(1L, 2L, 3L, 4L);
-        assertThat(Harness.found(h.machine.origins())).containsExactly(laterBoot);
+        assertThat(Harness.found(h.machine.consumers().origins())).containsExactly(laterBoot);
     }
 
     @Test
@@ -258,13 +258,13 @@ class ShardMachineTest {
         h.apply(new RaiseVersionCommand(2).forShard());
         fill(5);
         subscribe(1);
-        Objects.requireNonNull(h.machine.groups().find(GROUP)).quarantine(new IllegalStateException("planted"));
-        h.machine.groups().recount(TENANT);
+        Objects.requireNonNull(h.machine.groupState().find(GROUP)).quarantine(new IllegalStateException("planted"));
+        h.machine.groupState().recount(TENANT);
         h.restart();
         assertThat(h.apply(new DeleteGroupCommand(h.nextControlIndex()).forGroup(TENANT, GROUP)))
                 .isEmpty();
-        assertThat(h.machine.groups().find(GROUP)).isNull();
-        assertThat(h.machine.liveBytes(0, 1000)).isZero();
+        assertThat(h.machine.groupState().find(GROUP)).isNull();
+        assertThat(h.machine.ledgers().liveBytes(0, 1000)).isZero();
         h.restart();
     }
 }

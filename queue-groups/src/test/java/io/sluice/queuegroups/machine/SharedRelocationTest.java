@@ -32,7 +32,7 @@ class SharedRelocationTest {
         List<MessageRange> place = List.of(new MessageRange(h.index, 0, 1));
         discarding.settle(SettleCommand.Outcome.DISCARD, 5, 0);
         h.apply(new RelocateCommand(QUEUE, place, Messages.read(h.log, place), List.of(11L)).forGroup(TENANT, GROUP));
-        assertThat(Harness.found(h.machine.liveRuns(0, h.index, 1_000)))
+        assertThat(Harness.found(h.machine.groups().liveRuns(0, h.index, 1_000)))
                 .extracting(LiveRun::index)
                 .containsExactly(h.index, h.index);
     }

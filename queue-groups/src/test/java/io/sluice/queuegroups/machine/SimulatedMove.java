@@ -51,7 +51,7 @@ final class SimulatedMove {
 
     /** What the movers do while clients go on, or all the rest. @return whether the group is still on its way */
     boolean step() {
-        assertThat(s.machine.moveStatus(GROUP, moveId).stage()).isEqualTo(Stage.HERE);
+        assertThat(s.machine.moves().status(GROUP, moveId).stage()).isEqualTo(Stage.HERE);
         if (random.nextInt(5) > 0) {
             sendMessages(1 + random.nextInt(3));
             return true;
@@ -76,7 +76,7 @@ final class SimulatedMove {
                 return;
             }
         }
-        GroupImage image = s.machine.image(GROUP);
+        GroupImage image = s.machine.moves().image(GROUP);
         s.swap();
         boolean through = sendState(image);
         s.swap();
@@ -100,7 +100,7 @@ final class SimulatedMove {
 
     /** What clients send to a held group is lost, and time does nothing to it. */
     private void stayStill() {
-        GroupState before = s.machine.image(GROUP).state();
+        GroupState before = s.machine.moves().image(GROUP).state();
         long origin = Harness.ORIGIN;
         done(new UnsubscribeCommand().from(TENANT, GROUP, origin, 1));
         done(new OpenProducerCommand("late", "key").from(TENANT, GROUP, origin, 99));
@@ -108,8 +108,8 @@ final class SimulatedMove {
         s.model.nowMs += random.nextInt(50);
         done(new TickCommand().forShard());
         disturb();
-        assertThat(s.machine.image(GROUP).state()).isEqualTo(before);
-        assertThat(s.machine.moveStatus(GROUP, moveId).stage()).isEqualTo(Stage.HELD);
+        assertThat(s.machine.moves().image(GROUP).state()).isEqualTo(before);
+        assertThat(s.machine.moves().status(GROUP, moveId).stage()).isEqualTo(Stage.HELD);
     }
 
     private void disturb() {
@@ -139,13 +139,13 @@ final class SimulatedMove {
                 return false;
             }
         }
-        assertThat(s.machine.moveStatus(GROUP, moveId).stateBytes()).isEqualTo(state.sizeBytes());
+        assertThat(s.machine.moves().status(GROUP, moveId).stateBytes()).isEqualTo(state.sizeBytes());
         return true;
     }
 
     private void tooEarly(GroupImage image) {
         GroupState state = image.state();
-        long early = s.machine.moveStatus(GROUP, moveId).stateBytes() + 1;
+        long early = s.machine.moves().status(GROUP, moveId).stateBytes() + 1;
         if (early < state.sizeBytes()) {
             refused(
                     new ImportStateCommand(moveId, state, early, image.slice(early, 1)).forGroup(TENANT, GROUP),
@@ -170,11 +170,13 @@ final class SimulatedMove {
 
     private void plan() {
         s.swap();
-        long from = s.machine.moveStatus(GROUP, moveId).from();
+        long from = s.machine.moves().status(GROUP, moveId).from();
         s.swap();
         planned.clear();
-        for (CopyPlan.Piece piece :
-                s.machine.copyPlan(GROUP, from, 1 + random.nextInt(2_000)).pieces()) {
+        for (CopyPlan.Piece piece : s.machine
+                .moves()
+                .copyPlan(GROUP, from, 1 + random.nextInt(2_000))
+                .pieces()) {
             ByteBuffer messages = Messages.read(s.bodies, piece.ranges());
             planned.add(new ImportMessagesCommand(moveId, from, piece.ranges(), messages));
             from = piece.end();
@@ -217,8 +219,8 @@ final class SimulatedMove {
             done(new TickCommand().forShard());
         }
         disturb();
-        assertThat(s.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
-        TenantUsage usage = s.machine.usage(Harness.TENANT);
+        assertThat(s.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
+        TenantUsage usage = s.machine.ledgers().usage(Harness.TENANT);
         assertThat(usage.storageBytes() + usage.unacked()).isZero();
         done(new UnsubscribeCommand().from(TENANT, GROUP, Harness.ORIGIN, 1));
         s.swap();
@@ -236,7 +238,7 @@ final class SimulatedMove {
         refused(new HoldGroupCommand(moveId, Step.HOLD).forGroup(TENANT, GROUP), ErrorCode.FORBIDDEN);
         s.swap();
         done(new ForgetImportCommand(moveId).forGroup(TENANT, GROUP));
-        assertThat(s.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(s.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
         sent.stream().limit(1).forEach(late -> refused(late, ErrorCode.FORBIDDEN));
         s.swap();
     }
@@ -246,6 +248,6 @@ final class SimulatedMove {
         assertThat(s.raw(new HoldGroupCommand(moveId, step).forGroup(TENANT, GROUP)))
                 .allSatisfy(effect ->
                         assertThat(((ShardEvent.Failed) effect).code()).isEqualTo(ErrorCode.UNAVAILABLE));
-        assertThat(s.machine.moveStatus(GROUP, moveId).stage()).isEqualTo(Stage.CALLED_OFF);
+        assertThat(s.machine.moves().status(GROUP, moveId).stage()).isEqualTo(Stage.CALLED_OFF);
     }
 }

@@ -183,7 +183,7 @@ final class Simulation {
         bodies.put(++index, entry);
         history.add(entry);
         machine.apply(index, entry, effects);
-        assertThat(machine.quarantineCause(GROUP)).isNull();
+        assertThat(machine.groups().quarantineCause(GROUP)).isNull();
         machine.verify();
         told.computeIfAbsent(machine, ToldChanges::new).verify(1 + (int) (index % 5));
         Runnable replicate = () -> replica.apply(index, entry, Effects.DROP);
@@ -273,11 +273,11 @@ final class Simulation {
     }
 
     private void followDeadLetters(ModelQueue queue) {
-        QueueStats stats = machine.stats(GROUP, queue.id);
+        QueueStats stats = machine.queues().stats(GROUP, queue.id);
         if (stats != null) {
             queue.retried(
                     model, stats.counters().deadLettered(), stats.counters().deadLettersRefused());
-            RedriveStatus redrive = machine.details(GROUP, queue.id).redrive();
+            RedriveStatus redrive = machine.queues().details(GROUP, queue.id).redrive();
             queue.redrive.follow(model, redrive == null ? 0 : redrive.moved());
         }
     }
@@ -297,7 +297,7 @@ final class Simulation {
 
     private void checkStats() {
         for (ModelQueue queue : model.queues.values()) {
-            QueueStats stats = machine.stats(GROUP, queue.id);
+            QueueStats stats = machine.queues().stats(GROUP, queue.id);
             assertThat(stats).as("queue %s", queue.id).isNotNull();
             assertThat(stats.unacked()).as("unacked of %s", queue.id).isEqualTo(queue.checkedOut);
             assertThat(stats.ready() + stats.delayed() + stats.unacked()).isLessThanOrEqualTo(queue.held());
@@ -314,7 +314,7 @@ final class Simulation {
                     .count());
         }
         for (ModelTopic topic : model.topics.values()) {
-            QueueStats stats = machine.stats(GROUP, topic.id);
+            QueueStats stats = machine.queues().stats(GROUP, topic.id);
             assertThat(stats.unacked())
                     .isEqualTo(topic.subscriptions.values().stream()
                             .mapToLong(queue -> queue.checkedOut)
@@ -327,7 +327,7 @@ final class Simulation {
 
     /** What is referred to no more leaves the disk. */
     void forgetDeadEntries() {
-        bodies.keySet().removeIf(i -> machine.liveBytes(i, i) == 0);
+        bodies.keySet().removeIf(i -> machine.ledgers().liveBytes(i, i) == 0);
     }
 
     /** The machine restarts from a snapshot of any age and the log after it, and must reach the same state. */

@@ -73,7 +73,7 @@ class StampsTest {
     }
 
     private long chargedBytes() {
-        return two.of(1).machine.groups().usage(Harness.TENANT).producerBytes();
+        return two.of(1).machine.ledgers().usage(Harness.TENANT).producerBytes();
     }
 
     @Test
@@ -143,7 +143,7 @@ class StampsTest {
     }
 
     private byte[] imported(long queueId) {
-        GroupCapture capture = two.of(1).machine.captureGroup(1);
+        GroupCapture capture = two.of(1).machine.moves().capture(1);
         while (capture.step()) {
             // Until it is complete.
         }

@@ -83,7 +83,8 @@ class StateQueueTest {
             update(id, 20_000, 100);
             clients.fanOut();
         }
-        SubscriptionStats stats = h.machine.subscriptions(GROUP, QUEUE, "", 1).get(0);
+        SubscriptionStats stats =
+                h.machine.queues().subscriptions(GROUP, QUEUE, "", 1).get(0);
         assertThat(List.of(stats.unacked(), stats.lag(), stats.missed())).containsExactly(100L, 100L, 999_800L);
         slow.ackAll();
         assertThat(slow.ids()).hasSize(100).allMatch(id -> id >= 999_900);
@@ -138,7 +139,7 @@ class StateQueueTest {
         taker.ack(0);
         taker.ack(5_999);
         assertThat(taker.ids()).isEmpty();
-        assertThat(h.machine.usage(TENANT).storageBytes())
+        assertThat(h.machine.ledgers().usage(TENANT).storageBytes())
                 .isEqualTo(keyed(1, "k2999").sizeBytes());
     }
 

@@ -86,12 +86,12 @@ final class StateSimulation {
             check();
         }
         drain();
-        assertThat(h.machine.usage(TENANT).storageBytes())
+        assertThat(h.machine.ledgers().usage(TENANT).storageBytes())
                 .isEqualTo(values().mapToLong(Spec::sizeBytes).sum());
         clients.apply(new DeleteQueueCommand(h.nextControlIndex(), QUEUE).forGroup(TENANT, GROUP));
         h.restart();
         clients.pass(10);
-        assertThat(h.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(h.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
     }
 
     private void step() {
@@ -191,7 +191,7 @@ final class StateSimulation {
         clients.fanOut();
         readers.values().forEach(this::checkDeliveries);
         assertThat(h.stats(QUEUE).ready() + h.stats(QUEUE).delayed()).isEqualTo(values().count());
-        for (SubscriptionStats stats : h.machine.subscriptions(GROUP, QUEUE, "", FILTERS.size())) {
+        for (SubscriptionStats stats : h.machine.queues().subscriptions(GROUP, QUEUE, "", FILTERS.size())) {
             Reader reader = readers.get(Integer.valueOf(stats.name().substring(1)));
             assertThat(stats.lag())
                     .as("lag of %s", stats.name())
@@ -203,7 +203,7 @@ final class StateSimulation {
         h.log.tailMap(replica.appliedIndex(), false)
                 .forEach((index, entry) -> replica.apply(index, entry, Effects.DROP));
         assertThat(replica.stateHash()).as("hash of a restored replica").isEqualTo(h.machine.stateHash());
-        h.log.keySet().removeIf(index -> h.machine.liveBytes(index, index) == 0);
+        h.log.keySet().removeIf(index -> h.machine.ledgers().liveBytes(index, index) == 0);
     }
 
     /** Each new delivery is the newest update of a key that is owed, and of which the subscription holds nothing. */
@@ -236,7 +236,7 @@ final class StateSimulation {
 
     private void relocate() {
         long last = h.index - random.nextInt(20);
-        List<MessageRange> moves = Harness.found(h.machine.liveRuns(0, last, Long.MAX_VALUE)).stream()
+        List<MessageRange> moves = Harness.found(h.machine.groups().liveRuns(0, last, Long.MAX_VALUE)).stream()
                 .map(run -> new MessageRange(run.index(), run.firstOrdinal(), run.count()))
                 .toList();
         if (!moves.isEmpty()) {

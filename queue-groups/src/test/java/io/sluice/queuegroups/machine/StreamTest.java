@@ -49,7 +49,11 @@ class StreamTest {
                 "form", "stream", "maxBytes", 3 * new Messages.Spec(1).sizeBytes(), "subscriptions", Map.of("a", "#")));
         clients.send(QUEUE, Harness.plain(1, 10));
         assertThat(clients.subscribe(QUEUE, 10, A).ids()).containsExactly(8L, 9L, 10L);
-        assertThat(h.machine.subscriptions(Harness.GROUP, QUEUE, "", 1).get(0).missed())
+        assertThat(h.machine
+                        .queues()
+                        .subscriptions(Harness.GROUP, QUEUE, "", 1)
+                        .get(0)
+                        .missed())
                 .isEqualTo(7);
     }
 
@@ -73,7 +77,8 @@ class StreamTest {
         assertThat(refusal(A.withStart(StartPosition.offset(4)))).contains("use 1 to 3");
         define(Map.of("form", "topic"));
         assertThat(refusal(A.withStart(StartPosition.EARLIEST))).contains("form stream");
-        assertThat(h.machine.subscriptions(Harness.GROUP, QUEUE, "", 1)).isEmpty();
+        assertThat(h.machine.queues().subscriptions(Harness.GROUP, QUEUE, "", 1))
+                .isEmpty();
     }
 
     @Test
@@ -108,7 +113,11 @@ class StreamTest {
         assertThat(clients.subscribe(QUEUE, 9, A.withStart(StartPosition.offset(2)))
                         .ids())
                 .containsExactly(3L, 4L, 5L);
-        assertThat(h.machine.subscriptions(Harness.GROUP, QUEUE, "", 1).get(0).lag())
+        assertThat(h.machine
+                        .queues()
+                        .subscriptions(Harness.GROUP, QUEUE, "", 1)
+                        .get(0)
+                        .lag())
                 .isZero();
         assertThat(clients.subscribe(QUEUE, 9).ids()).containsExactly(1L, 3L, 4L, 5L);
     }

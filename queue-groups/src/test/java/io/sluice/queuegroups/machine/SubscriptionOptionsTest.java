@@ -61,7 +61,7 @@ class SubscriptionOptionsTest {
     }
 
     private boolean exists() {
-        return !h.machine.subscriptions(GROUP, QUEUE, "", 1).isEmpty();
+        return !h.machine.queues().subscriptions(GROUP, QUEUE, "", 1).isEmpty();
     }
 
     private String leaveAndDelete(Taker taker) {
@@ -100,7 +100,7 @@ class SubscriptionOptionsTest {
         assertThat(exists()).isTrue();
         clients.pass(1);
         assertThat(exists()).isFalse();
-        assertThat(h.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(h.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
     }
 
     @Test

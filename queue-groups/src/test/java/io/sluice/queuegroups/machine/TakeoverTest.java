@@ -78,7 +78,7 @@ final class TakeoverTest {
     }
 
     private List<Long> arrived() {
-        assertThat(h.machine.outboxes()).isEmpty();
+        assertThat(h.machine.outboxes().toForward()).isEmpty();
         List<Long> ids = new ArrayList<>(h.ids(h.apply(h.subscribe(9_003, TOPIC, 1_000, ALL))));
         for (int i = 0; i < 4; i++) {
             ids.addAll(h.ids(h.apply(new FanOutCommand().forGroup(TENANT, GROUP))));
@@ -147,7 +147,10 @@ final class TakeoverTest {
         h.tick(1_000);
         h.tick(60_000);
         assertThat(arrived()).containsExactly(1001L, 2L);
-        assertThat(h.machine.locals(new LocalsPage.Query(GROUP, true, "", 0, 1)).total())
+        assertThat(h.machine
+                        .groups()
+                        .locals(new LocalsPage.Query(GROUP, true, "", 0, 1))
+                        .total())
                 .isOne();
     }
 }

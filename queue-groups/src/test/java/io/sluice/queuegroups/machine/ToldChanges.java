@@ -32,24 +32,25 @@ final class ToldChanges implements ChangeVisitor {
 
     @Override
     public void group(long tenantId, long groupId) {
-        tenants.put(tenantId, machine.usage(tenantId));
+        tenants.put(tenantId, machine.ledgers().usage(tenantId));
     }
 
     /** @param most told in one call */
     void verify(int most) {
         boolean more = true;
         while (more) {
-            more = machine.tellChanges(most, this);
+            more = machine.queues().tellChanges(most, this);
         }
         Map<Long, QueueStats> expected = new TreeMap<>();
-        for (GroupMachine group : machine.groups().all()) {
+        for (GroupMachine group : machine.groupState().all()) {
             for (Queue queue : group.queues().all()) {
                 expected.put(queue.definition().queueId(), ageless(queue.stats()));
             }
         }
         assertThat(queues).as("figures of queues").isEqualTo(expected);
-        tenants.forEach(
-                (tenantId, told) -> assertThat(told).as("what a tenant holds").isEqualTo(machine.usage(tenantId)));
+        tenants.forEach((tenantId, told) -> assertThat(told)
+                .as("what a tenant holds")
+                .isEqualTo(machine.ledgers().usage(tenantId)));
     }
 
     /** Time alone changes the age. */

@@ -38,7 +38,7 @@ class TopicBenchmark {
                 apply(h.subscribe(2, 10, 1, new SubscriptionSpec("device-" + i, filter.apply(i), true)));
                 apply(new UnsubscribeCommand().from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 2));
             }
-            assertThat(h.machine.subscriptions(Harness.GROUP, 10, "", subscriptions))
+            assertThat(h.machine.queues().subscriptions(Harness.GROUP, 10, "", subscriptions))
                     .hasSize(subscriptions);
         }
 

@@ -52,7 +52,7 @@ class TopicQueueTest {
     }
 
     private long storedBytes() {
-        return h.machine.usage(Harness.TENANT).storageBytes();
+        return h.machine.ledgers().usage(Harness.TENANT).storageBytes();
     }
 
     @Test
@@ -89,7 +89,7 @@ class TopicQueueTest {
         assertThat(storedBytes()).isPositive();
         second.ackAll();
         assertThat(storedBytes()).isZero();
-        assertThat(h.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
+        assertThat(h.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
     }
 
     @Test
@@ -262,7 +262,7 @@ class TopicQueueTest {
         assertThat(clients.subscribe(10, 10, new SubscriptionSpec("billing", "", false))
                         .ids())
                 .containsExactly(1L);
-        assertThat(h.machine.subscriptions(Harness.GROUP, 10, "", 10))
+        assertThat(h.machine.queues().subscriptions(Harness.GROUP, 10, "", 10))
                 .extracting(SubscriptionStats::name, SubscriptionStats::filter, SubscriptionStats::lag)
                 .containsExactly(tuple("audit", "#", 2L), tuple("billing", "orders.#", 0L));
     }
@@ -354,7 +354,7 @@ class TopicQueueTest {
         clients.subscribe(10, 1, new SubscriptionSpec("b", "#", true)).unsubscribe();
         clients.send(10, List.of(keyed(1, "x"), keyed(2, "y"), keyed(3, "x")));
         Peek peek = new Peek(Harness.TENANT, Harness.GROUP, 10, Peek.Part.READY, 0, 10, false);
-        assertThat(h.machine.peek(peek)).hasSize(3);
+        assertThat(h.machine.queues().peek(peek)).hasSize(3);
     }
 
     @Test

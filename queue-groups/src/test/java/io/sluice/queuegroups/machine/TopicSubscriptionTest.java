@@ -39,7 +39,7 @@ class TopicSubscriptionTest {
     }
 
     private SubscriptionStats first() {
-        return h.machine.subscriptions(Harness.GROUP, 10, "", 1).get(0);
+        return h.machine.queues().subscriptions(Harness.GROUP, 10, "", 1).get(0);
     }
 
     @Test
@@ -85,7 +85,7 @@ class TopicSubscriptionTest {
         h.restart();
 
         assertThat(first().lag()).isEqualTo(2);
-        assertThat(h.machine.groups().find(Harness.GROUP).queues().find(10).subscriptions())
+        assertThat(h.machine.groupState().find(Harness.GROUP).queues().find(10).subscriptions())
                 .isEmpty();
         assertThat(clients.subscribe(10, 10, spec).ids()).containsExactly(1L, 2L);
     }

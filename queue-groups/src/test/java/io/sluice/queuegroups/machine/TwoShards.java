@@ -84,20 +84,20 @@ final class TwoShards {
     List<Harness.Sent> apply(Harness shard, ShardCommand command) {
         assertThat(CommandCheck.problem(command)).isNull();
         List<Harness.Sent> sent = shard.apply(command.losslessIn(shard.machine.machineVersion()));
-        assertThat(shard.machine.quarantineCause(command.groupId())).isNull();
+        assertThat(shard.machine.groups().quarantineCause(command.groupId())).isNull();
         listener.accept(shard, sent);
         return sent;
     }
 
     List<OutboxId> outboxes() {
         return shards.stream()
-                .flatMap(shard -> shard.machine.outboxes().stream())
+                .flatMap(shard -> shard.machine.outboxes().toForward().stream())
                 .toList();
     }
 
     ForwardCommand read(OutboxId id, int maxCount) {
         Harness from = of(id.groupId());
-        OutboxHead head = from.machine.outbox(id, maxCount);
+        OutboxHead head = from.machine.outboxes().head(id, maxCount);
         return new ForwardCommand(
                 id.toQueueId(),
                 id.groupId(),
@@ -124,7 +124,7 @@ final class TwoShards {
     /** Logs all live messages again, and forgets the earlier entries. */
     void relocate(Harness shard) {
         long lastIndex = shard.index;
-        for (LiveRun run : Harness.found(shard.machine.liveRuns(0, lastIndex, Long.MAX_VALUE))) {
+        for (LiveRun run : Harness.found(shard.machine.groups().liveRuns(0, lastIndex, Long.MAX_VALUE))) {
             List<MessageRange> ranges = List.of(new MessageRange(run.index(), run.firstOrdinal(), run.count()));
             apply(
                     shard,
@@ -141,14 +141,15 @@ final class TwoShards {
         long moveId = ++lastNumber;
         apply(new HoldGroupCommand(moveId, HoldGroupCommand.Step.HOLD).forGroup(TENANT, groupId));
         long place = 0;
-        for (CopyPlan.Piece piece : from.machine.copyPlan(groupId, 0, 100_000).pieces()) {
+        for (CopyPlan.Piece piece :
+                from.machine.moves().copyPlan(groupId, 0, 100_000).pieces()) {
             apply(
                     to,
                     new ImportMessagesCommand(moveId, place, piece.ranges(), Messages.read(from.log, piece.ranges()))
                             .forGroup(TENANT, groupId));
             place = piece.end();
         }
-        GroupImage image = from.machine.image(groupId);
+        GroupImage image = from.machine.moves().image(groupId);
         whileHeld.run();
         apply(to, new ImportStateCommand(moveId, image.state(), 0, image.slice(0, 500_000)).forGroup(TENANT, groupId));
         apply(new HoldGroupCommand(moveId, HoldGroupCommand.Step.SEAL).forGroup(TENANT, groupId));
@@ -171,7 +172,7 @@ final class TwoShards {
 
     long liveBytes() {
         return shards.stream()
-                .mapToLong(shard -> shard.machine.liveBytes(0, Long.MAX_VALUE))
+                .mapToLong(shard -> shard.machine.ledgers().liveBytes(0, Long.MAX_VALUE))
                 .sum();
     }
 }

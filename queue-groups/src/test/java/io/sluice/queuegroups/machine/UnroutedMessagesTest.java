@@ -51,7 +51,7 @@ class UnroutedMessagesTest {
         List<QueueSurvey.Proposed> queues =
                 Stream.of(deleted).map(QueueSurvey.Proposed::unchanged).toList();
         var query = new QueueSurvey.Query(GROUP, 0, queues, ByteBuffer.wrap(change), 0, List.of(), subject);
-        return group.home().machine.survey(query, 0).messages();
+        return group.home().machine.groups().survey(query, 0).messages();
     }
 
     private long atRisk(RoutingChange change) {
@@ -120,16 +120,16 @@ class UnroutedMessagesTest {
 
     @Test
     void theFiguresOfTheirQueueAndItsPurgeCountThem() {
-        assertThat(group.home().machine.details(GROUP, 10).figures()).containsEntry("deadLettering", 3L);
+        assertThat(group.home().machine.queues().details(GROUP, 10).figures()).containsEntry("deadLettering", 3L);
         assertThat(purge("q10")).isEqualTo(3);
-        assertThat(group.home().machine.details(GROUP, 10).figures()).doesNotContainKey("deadLettering");
+        assertThat(group.home().machine.queues().details(GROUP, 10).figures()).doesNotContainKey("deadLettering");
     }
 
     @Test
     void soDoThoseOfAFullTarget() {
         group.forward();
 
-        assertThat(group.home().machine.details(GROUP, 11).figures()).containsEntry("awaitingRoom", 2L);
+        assertThat(group.home().machine.queues().details(GROUP, 11).figures()).containsEntry("awaitingRoom", 2L);
         assertThat(purge("q11")).isEqualTo(3);
     }
 }

@@ -36,7 +36,7 @@ class UsageBookTest {
     }
 
     private static List<UsagePage.Row> rows(Harness h, UsagePage.Query query) {
-        UsagePage page = h.machine.usagePage(1, query);
+        UsagePage page = h.machine.groups().usagePage(1, query);
         List<UsagePage.Row> rows = new ArrayList<>(page.rows());
         rows.addAll(page.more() ? rows(h, page.next()) : List.of());
         return rows;

@@ -65,13 +65,13 @@ class WorkQueueTest {
         assertThat(only(sent, ShardEvent.Confirmed.class)).containsExactly(new ShardEvent.Confirmed(100, 1, 500));
         assertThat(only(sent, Effect.Deliver.class)).hasSize(1);
         assertThat(h.ids(sent)).hasSize(500).isSorted().startsWith(1L).endsWith(500L);
-        assertThat(h.machine.liveBytes(0, 100)).isPositive();
+        assertThat(h.machine.ledgers().liveBytes(0, 100)).isPositive();
 
         sent = h.apply(h.settle(1, epoch, 1, ack(1, 500)));
         assertThat(only(sent, Effect.Settled.class)).containsExactly(new Effect.Settled(1, epoch, 1, 500));
         assertThat(h.stats(10).unacked()).isZero();
         assertThat(h.stats(10).bytes()).isZero();
-        assertThat(h.machine.liveBytes(0, 100)).isZero();
+        assertThat(h.machine.ledgers().liveBytes(0, 100)).isZero();
     }
 
     @Test
@@ -210,7 +210,7 @@ class WorkQueueTest {
         assertThat(h.ids(h.tick(1_000))).containsExactly(1L);
         h.apply(h.settle(2, other, 2, discard(2, 2)));
         assertThat(h.stats(11).counters()).isEqualTo(new QueueCounters(0, 0, 0, 1, 0, 0, 0));
-        assertThat(h.machine.liveBytes(0, 1000)).isZero();
+        assertThat(h.machine.ledgers().liveBytes(0, 1000)).isZero();
     }
 
     @Test
@@ -304,9 +304,9 @@ class WorkQueueTest {
             ticks++;
         }
         assertThat(ticks).isBetween(3, 5);
-        assertThat(h.machine.liveBytes(10, 5000)).isLessThan(1000);
+        assertThat(h.machine.ledgers().liveBytes(10, 5000)).isLessThan(1000);
         h.apply(h.settle(1, epoch, 1, ack(1, 2)));
-        assertThat(h.machine.liveBytes(0, 5000)).isZero();
+        assertThat(h.machine.ledgers().liveBytes(0, 5000)).isZero();
     }
 
     @Test
@@ -317,7 +317,7 @@ class WorkQueueTest {
         List<Sent> sent = h.apply(new DeleteQueueCommand(h.nextControlIndex(), 10).forGroup(TENANT, GROUP));
         assertThat(only(sent, ShardEvent.ConsumerClosed.class)).hasSize(1);
         h.tick(0);
-        assertThat(h.machine.liveBytes(0, 5000)).isZero();
+        assertThat(h.machine.ledgers().liveBytes(0, 5000)).isZero();
         h.queue(10, QueueOptions.DEFAULT);
         assertThat(h.stats(10)).isNull();
         assertThat(only(send(10, plain(6, 1)), ShardEvent.Rejected.class)).hasSize(1);
@@ -330,7 +330,7 @@ class WorkQueueTest {
         send(10, plain(1, 10));
         h.apply(h.settle(1, epoch, 1, ack(2, 2)));
         long old = h.index - 1;
-        List<LiveRun> live = Harness.found(h.machine.liveRuns(old, old, 1 << 20));
+        List<LiveRun> live = Harness.found(h.machine.groups().liveRuns(old, old, 1 << 20));
         assertThat(live).extracting(LiveRun::count).containsExactly(1, 2, 1, 5);
         List<MessageRange> moves = live.stream()
                 .map(run -> new MessageRange(run.index(), run.firstOrdinal(), run.count()))
@@ -341,7 +341,8 @@ class WorkQueueTest {
                 .toList();
         h.apply(new RelocateCommand(10, moves, Messages.encode(specs)).forGroup(TENANT, GROUP));
         h.log.remove(old);
-        assertThat(Harness.found(h.machine.liveRuns(old, old, 1 << 20))).isEmpty();
+        assertThat(Harness.found(h.machine.groups().liveRuns(old, old, 1 << 20)))
+                .isEmpty();
         h.apply(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, 1));
         assertThat(h.ids(h.apply(h.subscribe(2, 10, 100)))).containsExactly(1L, 4L, 5L, 6L, 7L, 8L, 9L, 10L);
     }
@@ -356,7 +357,7 @@ class WorkQueueTest {
         send(10, plain(3, 1));
         h.apply(h.settle(1, epoch, 1, requeue(2, 2, 1_000)));
         Subscription subscription =
-                h.machine.groups().find(GROUP).queues().find(10).subscription(Subscription.ONLY);
+                h.machine.groupState().find(GROUP).queues().find(10).subscription(Subscription.ONLY);
         Waiting waits = subscription.redeliveries().first();
         List<Lease> out = new ArrayList<>();
         subscription.subscribers().iterator().next().leases().forEach(out::add);

@@ -57,7 +57,7 @@ public final class Consumers {
 
     /** Its credit or what it has changed. */
     void touch(Subscriber subscriber) {
-        queues.touch(queue(subscriber), subscription(subscriber));
+        queues.turns().touch(queue(subscriber), subscription(subscriber));
     }
 
     /** Also looks its subscription up: a capture must see that before the consumer changes. */
@@ -89,7 +89,7 @@ public final class Consumers {
         subscription(last).leaveLine(last);
         members.forEach(member -> subscription(member).changed(member));
         for (int i = members.size() - 1; i >= 0; i--) {
-            queues.touchFirst(queue(members.get(i)), subscription(members.get(i)));
+            queues.turns().touchFirst(queue(members.get(i)), subscription(members.get(i)));
         }
         context.shard().touched(members.size());
     }
@@ -158,7 +158,7 @@ public final class Consumers {
      * @param graceMs 0: they are removed at once; else those that can resume and have no grace yet get this one
      */
     public void lose(Queue queue, Subscription subscription, Predicate<ClientKey> lost, long graceMs) {
-        queues.touch(queue, subscription);
+        queues.turns().touch(queue, subscription);
         Pulls pulls = subscription.pulls();
         if (pulls != null) {
             pulls.lose(lost);

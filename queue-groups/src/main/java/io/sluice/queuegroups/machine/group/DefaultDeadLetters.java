@@ -39,13 +39,13 @@ record DefaultDeadLetters(GroupContext context, Queues queues, LocalQueues local
     /** A definition of its name replaces the local queue, and takes its messages over. */
     void defined(long queueId) {
         boolean replaces = context.shard().has(FormatFeature.DEFAULT_DEAD_LETTERS)
-                && queues.name(queueId).equals(NAME)
+                && queues.deadLetters().name(queueId).equals(NAME)
                 && queues.backlog(queueId) != null;
         Queue local = replaces ? queues.find(localId()) : null;
         if (local != null && local.backlog() != null) {
             local.forEachRun(chunk -> true, run -> {
                 context.ledger().hold(run);
-                queues.accept(queueId, run);
+                queues.deadLetters().accept(queueId, run);
             });
             // Else the end of the local queue would report them as lost.
             local.subscriptions().forEach(Subscription::forgetMessages);

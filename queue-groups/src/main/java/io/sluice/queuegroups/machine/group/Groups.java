@@ -1,11 +1,8 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.queuegroups.api.CommandType;
-import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.FanOutCommand;
-import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.IdleClock;
 import io.sluice.queuegroups.machine.context.ShardScope;
@@ -17,33 +14,25 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
-import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.Run;
-import io.sluice.queuegroups.machine.store.ShardTotals;
 import io.sluice.queuegroups.machine.store.TenantUsage;
-import io.sluice.queuegroups.machine.store.UnpacedGrowth;
 import io.sluice.queuegroups.machine.subscription.Subscription;
-import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of one shard, the ids of deleted ones, what each tenant holds, and who is due when. */
+/** The groups of one shard, the ids of deleted ones, and which group is due when. */
 public final class Groups {
     private final ShardScope scope;
-    private final PinTable pins = new PinTable();
-    private final ShardTotals totals = new ShardTotals();
+    private final Ledgers ledgers = new Ledgers();
     private final StateMap<GroupMachine> groups = new StateMap<>();
     private final LongLinkedOpenHashSet deleted = new LongLinkedOpenHashSet();
-    private final Long2ObjectLinkedOpenHashMap<Ledger> tenants = new Long2ObjectLinkedOpenHashMap<>();
     private final DueTimes due = new DueTimes();
     /** Groups whose topics have more to give out than one command may. */
     private final LongLinkedOpenHashSet waiting = new LongLinkedOpenHashSet(2);
@@ -58,21 +47,15 @@ public final class Groups {
     }
 
     public PinTable pins() {
-        return pins;
+        return ledgers.pins;
+    }
+
+    public Ledgers ledgers() {
+        return ledgers;
     }
 
     public Collection<GroupMachine> all() {
         return groups.all();
-    }
-
-    public TenantUsage usage(long tenantId) {
-        Ledger ledger = tenants.get(tenantId);
-        return ledger == null ? new TenantUsage(tenantId, 0, 0, 0, 0, 0, 0, 0) : ledger.usage();
-    }
-
-    public UnpacedGrowth unpaced(long tenantId) {
-        Ledger ledger = tenants.get(tenantId);
-        return ledger == null ? UnpacedGrowth.NONE : ledger.unpaced();
     }
 
     /** What the tenant stores, if the command can add to it beyond any quota; else -1. */
@@ -82,26 +65,14 @@ public final class Groups {
             case DEFINE_GROUP, DEFINE_QUEUE, ADOPT_GROUP -> true;
             default -> false;
         };
-        return unpaced ? usage(command.tenantId()).storageBytes() : -1;
+        return unpaced ? ledgers.usage(command.tenantId()).storageBytes() : -1;
     }
 
     /** After a command. @param storedBefore see {@link #storedBefore} */
     public void countUnpaced(CommandReader command, long storedBefore) {
-        Ledger ledger = storedBefore < 0 ? null : tenants.get(command.tenantId());
+        Ledger ledger = storedBefore < 0 ? null : ledgers.find(command.tenantId());
         if (ledger != null) {
             ledger.grewUnpaced(ledger.usage().storageBytes() - storedBefore, command.type() == CommandType.FORWARD);
-        }
-    }
-
-    /** What the tenant's deleted queues and groups hold. */
-    public KeptLoad kept(long tenantId) {
-        Ledger ledger = tenants.get(tenantId);
-        return ledger == null ? KeptLoad.NONE : ledger.kept();
-    }
-
-    public void takeCounts(BiConsumer<Long, TenantCounts> taker) {
-        for (Ledger ledger = totals.pollRecounted(); ledger != null; ledger = totals.pollRecounted()) {
-            taker.accept(ledger.tenantId(), ledger.counts());
         }
     }
 
@@ -115,7 +86,7 @@ public final class Groups {
     }
 
     public GroupContext context(long tenantId, long groupId) {
-        Ledger ledger = tenants.computeIfAbsent(tenantId, id -> new Ledger(id, pins, totals));
+        Ledger ledger = ledgers.of(tenantId);
         return new GroupContext(tenantId, groupId, ledger, scope, groups, new IdleClock(scope), false);
     }
 
@@ -143,7 +114,7 @@ public final class Groups {
     public void changed(GroupMachine group) {
         group.changed();
         if (group.quarantinedIndex() == 0) {
-            group.recountKept();
+            group.holdings().recountKept();
         }
         if (group.deleted() && !group.left()) {
             deleted.add(group.groupId());
@@ -170,8 +141,8 @@ public final class Groups {
      */
     public void discard(GroupMachine group) {
         Ledger ledger = context(group.tenantId(), group.groupId()).ledger();
-        group.forEachRun(chunk -> true, (queueId, run) -> ledger.release(run));
-        group.forEachPendingRelease(ledger::release);
+        group.holdings().forEachRun(chunk -> true, (queueId, run) -> ledger.release(run));
+        group.holdings().forEachPendingRelease(ledger::release);
         group.queues().kept().loads().forEach(load -> ledger.keep(-load.storageBytes(), -load.heapBytes()));
         for (Queue queue : group.queues().all()) {
             queue.subscriptions().forEach(subscription -> ledger.checkIn(subscription.unacked()));
@@ -193,36 +164,19 @@ public final class Groups {
         return new FanOutCommand().forGroup(groups.get(groupId).tenantId(), groupId);
     }
 
-    /** Rises with each group that comes. Not state. */
-    public long addedCount() {
+    Iterable<GroupMachine> readOnly() {
+        return groups.readOnly();
+    }
+
+    long addedCount() {
         return addedCount;
     }
 
-    /** Commands for the groups that do not know yet whether their tenant is suspended. */
-    public List<ShardCommand> suspensions(LongPredicate isSuspended) {
-        List<ShardCommand> commands = new ArrayList<>();
-        for (GroupMachine group : groups.readOnly()) {
-            boolean wanted = isSuspended.test(group.tenantId());
-            if (wanted != group.context().idle().isSuspended() && !group.deleted() && group.quarantinedIndex() == 0) {
-                commands.add(new SuspendGroupCommand(wanted, wanted).forGroup(group.tenantId(), group.groupId()));
-            }
-        }
-        return commands;
-    }
-
-    public List<OutboxId> outboxes() {
-        List<OutboxId> ids = new ArrayList<>();
-        forwarding.forEach(
-                groupId -> ids.addAll(groups.get(groupId).queues().outboxes().ids()));
-        ids.removeIf(id -> !groups.get(id.groupId()).forwards(id));
-        return ids;
-    }
-
-    /** The tenant's groups that have outboxes. Those of a group that has left count in its new shard. */
-    public List<GroupMachine> withOutboxes(long tenantId) {
+    /** The groups that have outboxes. Those of a group that has left count in its new shard. */
+    public List<GroupMachine> withOutboxes() {
         List<GroupMachine> found = new ArrayList<>();
         forwarding.forEach(groupId -> found.add(groups.get(groupId)));
-        found.removeIf(group -> group.tenantId() != tenantId);
+
         return found;
     }
 
@@ -243,7 +197,7 @@ public final class Groups {
         context(tenantId, 0).ledger().forgetBounded();
         for (GroupMachine group : groups.all()) {
             if (group.tenantId() == tenantId && group.quarantinedIndex() == 0) {
-                group.count();
+                group.holdings().count();
             }
         }
     }
@@ -258,9 +212,9 @@ public final class Groups {
                 group.verify();
             }
             Ledger ledger = expected.context(group.tenantId(), group.groupId()).ledger();
-            group.forEachRun(chunk -> true, (queueId, run) -> ledger.hold(run));
-            group.forEachPendingRelease(ledger::hold);
-            group.countQueues(ledger);
+            group.holdings().forEachRun(chunk -> true, (queueId, run) -> ledger.hold(run));
+            group.holdings().forEachPendingRelease(ledger::hold);
+            group.holdings().countQueues(ledger);
             group.queues().kept().loads().forEach(load -> ledger.keep(load.storageBytes(), load.heapBytes()));
             for (Queue queue : group.queues().all()) {
                 for (Subscription subscription : queue.subscriptions()) {
@@ -271,12 +225,12 @@ public final class Groups {
             ledger.rememberStamps(group.producers().stamps.bytes());
             Check.same(group.dueMs(), due.of(group.groupId()), "due time of a group");
         }
-        others.accept(expected.pins);
+        others.accept(expected.ledgers.pins);
         // An error in the middle of a change may have left these sums too high.
         if (!quarantine) {
-            pins.verifySame(expected.pins);
-            for (Ledger ledger : tenants.values()) {
-                TenantUsage recounted = expected.usage(ledger.tenantId());
+            ledgers.pins.verifySame(expected.ledgers.pins);
+            for (Ledger ledger : ledgers.all()) {
+                TenantUsage recounted = expected.ledgers.usage(ledger.tenantId());
                 Check.that(ledger.usage().equals(recounted), ledger.usage() + " by recount is " + recounted);
                 Ledger counted = expected.context(ledger.tenantId(), 0).ledger();
                 Check.same(counted.keptKeyCount(), ledger.keptKeyCount(), "sticky keys of a tenant");

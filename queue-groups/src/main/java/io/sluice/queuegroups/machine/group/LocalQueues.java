@@ -213,7 +213,7 @@ final class LocalQueues {
     private void expire(Queue queue, WorkBudget budget) {
         if (queue.definition().hasDeadLetterExchange()) {
             queue.tick(budget);
-            queues.touch(queue);
+            queues.turns().touch(queue);
         }
         if (!budget.exhausted()) {
             context.endedUnused(queue.definition().name(), "", queue.heldMessages());
@@ -223,7 +223,9 @@ final class LocalQueues {
 
     /** After each dispatch: looks for queues that got their first consumer, or lost their last one. */
     void followConsumers() {
-        for (Queue queue = queues.pollDispatchedLocal(); queue != null; queue = queues.pollDispatchedLocal()) {
+        for (Queue queue = queues.turns().pollDispatchedLocal();
+                queue != null;
+                queue = queues.turns().pollDispatchedLocal()) {
             Rule rule = find(queue.definition().queueId());
             if (rule == null || rule.inUse == hasConsumers(queue)) {
                 continue;

@@ -77,7 +77,7 @@ final class OwnedSubscriptions {
         NamedSubscriptions topic = last ? topic(owned) : null;
         if (topic != null && !isDeclared(owned)) {
             topic.delete(owned.name, consumers::forget);
-            queues.touch(owned.queueId);
+            queues.turns().touch(owned.queueId);
         }
     }
 
@@ -149,7 +149,7 @@ final class OwnedSubscriptions {
             TopicSessions sessions = each.name.equals(name) ? sessions(each) : null;
             if (sessions != null) {
                 sessions.change(each.id, entries);
-                queues.touch(each.queueId);
+                queues.turns().touch(each.queueId);
             }
         }
     }

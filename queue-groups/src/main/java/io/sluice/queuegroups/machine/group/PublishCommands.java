@@ -232,7 +232,7 @@ final class PublishCommands {
             Queue queue = parts.get(i).queue();
             List<NewRun> allowed = queue == null
                     ? List.of()
-                    : queues.admit(budget, queue, parts.get(i).newRuns(), entry);
+                    : queues.intake().admit(budget, queue, parts.get(i).newRuns(), entry);
             if (budget.isExceeded()) {
                 List<Part> rest = parts.subList(i, parts.size());
                 int count = (int) NewRun.messages(allowed);
@@ -313,7 +313,7 @@ final class PublishCommands {
             if (backlog != null) {
                 backlog.prepare(newRuns);
             }
-            queues.touch(queue);
+            queues.turns().touch(queue);
         });
         for (Part part : parts) {
             if (part.queue() == null) {
@@ -348,12 +348,12 @@ final class PublishCommands {
                 takeEach(part.queue(), part.newRuns(), command, outcomes);
                 continue;
             }
-            int taken = queues.offer(part.queue(), part.newRuns(), command.entry());
+            int taken = queues.intake().offer(part.queue(), part.newRuns(), command.entry());
             outcomes.confirm(taken);
             if (taken < part.count()) {
                 refuse(part.queue(), part.count() - taken, 1, outcomes);
             }
-            queues.touch(part.queue());
+            queues.turns().touch(part.queue());
         }
     }
 
@@ -392,7 +392,7 @@ final class PublishCommands {
             Unwanted why = queue.unwanted(singles.get(i), command.entry(), isMandatory(command));
             if (why != null) {
                 outcomes.rejectNext(why.code(), why.message(queue));
-            } else if (queues.offer(queue, List.of(singles.get(i)), command.entry()) == 1) {
+            } else if (queues.intake().offer(queue, List.of(singles.get(i)), command.entry()) == 1) {
                 outcomes.confirm(1);
             } else if (queue.definition().isState()) {
                 // Updates of other keys may still fit.
@@ -402,7 +402,7 @@ final class PublishCommands {
                 break;
             }
         }
-        queues.touch(queue);
+        queues.turns().touch(queue);
     }
 
     /** A full partition refuses the rest of its messages, and the others go on. Partition 0 judges what is unwanted. */
@@ -415,7 +415,7 @@ final class PublishCommands {
                 outcomes.rejectNext(why.code(), why.message(queue));
                 continue;
             }
-            int taken = full.get(each.partition()) ? 0 : queues.offer(queue, List.of(each), command.entry());
+            int taken = full.get(each.partition()) ? 0 : queues.intake().offer(queue, List.of(each), command.entry());
             int left = each.run().count() - taken;
             outcomes.confirm(taken);
             full.set(each.partition(), left > 0 && !queue.definition().isState());
@@ -425,7 +425,7 @@ final class PublishCommands {
                 outcomes.reject(left, ErrorCode.QUOTA_EXCEEDED, PartitionOutboxes.full(queue, each.partition()));
             }
         }
-        queues.touch(queue);
+        queues.turns().touch(queue);
     }
 
     /** @param wanted messages for which the queue had no room */

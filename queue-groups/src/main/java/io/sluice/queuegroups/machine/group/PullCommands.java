@@ -58,7 +58,7 @@ final class PullCommands {
                     (code, why) -> refuse(client, code, why));
             if (subscription != null) {
                 receive(subscription.openPulls(), client, request);
-                queues.touch(queue, subscription);
+                queues.turns().touch(queue, subscription);
             }
         }
     }
@@ -135,7 +135,7 @@ final class PullCommands {
                 ? pulls.extend(settlement.tag(), settlement.delayMs())
                 : pulls.settle(settlement.tag(), outcome, settlement.delayMs());
         held = held || pulls.settleLate(settlement.tag(), settlement.position(), outcome, settlement.delayMs());
-        queues.touch(queue, pulls.subscription());
+        queues.turns().touch(queue, pulls.subscription());
         return held;
     }
 }

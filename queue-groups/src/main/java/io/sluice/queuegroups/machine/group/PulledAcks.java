@@ -20,7 +20,7 @@ public final class PulledAcks {
 
     private record Part(@Nullable GroupMachine group, Ack ack) {
         boolean isHeld() {
-            return group != null && group.pulls().canAck(ack);
+            return group != null && group.handlers().pulls().canAck(ack);
         }
     }
 
@@ -60,7 +60,7 @@ public final class PulledAcks {
     int apply() {
         int acked = 0;
         for (Part part : parts) {
-            acked += part.group() != null && part.group().pulls().ack(part.ack()) ? 1 : 0;
+            acked += part.group() != null && part.group().handlers().pulls().ack(part.ack()) ? 1 : 0;
         }
         return acked;
     }

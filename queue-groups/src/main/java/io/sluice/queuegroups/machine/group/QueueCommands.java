@@ -72,7 +72,7 @@ final class QueueCommands {
                     seek.to(),
                     (code, why) -> context.emit(
                             ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, why)));
-            queues.touch(seek.queueId());
+            queues.turns().touch(seek.queueId());
         }
     }
 
@@ -81,7 +81,7 @@ final class QueueCommands {
         if (queues.find(truncate.queueId()) instanceof TopicQueue stream
                 && stream.definition().isStream()) {
             stream.changeStream(line -> answer(command, line.truncate(truncate.offset(), releases)));
-            queues.touch(stream);
+            queues.turns().touch(stream);
         } else {
             refuse(command, "the stream was deleted, or has another form now");
         }
@@ -91,7 +91,7 @@ final class QueueCommands {
         DropCommand drop = DropCommand.read(command.payload());
         if (queues.find(drop.queueId()) instanceof TopicQueue stream && stream.compaction() != null) {
             stream.changeStream(line -> line.drop(drop));
-            queues.touch(stream);
+            queues.turns().touch(stream);
         }
     }
 
@@ -180,7 +180,7 @@ final class QueueCommands {
         boolean mayGo = toQueueId == 0 || toQueueId != queueId && queues.backlog(toQueueId) != null;
         WorkBacklog queue = queues.backlog(queueId);
         if (mayGo && queue != null) {
-            queues.touch(queueId);
+            queues.turns().touch(queueId);
             return queue;
         }
         refuse(command, "messages can be sent back from one work queue to another one, and both must exist");
@@ -231,7 +231,7 @@ final class QueueCommands {
         if (topic == null || !change(topic, wanted)) {
             refuse(command, "there is no subscription " + wanted.name());
         } else {
-            queues.touch(wanted.queueId());
+            queues.turns().touch(wanted.queueId());
         }
     }
 
@@ -272,7 +272,7 @@ final class QueueCommands {
         Queue queue = queues.findStored(queueId);
         if (queue != null) {
             queue.rewrite(relocation::concerns, relocation::concerns, relocation);
-            queues.noteDue(queue);
+            queues.turns().noteDue(queue);
         }
     }
 
@@ -282,7 +282,7 @@ final class QueueCommands {
         WorkBacklog backlog = queue == null ? null : queue.backlog();
         if (queue != null && backlog != null) {
             backlog.sort(answer);
-            queues.touch(queue);
+            queues.turns().touch(queue);
         }
     }
 

@@ -75,12 +75,12 @@ record QueueKeeper(
         closeClients(queue, ErrorCode.NOT_FOUND, why);
         queues.deduplication().forget(queue.definition().queueId());
         queue.dispatch();
-        queues.touch(queue);
+        queues.turns().touch(queue);
     }
 
     private void resumeExpiry(Queue queue) {
         new ExpiryHolds(context, queues).set(queue, ExpiryPause.Reason.DELETED, false);
-        queues.touch(queue);
+        queues.turns().touch(queue);
     }
 
     /** Unacked messages return without a failure. */

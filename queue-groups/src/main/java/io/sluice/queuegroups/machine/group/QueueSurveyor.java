@@ -87,7 +87,11 @@ public final class QueueSurveyor {
             }
         }
         return new QueueSurvey(
-                rows, wanted.hasNext() ? lastId : 0, group.heap().totalBytes(), 0, group.quarantinedIndex() != 0);
+                rows,
+                wanted.hasNext() ? lastId : 0,
+                group.holdings().heap().totalBytes(),
+                0,
+                group.quarantinedIndex() != 0);
     }
 
     private QueueSurvey.Surveyed row(Queue queue, QueueSurvey.Proposed proposed, QueueSurvey.Query query) {

@@ -34,7 +34,7 @@ record RestoreCommands(GroupContext context, Queues queues, Producers producers)
         } else {
             MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
             backlog.restoration().add(restore, scanner.read(area.count(), ANY_FLAGS, queue.definition()));
-            queues.touch(queue);
+            queues.turns().touch(queue);
         }
     }
 
@@ -43,7 +43,7 @@ record RestoreCommands(GroupContext context, Queues queues, Producers producers)
         WorkBacklog backlog = queues.backlog(counters.queueId());
         if (backlog != null) {
             backlog.restoration().count(counters);
-            queues.touch(counters.queueId());
+            queues.turns().touch(counters.queueId());
         } else {
             refuseQueue(command);
         }

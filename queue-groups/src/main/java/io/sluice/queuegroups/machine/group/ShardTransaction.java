@@ -86,7 +86,7 @@ public final class ShardTransaction {
             throw new MalformedCommandException("messages of a PUBLISH do not add up");
         }
         MessageScanner scanner = home.queues().partitions().scanner(command, area, firstOrdinal);
-        home.publisher().once(command, publish, outcomes -> commit(scanner, outcomes));
+        home.handlers().publisher().once(command, publish, outcomes -> commit(scanner, outcomes));
         groups.values().forEach(GroupMachine::settleDue);
     }
 
@@ -218,7 +218,7 @@ public final class ShardTransaction {
                     ? each.getValue().checkRouted()
                     : each.getValue().check(ids);
             if (shortage != null) {
-                each.getKey().publisher().refuse(shortage.queue(), 1, shortage.ids(), outcomes);
+                each.getKey().handlers().publisher().refuse(shortage.queue(), 1, shortage.ids(), outcomes);
                 return false;
             }
             ids += each.getValue().newIdCount();

@@ -40,14 +40,15 @@ final class StampedBatches {
             outcomes.confirmAt(count, knownOffset);
             return;
         }
-        queues.touch(queue);
+        queues.turns().touch(queue);
         Refused refused = checkQueue(queue, batch.newRuns(), entry);
         refused = refused == null ? checkOrder(stamps.find(queueId, stamp), stamp) : refused;
         if (refused != null) {
             outcomes.reject(count, refused.code, refused.message);
             return;
         }
-        Check.same(count, queues.offer(queue, batch.newRuns(), entry), "messages that a stream took of a batch");
+        Check.same(
+                count, queues.intake().offer(queue, batch.newRuns(), entry), "messages that a stream took of a batch");
         long firstOffset =
                 Objects.requireNonNull(queue.named()).all().wholeLine().ready.end() - count;
         stamps.stored(queueId, stamp, count, firstOffset);

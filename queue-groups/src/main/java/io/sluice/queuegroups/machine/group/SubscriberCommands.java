@@ -132,7 +132,7 @@ final class SubscriberCommands {
         Subscription subscription = queue == null ? null : queue.subscription(screen.subscriptionId());
         if (queue != null && subscription != null) {
             subscription.screening().accept(screen);
-            queues.touch(queue, subscription);
+            queues.turns().touch(queue, subscription);
         }
     }
 

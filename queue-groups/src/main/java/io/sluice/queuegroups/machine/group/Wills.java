@@ -69,10 +69,11 @@ record Wills(GroupContext context, Queues queues) {
                 .get(0);
         Run run = read.run().storedAt(will.run().index(), will.run().ordinal());
         RoutingBudget budget = new RoutingBudget(context, false);
-        List<NewRun> allowed = queues.admit(budget, topic, List.of(new NewRun(0, run, read.delayMs())), message);
+        List<NewRun> allowed =
+                queues.intake().admit(budget, topic, List.of(new NewRun(0, run, read.delayMs())), message);
         budget.charge();
-        queues.touch(topic);
-        return !allowed.isEmpty() && queues.offer(topic, allowed, message) > 0;
+        queues.turns().touch(topic);
+        return !allowed.isEmpty() && queues.intake().offer(topic, allowed, message) > 0;
     }
 
     /** Counts a will that was due, and found no room before its client returned or its session was deleted. */

@@ -25,7 +25,7 @@ public record CopyPlan(List<Piece> pieces, long leftBytes) {
     /** @param from place in the log from which on messages are missing @param pieceBytes of a piece, about */
     static CopyPlan of(GroupMachine group, long from, int pieceBytes) {
         Search search = new Search(from, (long) PIECES * pieceBytes);
-        group.forEachRun(search::concerns, (queueId, run) -> search.see(run));
+        group.holdings().forEachRun(search::concerns, (queueId, run) -> search.see(run));
         Cutter cutter = new Cutter(from, pieceBytes);
         search.found.values().forEach(cutter::add);
         cutter.finishPiece();

@@ -65,7 +65,7 @@ public final class GroupImage {
     static GroupMachine adopt(IncomingGroup arrival, GroupState state, GroupContext context) {
         GroupMachine group = read(new StateReader(arrival.read(state)), state.version(), context);
         CopiedRunRewriter rewriter = new CopiedRunRewriter(arrival.copies(), context.ledger());
-        group.rewriteAll(rewriter);
+        group.holdings().rewriteAll(rewriter);
         if (!rewriter.isComplete()) {
             group.leave();
             group.tick(new WorkBudget(Integer.MAX_VALUE));

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * forgotten. Moves of one group have ascending ids. The outcome of the last one that ended here is kept, so that late
  * commands are refused.
  */
-public final class Moves {
+public final class Moves implements MoveQueries {
     private static final Stage[] STAGES = Stage.values();
 
     private final ShardScope scope;
@@ -66,6 +66,7 @@ public final class Moves {
      * Log index from which on entries are not to be emptied: a held group does not change, and nothing refers yet to
      * messages that arrive. {@link Long#MAX_VALUE} for none.
      */
+    @Override
     public long fixedFrom() {
         return holds.isEmpty()
                 ? arrivals.values().stream()
@@ -80,6 +81,7 @@ public final class Moves {
         return holds.containsKey(groupId) || away.contains(groupId);
     }
 
+    @Override
     public MoveStatus status(long groupId, long moveId) {
         End end = ends.get(groupId);
         if (end != null && end.moveId() >= moveId) {
@@ -100,7 +102,12 @@ public final class Moves {
         return MoveStatus.of(group == null || group.deleted() ? Stage.ABSENT : Stage.HERE);
     }
 
-    /** What of a group is to be copied next; nothing where it is not here. @param from see {@link CopyPlan#of} */
+    @Override
+    public GroupCapture capture(long groupId) {
+        return new GroupCapture(Objects.requireNonNull(groups.find(groupId)), scope);
+    }
+
+    @Override
     public CopyPlan copyPlan(long groupId, long from, int pieceBytes) {
         GroupMachine group = groups.find(groupId);
         return group == null ? new CopyPlan(List.of(), 0) : CopyPlan.of(group, from, pieceBytes);
@@ -108,6 +115,7 @@ public final class Moves {
 
     /** The state of a held group, the same whenever and wherever it is asked for; null where no such group is held. */
     @Nullable
+    @Override
     public GroupImage image(long groupId) {
         Hold hold = holds.get(groupId);
         GroupMachine group = groups.find(groupId);

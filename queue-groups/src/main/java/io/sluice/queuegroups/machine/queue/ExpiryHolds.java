@@ -48,7 +48,7 @@ public final class ExpiryHolds {
         ExpiryPause after = before.with(reason, on, context.nowMs());
         if (!after.equals(before) && !DelayQueues.includes(queue)) {
             queue.redefine(queue.definition().withPause(after));
-            queues.touch(queue);
+            queues.turns().touch(queue);
         }
     }
 

@@ -71,7 +71,7 @@ public final class Inboxes {
      * would wait behind them for ever, and all updates too.
      */
     private int store(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
-        int taken = queues.offer(queue, newRuns, entry);
+        int taken = queues.intake().offer(queue, newRuns, entry);
         if (taken == 0
                 && queue instanceof StateQueue state
                 && queue.definition().partitions() > 1
@@ -113,10 +113,10 @@ public final class Inboxes {
 
     /** A state queue drops and counts messages without a key, which would block the outbox for ever. */
     private int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry, ToIntFunction<List<NewRun>> taker) {
-        queues.touch(queue);
+        queues.turns().touch(queue);
         if (!queue.definition().isState()) {
             RoutingBudget budget = new RoutingBudget(context, false);
-            List<NewRun> allowed = queues.select(budget, queue, newRuns, entry);
+            List<NewRun> allowed = queues.intake().select(budget, queue, newRuns, entry);
             budget.charge();
             int taken = allowed.isEmpty() ? 0 : taker.applyAsInt(allowed);
             if (taken < NewRun.messages(allowed)

@@ -137,7 +137,7 @@ public final class PartitionOutboxes {
         int taken = 0;
         for (NewRun each : newRuns) {
             int count = each.partition() == 0
-                    ? queues.offer(queue, List.of(each), entry)
+                    ? queues.intake().offer(queue, List.of(each), entry)
                     : add(queue.definition(), each, entry);
             taken += count;
             if (count < each.run().count()) {

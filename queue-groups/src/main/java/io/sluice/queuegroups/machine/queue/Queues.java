@@ -1,9 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
-import io.sluice.protocol.DeadLetter;
-import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MappedNames;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.OutboxId;
@@ -11,24 +8,13 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.exchange.Exchanges;
-import io.sluice.queuegroups.machine.queue.messages.NewRun;
-import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
-import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
-import io.sluice.queuegroups.machine.state.WorkBudget;
-import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.PendingReleases;
-import io.sluice.queuegroups.machine.store.Run;
-import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
-import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
-import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -36,21 +22,16 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The queues of one group, which of them were deleted, and which may have something to give out. */
-public final class Queues implements DeadLetters {
-    private static final long LARGE_PRIME = 2_654_435_761L;
-
+/** The queues of one group by id and by name, the ids of deleted ones, and the parts that all of them share. */
+public final class Queues {
     private final GroupContext context;
     private final StateMap<Queue> queues = new StateMap<>();
     private final LongLinkedOpenHashSet deleted = new LongLinkedOpenHashSet(2);
-    private final ObjectLinkedOpenHashSet<Queue> touched = new ObjectLinkedOpenHashSet<>(2);
-    private final QueueTimes due;
-    /** Queues that gave out a part only, and are not due. */
-    private final ObjectLinkedOpenHashSet<Queue> waiting = new ObjectLinkedOpenHashSet<>(2);
-
+    private final QueueTurns turns;
+    private final QueueIntake intake;
+    private final DeadLetterPaths deadLetters;
     private final Deduplication deduplication;
     private final Outboxes outboxes;
     private final PartitionOutboxes partitions;
@@ -64,18 +45,15 @@ public final class Queues implements DeadLetters {
     private final TreeSet<NamedId> byName =
             new TreeSet<>(Comparator.comparing(NamedId::name).thenComparingLong(NamedId::queueId));
 
-    /** Empty between two commands. */
-    private final ArrayDeque<Queue> dispatchedLocals = new ArrayDeque<>(1);
-
     private LongConsumer removed = queueId -> {};
-
-    private LongSupplier defaultDeadLetters = () -> 0;
 
     private record NamedId(String name, long queueId) {}
 
     public Queues(GroupContext context, boolean isHomeGroup) {
         this.context = context;
-        this.due = new QueueTimes(context);
+        this.turns = new QueueTurns(context, this, queues);
+        this.intake = new QueueIntake(context, this);
+        this.deadLetters = new DeadLetterPaths(context, this);
         this.inboxes = new Inboxes(context, this);
         this.deduplication = new Deduplication(context);
         this.outboxes = new Outboxes(context);
@@ -174,24 +152,16 @@ public final class Queues implements DeadLetters {
         return deduplication;
     }
 
-    /** As {@link #select}, for a client's messages. A queue that is closed for now leaves the command no steps. */
-    public List<NewRun> admit(RoutingBudget budget, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
-        if (inboxes.isClosed(queue.definition().queueId()) || partitions.holdsBack(queue, newRuns)) {
-            budget.exhaust();
-            return List.of();
-        }
-        return select(budget, queue, newRuns, entry);
+    public QueueTurns turns() {
+        return turns;
     }
 
-    /** See {@link Queue#select}. */
-    List<NewRun> select(RoutingBudget budget, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
-        long before = budget.steps();
-        List<NewRun> allowed = queue.select(newRuns, entry, budget);
-        if (budget.steps() > before) {
-            // Its dispatch forgets the results, also if the messages are not offered.
-            touch(queue);
-        }
-        return allowed;
+    public QueueIntake intake() {
+        return intake;
+    }
+
+    public DeadLetterPaths deadLetters() {
+        return deadLetters;
     }
 
     public Outboxes outboxes() {
@@ -218,25 +188,20 @@ public final class Queues implements DeadLetters {
         return exchanges;
     }
 
-    @Override
-    public void republish(QueueDefinition from, Run run, DeadLetterReason reason) {
-        outboxes.addDeadLetters(from, run.from(new DeadLetterOrigin(from.queueId(), 0, reason, 0, 0, context.nowMs())));
-    }
-
     private Queue make(QueueDefinition definition) {
         return switch (definition.form()) {
-            case WORK -> new WorkQueue(context, definition, this);
-            case STATE -> new StateQueue(context, definition, this);
-            case TOPIC, STREAM -> new TopicQueue(context, definition, this);
+            case WORK -> new WorkQueue(context, definition, deadLetters);
+            case STATE -> new StateQueue(context, definition, deadLetters);
+            case TOPIC, STREAM -> new TopicQueue(context, definition, deadLetters);
         };
     }
 
     private Queue readQueue(StateReader in) {
         QueueDefinition definition = QueueDefinition.restore(in);
         return switch (definition.form()) {
-            case WORK -> WorkQueue.read(in, definition, context, this);
-            case STATE -> StateQueue.read(in, definition, context, this);
-            case TOPIC, STREAM -> TopicQueue.read(in, definition, context, this);
+            case WORK -> WorkQueue.read(in, definition, context, deadLetters);
+            case STATE -> StateQueue.read(in, definition, context, deadLetters);
+            case TOPIC, STREAM -> TopicQueue.read(in, definition, context, deadLetters);
         };
     }
 
@@ -252,15 +217,15 @@ public final class Queues implements DeadLetters {
             Queue added = make(definition);
             added.redefine(definition.withRecent(context.shard().has(FormatFeature.SEPARATE_COPIES)));
             add(added);
-            touch(added);
+            turns.touch(added);
         } else {
             boolean recent = queue.definition().recent();
             deduplication.define(definition);
             partitions.redefined(queue.definition(), definition);
             if (context.shard().has(FormatFeature.FORM_CHANGES)
                     && definition.form() != queue.definition().form()) {
-                waiting.remove(queue);
-                touched.remove(queue);
+                turns.stopWaiting(queue);
+                turns.untouch(queue);
                 queue = reform(queue, definition, closing, releases);
                 queues.put(definition.queueId(), queue);
             }
@@ -271,7 +236,7 @@ public final class Queues implements DeadLetters {
                                     .withRecent(recent)
                             : definition);
             balance(queue);
-            touch(queue);
+            turns.touch(queue);
         }
     }
 
@@ -293,33 +258,6 @@ public final class Queues implements DeadLetters {
         return successor;
     }
 
-    /**
-     * Gives a queue new messages. While it is refilled after a change of form, they wait behind the old ones.
-     *
-     * @return how many of the first are stored, or were before
-     */
-    public int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
-        if (DelayQueues.includes(queue)) {
-            return delays.hold(queue, newRuns, entry);
-        } else if (PartitionOutboxes.anyLeaves(queue, newRuns)) {
-            return partitions.offer(queue, newRuns, entry);
-        }
-        int taken = store(queue, newRuns, entry);
-        context.shard().usage().published(context, queue.definition(), taken, NewRun.bytes(newRuns, taken, entry));
-        return taken;
-    }
-
-    private int store(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
-        long queueId = queue.definition().queueId();
-        if (!outboxes.has(queueId)) {
-            return deduplication.offer(queue, newRuns, entry);
-        }
-        newRuns.forEach(each -> outboxes.add(context.groupId(), queueId, each.run()));
-        int count = (int) NewRun.messages(newRuns);
-        queue.totals().accepted(count);
-        return count;
-    }
-
     /** The queue leaves; its id never comes back. @return null where there is none, or its definition is newer */
     @Nullable
     public Queue remove(long queueId, long controlIndex) {
@@ -333,14 +271,14 @@ public final class Queues implements DeadLetters {
 
     private Queue remove(Queue queue) {
         long queueId = queue.definition().queueId();
-        due.remove(queueId);
+        turns.unschedule(queueId);
         deduplication.remove(queueId);
         inboxes.remove(queueId);
         inboxes.remove(queueId | OutboxId.WILLS);
         queues.remove(queueId);
         rename(queue, null);
         removed.accept(queueId);
-        waiting.remove(queue);
+        turns.stopWaiting(queue);
         queue.changed();
         return queue;
     }
@@ -348,13 +286,8 @@ public final class Queues implements DeadLetters {
     /** A local queue leaves. Its id comes back with its name. */
     public Queue removeLocal(long queueId) {
         Queue queue = queues.get(queueId);
-        touched.remove(queue);
+        turns.untouch(queue);
         return remove(queue);
-    }
-
-    /** The next local queue that was dispatched, and whose consumers may have changed. */
-    public @Nullable Queue pollDispatchedLocal() {
-        return dispatchedLocals.poll();
     }
 
     /** Drops the messages that no consumer has, also those in outboxes. */
@@ -370,163 +303,12 @@ public final class Queues implements DeadLetters {
         queue.totals().dropped(outboxes.drop(queue.definition().queueId(), releases), DropReason.PURGED);
         queue.totals().dropped(outboxes.dropParked(queue.definition().queueId(), releases), DropReason.PURGED);
         balance(queue);
-        touch(queue);
+        turns.touch(queue);
     }
 
     /** For a group that is deleted, and still has queues. */
     public Queue removeFirst() {
         return remove(Objects.requireNonNull(queues.after(null)));
-    }
-
-    @Override
-    public int room(long queueId, Run run) {
-        WorkBacklog backlog = backlog(queueId);
-        return backlog == null ? 0 : backlog.bounds().room(run);
-    }
-
-    public void findDefaultDeadLettersBy(LongSupplier finder) {
-        defaultDeadLetters = finder;
-    }
-
-    @Override
-    public long defaultQueueId() {
-        return defaultDeadLetters.getAsLong();
-    }
-
-    @Override
-    public String name(long queueId) {
-        Queue queue = queues.find(queueId);
-        return queue == null ? "" : queue.definition().name();
-    }
-
-    @Override
-    public void accept(long queueId, Run run) {
-        touch(queues.get(queueId));
-        Objects.requireNonNull(backlog(queueId)).adopt(run);
-    }
-
-    @Override
-    public @Nullable DeadLetter describe(Run run) {
-        DeadLetterOrigin origin = run.origin();
-        WayBack from = origin == null ? null : WayBack.of(this, 0, run);
-        return origin == null
-                ? null
-                : new DeadLetter(
-                        name(origin.queueId()),
-                        from == null ? "" : from.target().subscriptionName(),
-                        origin.reason(),
-                        origin.deliveries(),
-                        origin.failures(),
-                        origin.atMs());
-    }
-
-    @Override
-    public int free(long toQueueId, Run run) {
-        WayBack to = WayBack.of(this, toQueueId, run);
-        return to == null ? -1 : to.target().fitting(run);
-    }
-
-    @Override
-    public void takeBack(long toQueueId, Run run) {
-        WayBack to = Objects.requireNonNull(WayBack.of(this, toQueueId, run));
-        to.target().takeBack(run);
-        touch(to.queue(), to.target().subscription());
-    }
-
-    /** The queue has to do something before the command is through. */
-    public void touch(Queue queue) {
-        touched.add(queue);
-    }
-
-    /** The same for a queue that exists. */
-    public void touch(long queueId) {
-        touch(queues.get(queueId));
-    }
-
-    /** The same, since the consumers of a subscription, their credit or what they have changed. */
-    public void touch(Queue queue, Subscription subscription) {
-        queue.touched(subscription);
-        touched.add(queue);
-    }
-
-    /** The same, ahead of all that were touched so far. */
-    public void touchFirst(Queue queue, Subscription subscription) {
-        queue.touched(subscription);
-        touched.addAndMoveToFirst(queue);
-    }
-
-    /** Queues that did not give out all that they can get their turn in the next {@link #dispatch}. */
-    public void touchWaiting() {
-        waiting.stream()
-                .mapToLong(queue -> queue.definition().queueId())
-                .sorted()
-                .forEach(queueId -> touch(queues.get(queueId)));
-    }
-
-    /** Whether a further {@link #dispatch} would give out more, though nothing is due. */
-    public boolean anyWaiting() {
-        return !waiting.isEmpty();
-    }
-
-    /** Gives out what can be given out. @return the earliest time at which a touched queue has something to do */
-    public long dispatch() {
-        long dueMs = Run.NEVER;
-        while (!touched.isEmpty()) {
-            Queue queue = touched.removeFirst();
-            if (!kept.isFrozen(queue.definition().queueId())) {
-                queue.dispatch();
-            }
-            if (LocalQueueIds.isLocal(queue.definition().queueId())) {
-                dispatchedLocals.add(queue);
-            }
-            dueMs = Math.min(dueMs, noteDue(queue));
-            delays.removeIfDone(queue);
-        }
-        return Math.min(dueMs, Math.min(deduplication.nextDueMs(), policies.nextDueMs()));
-    }
-
-    /** After every change of a queue; {@link #dispatch} does it. */
-    public long noteDue(Queue queue) {
-        queue.changed();
-        boolean exists = queues.find(queue.definition().queueId()) == queue;
-        if (exists && kept.isFrozen(queue.definition().queueId())) {
-            due.remove(queue.definition().queueId());
-            waiting.remove(queue);
-            kept.recount(queue);
-            return Run.NEVER;
-        }
-        long dueMs = due.note(queue, exists);
-        if (exists) {
-            noteWaiting(queue);
-        }
-        return dueMs;
-    }
-
-    private void noteWaiting(Queue queue) {
-        if (queue.hasWaiting()) {
-            waiting.add(queue);
-        } else if (!waiting.isEmpty()) {
-            waiting.remove(queue);
-        }
-    }
-
-    public long nextDueMs() {
-        return Math.min(due.nextMs(), Math.min(deduplication.nextDueMs(), policies.nextDueMs()));
-    }
-
-    /** Looks at queues that are due only: a group may have thousands. */
-    public void tick(WorkBudget budget) {
-        LongArrayList ids = due.dueIds();
-        // Where a tick cannot reach all, it begins anywhere, so that queues that are always due starve no others.
-        int first = ids.size() < WorkBudget.MOST_VISITS
-                ? 0
-                : Math.floorMod(context.shard().index() * LARGE_PRIME, ids.size());
-        for (int i = 0; i < ids.size() && budget.visit(); i++) {
-            Queue queue = queues.get(ids.getLong((first + i) % ids.size()));
-            queue.tick(budget);
-            touch(queue);
-        }
-        deduplication.tick(budget);
     }
 
     /** For changes that no queue notes itself. */
@@ -538,7 +320,7 @@ public final class Queues implements DeadLetters {
     public Collection<Queue> removeAll() {
         List<Queue> all = List.copyOf(queues.all());
         all.forEach(this::remove);
-        touched.clear();
+        turns.untouchAll();
         return all;
     }
 
@@ -567,7 +349,7 @@ public final class Queues implements DeadLetters {
         for (int left = in.count(); left > 0; left--) {
             Queue queue = readQueue(in);
             add(queue);
-            noteDue(queue);
+            turns.noteDue(queue);
         }
         deduplication.read(in);
         if (in.has(FormatFeature.OUTBOXES)) {
@@ -592,8 +374,7 @@ public final class Queues implements DeadLetters {
                 kept.verify(queue);
                 continue;
             }
-            Check.that(queue.hasWaiting() == waiting.contains(queue), "a queue that waits for its turn gets none");
-            due.verify(queue);
+            turns.verify(queue);
         }
     }
 }

@@ -83,7 +83,7 @@ public final class DroppedMessages {
             @Nullable QueueStats before,
             QueueStats now) {
         // What a queue brought along from another shard was counted there.
-        boolean came = before == null && machine.moveStatus(groupId, 0).stage() == Stage.ADOPTED;
+        boolean came = before == null && machine.moves().status(groupId, 0).stage() == Stage.ADOPTED;
         QueueCounters counted = before == null ? QueueCounters.NONE : before.counters();
         if (!came && !now.counters().equals(counted)) {
             count(machine, tenantId, groupId, queueId, now.counters().since(counted));
@@ -112,7 +112,7 @@ public final class DroppedMessages {
 
     /** As the tenant names it. */
     static String address(ShardMachine machine, long groupId, long queueId) {
-        String withTenant = machine.queueAddress(groupId, queueId);
+        String withTenant = machine.queues().queueAddress(groupId, queueId);
         return withTenant.substring(withTenant.indexOf('/') + 1);
     }
 
@@ -146,7 +146,7 @@ public final class DroppedMessages {
 
     /** Clients of AMQP and MQTT cannot be told why they get less than their prefetch. */
     void lookForHoldUp(ShardMachine machine, long tenantId, long groupId, long queueId) {
-        if (machine.isHeldUp(groupId, queueId)) {
+        if (machine.queues().isHeldUp(groupId, queueId)) {
             String queue = Partitions.plain(address(machine, groupId, queueId));
             String text = "Consumers of " + queue
                     + " get nothing new: too many messages are unacked, or wait for redelivery or their key."
@@ -156,15 +156,20 @@ public final class DroppedMessages {
     }
 
     void lookForQuarantine(ShardMachine machine, long groupId) {
-        long index = machine.quarantinedIndex(groupId);
+        long index = machine.groups().quarantinedIndex(groupId);
         if (index > 0 && quarantined.add(groupId)) {
             String group = address(machine, groupId, 0);
             String text = "Queue group " + group
                     + " is stopped after an error in Sluice: its commands are refused. The logs of the nodes say more.";
-            String tenant = figures.nameOf(machine.tenantOf(groupId));
+            String tenant = figures.nameOf(machine.groups().tenantOf(groupId));
             events.happened(Kind.GROUP_QUARANTINED, tenant, group, text, 1);
             LOG.error(
-                    "{}: tenant {}: {} It was entry {}.", shard, tenant, text, index, machine.quarantineCause(groupId));
+                    "{}: tenant {}: {} It was entry {}.",
+                    shard,
+                    tenant,
+                    text,
+                    index,
+                    machine.groups().quarantineCause(groupId));
         }
     }
 }

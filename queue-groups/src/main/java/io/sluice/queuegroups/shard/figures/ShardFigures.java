@@ -114,7 +114,7 @@ public final class ShardFigures implements ChangeVisitor {
             forget();
             machine = now;
         }
-        looking = now.tellChanges(MOST_AT_ONCE, this);
+        looking = now.queues().tellChanges(MOST_AT_ONCE, this);
         if (!looking) {
             dropped.end();
             counts = leads;
@@ -154,13 +154,14 @@ public final class ShardFigures implements ChangeVisitor {
         StateHeap heapBefore = replace(queueHeaps, queueId, heap);
         QueueLevels level = stats == null
                 ? QueueLevels.NONE
-                : new QueueLevels(backlog(groupId, queueId, stats), machine().holdsExpiry(groupId, queueId) ? 1 : 0);
+                : new QueueLevels(
+                        backlog(groupId, queueId, stats), machine().queues().holdsExpiry(groupId, queueId) ? 1 : 0);
         QueueLevels levelBefore = Objects.requireNonNullElse(
                 level.equals(QueueLevels.NONE) ? levels.remove(queueId) : levels.put(queueId, level), QueueLevels.NONE);
         TenantTotals more = TenantTotals.of(stats, level, heap).minus(TenantTotals.of(before, levelBefore, heapBefore));
         queueSums.merge(tenantId, more, TenantTotals::plus);
         boolean wasKept = !keptQueues.isEmpty() && keptQueues.remove(queueId);
-        if (stats == null && machine().isKept(groupId, queueId)) {
+        if (stats == null && machine().queues().isKept(groupId, queueId)) {
             keptQueues.add(queueId);
         }
         if (counts && stats != null && !wasKept) {
@@ -173,7 +174,8 @@ public final class ShardFigures implements ChangeVisitor {
         if (leads) {
             node.traffic().changed(queueId, place(tenantId, groupId, queueId), before == null ? stats : before, stats);
         }
-        List<SubscriptionStats> named = machine().subscriptions(groupId, queueId, "", SubscriptionLags.MOST_OF_A_TOPIC);
+        List<SubscriptionStats> named =
+                machine().queues().subscriptions(groupId, queueId, "", SubscriptionLags.MOST_OF_A_TOPIC);
         if (named.isEmpty() || !hasSeries) {
             topics.remove(queueId);
         } else {
@@ -181,7 +183,7 @@ public final class ShardFigures implements ChangeVisitor {
                     queueId, new SubscriptionLags.Topic(place(tenantId, groupId, queueId), named, System.nanoTime()));
         }
         List<Held> held = new ArrayList<>();
-        machine().forEachConsumer(groupId, queueId, (state, origin) -> held.add(new Held(origin, state)));
+        machine().consumers().forEachConsumer(groupId, queueId, (state, origin) -> held.add(new Held(origin, state)));
         consumers.put(queueId, held);
         noteCompaction(tenantId, new QueueId(groupId, queueId));
     }
@@ -200,15 +202,15 @@ public final class ShardFigures implements ChangeVisitor {
     private QueueTraffic.Place place(long tenantId, long groupId, long queueId) {
         String address = DroppedMessages.address(machine(), groupId, queueId);
         return new QueueTraffic.Place(
-                shard, node.currentName(tenantId), address, machine().isPartition(groupId, queueId));
+                shard, node.currentName(tenantId), address, machine().queues().isPartition(groupId, queueId));
     }
 
     @Override
     public void group(long tenantId, long groupId) {
-        StateHeap heap = machine().groupHeap(groupId);
+        StateHeap heap = machine().groups().groupHeap(groupId);
         StateHeap grown = heap.minus(replace(groupHeaps, groupId, heap));
         queueSums.merge(tenantId, TenantTotals.ofHeap(grown), TenantTotals::plus);
-        if (machine().quarantinedIndex(groupId) > 0) {
+        if (machine().groups().quarantinedIndex(groupId) > 0) {
             quarantined.put(groupId, tenantId);
         } else {
             quarantined.remove(groupId);
@@ -216,11 +218,11 @@ public final class ShardFigures implements ChangeVisitor {
         TenantTotals now = queueSums
                 .getOrDefault(tenantId, TenantTotals.NONE)
                 .plus(TenantTotals.of(
-                        machine().usage(tenantId), Collections.frequency(quarantined.values(), tenantId)));
+                        machine().ledgers().usage(tenantId), Collections.frequency(quarantined.values(), tenantId)));
         TenantTotals before = now.equals(TenantTotals.NONE) ? tenants.remove(tenantId) : tenants.put(tenantId, now);
         liveBytes.addAndGet(now.storageBytes() - (before == null ? 0 : before.storageBytes()));
         charge(tenantId, before == null ? now : now.minus(before));
-        keep(tenantId, machine().kept(tenantId));
+        keep(tenantId, machine().ledgers().kept(tenantId));
         if (now.equals(TenantTotals.NONE)) {
             queueSums.remove(tenantId);
         }
@@ -228,17 +230,17 @@ public final class ShardFigures implements ChangeVisitor {
             node.changed(tenantId);
         }
         dropped.lookForQuarantine(machine(), groupId);
-        if (machine().tenantOf(groupId) == 0) {
+        if (machine().groups().tenantOf(groupId) == 0) {
             groupGone.accept(groupId);
         }
     }
 
     /** Messages that wait for a consumer. In a stream or state queue, that is the lag of the slowest subscription. */
     private long backlog(long groupId, long queueId, QueueStats stats) {
-        if (!machine().retainsMessages(groupId, queueId)) {
+        if (!machine().queues().retainsMessages(groupId, queueId)) {
             return stats.ready();
         }
-        return machine().subscriptions(groupId, queueId, "", MOST_READERS).stream()
+        return machine().queues().subscriptions(groupId, queueId, "", MOST_READERS).stream()
                 .mapToLong(SubscriptionStats::lag)
                 .max()
                 .orElse(0);

@@ -48,11 +48,14 @@ public final class DeadLetterAllowance {
         public static Optional<Stored> ifPaced(ShardMachine machine, ShardCommand forward) {
             long tenantId = forward.tenantId();
             long queueId = ForwardCommand.read(new PayloadReader(forward)).queueId();
-            OutboxHead head = machine.outbox(new OutboxId(tenantId, forward.groupId(), forward.groupId(), queueId), 1);
+            OutboxHead head =
+                    machine.outboxes().head(new OutboxId(tenantId, forward.groupId(), forward.groupId(), queueId), 1);
             DeadLetterRoute route = head == null ? null : head.route();
             return route == null || route.endsDelay()
                     ? Optional.empty()
-                    : Optional.of(new Stored(machine.usage(tenantId).storageBytes(), machine.unpaced(tenantId)));
+                    : Optional.of(new Stored(
+                            machine.ledgers().usage(tenantId).storageBytes(),
+                            machine.ledgers().unpaced(tenantId)));
         }
     }
 

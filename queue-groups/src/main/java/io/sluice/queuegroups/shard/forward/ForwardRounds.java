@@ -52,7 +52,7 @@ public final class ForwardRounds {
 
     /** Completes with the number of messages that left the outbox, or {@link #EMPTY}. */
     Future<Long> run(OutboxId id, int maxCount) {
-        return leader.ask(machine -> Optional.ofNullable(machine.outbox(id, maxCount)))
+        return leader.ask(machine -> Optional.ofNullable(machine.outboxes().head(id, maxCount)))
                 .compose(head ->
                         head.map(found -> forward(found, maxCount)).orElseGet(() -> Future.succeededFuture(EMPTY)));
     }

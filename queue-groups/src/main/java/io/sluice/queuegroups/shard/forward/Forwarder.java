@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.shard.forward;
 
 import io.sluice.queuegroups.api.OutboxId;
-import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
@@ -81,7 +80,7 @@ public final class Forwarder {
     /** Finds the outboxes of an earlier leader, and of groups that moved here. Call it about once a second. */
     public void scan() {
         if (leader.leads()) {
-            leader.ask(ShardMachine::outboxes).onSuccess(ids -> ids.forEach(this::wake));
+            leader.ask(now -> now.outboxes().toForward()).onSuccess(ids -> ids.forEach(this::wake));
         }
     }
 

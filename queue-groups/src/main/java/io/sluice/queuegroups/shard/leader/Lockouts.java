@@ -62,8 +62,8 @@ public final class Lockouts {
     }
 
     private Comparison compare(ShardMachine now, long known) {
-        long count = machine.term() + tenants.changeCount() + now.addedGroupCount();
-        return new Comparison(count, count == known ? List.of() : now.suspensions(tenants::isSuspended));
+        long count = machine.term() + tenants.changeCount() + now.groups().addedCount();
+        return new Comparison(count, count == known ? List.of() : now.groups().suspensions(tenants::isSuspended));
     }
 
     private void compared(Comparison found) {

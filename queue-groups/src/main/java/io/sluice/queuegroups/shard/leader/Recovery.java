@@ -8,7 +8,6 @@ import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.bus.LoopReport;
-import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.dispatch.EventOutbox;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
@@ -67,7 +66,8 @@ public final class Recovery {
         }
 
         Future<long[]> origins() {
-            return worker.executeBlocking(() -> machine.search(ShardMachine::origins), false);
+            return worker.executeBlocking(
+                    () -> machine.search(now -> now.consumers().origins()), false);
         }
 
         /** Answers a gateway's questions about its consumers. */
@@ -75,7 +75,7 @@ public final class Recovery {
             return worker.executeBlocking(
                     () -> {
                         machine.answer((now, answers) ->
-                                report.asks().forEach(ask -> now.answer(report.origin(), ask, answers)));
+                                report.asks().forEach(ask -> now.consumers().answer(report.origin(), ask, answers)));
                         return null;
                     },
                     false);
@@ -197,8 +197,8 @@ public final class Recovery {
         }
         String queue = DeclareCommand.read(new PayloadReader(command)).name();
         return reads.machine()
-                .read(now -> now.mayUnlockSoon(
-                        command.groupId(), queue, owner -> watch.misses(Origin.unpack(owner), nowMs)));
+                .read(now -> now.groups()
+                        .mayUnlockSoon(command.groupId(), queue, owner -> watch.misses(Origin.unpack(owner), nowMs)));
     }
 
     /** A gateway loop is alive, and may have questions. */

@@ -30,7 +30,7 @@ public final class MemoryRoom {
 
     /** @param pendingBytes of the tenant's commands that were admitted, and are not applied yet */
     public boolean admits(long tenantId, long pendingBytes) {
-        long ownBytes = machine.read(now -> now.usage(tenantId).storageBytes());
+        long ownBytes = machine.read(now -> now.ledgers().usage(tenantId).storageBytes());
         long freeBytes = log.capacityBytes() / 2 - log.liveBytes();
         return ownBytes + pendingBytes < freeBytes && log.heldBytes() + pendingBytes < log.capacityBytes();
     }

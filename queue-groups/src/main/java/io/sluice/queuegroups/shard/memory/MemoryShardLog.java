@@ -143,7 +143,7 @@ public final class MemoryShardLog implements ReplicatedLog, LogReader {
     private long countLive(ShardMachine now) {
         long sumBytes = 0;
         for (Block block : pinned) {
-            block.liveBytes = now.liveBytes(block.firstIndex, block.lastIndex());
+            block.liveBytes = now.ledgers().liveBytes(block.firstIndex, block.lastIndex());
             sumBytes += block.liveBytes;
             if (block.liveBytes == 0) {
                 block.diedAtAge = ageCount;

@@ -76,7 +76,7 @@ final class GroupCopy {
     /** Futures that are composed for as long as this may take would be a chain without end. */
     private void goOn(long from, LongPredicate enough, Promise<Long> done) {
         here.leader()
-                .ask(now -> now.copyPlan(order.groupId(), from, here.pieceBytes()))
+                .ask(now -> now.moves().copyPlan(order.groupId(), from, here.pieceBytes()))
                 .onFailure(done::fail)
                 .onSuccess(plan -> {
                     if (enough.test(plan.leftBytes())) {

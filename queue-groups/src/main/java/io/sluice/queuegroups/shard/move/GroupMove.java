@@ -57,7 +57,7 @@ final class GroupMove {
 
     /** Goes on from where the two shards say that the move is. Fails where this replica cannot go on. */
     Future<MoveProgress> run() {
-        return ask(now -> now.moveStatus(order.groupId(), order.moveId())).compose(status -> {
+        return ask(now -> now.moves().status(order.groupId(), order.moveId())).compose(status -> {
             enter(status.stage());
             return switch (stage) {
                 case LEFT -> adopted();
@@ -131,7 +131,7 @@ final class GroupMove {
         if (stage == Stage.SEALED || !ShardNumbers.isMemoryShard(order.toShard())) {
             return finish(stateBytes);
         }
-        return ask(now -> now.forwardsToOthers(order.groupId()))
+        return ask(now -> now.outboxes().forwardsToOthers(order.groupId()))
                 .compose(forwards -> forwards
                         ? callOff("its outboxes hold messages for other groups, which memory could lose:"
                                 + " stop its transactions, and let the outboxes empty")
@@ -140,7 +140,7 @@ final class GroupMove {
 
     /** @param stateBytes bytes of its state that the other shard has */
     private Future<MoveProgress> finish(long stateBytes) {
-        return ask(now -> now.image(order.groupId()))
+        return ask(now -> now.moves().image(order.groupId()))
                 // Null: another replica led meanwhile and ended the hold.
                 .compose(image -> image == null
                         ? Future.failedFuture("the queue group is not held any more")

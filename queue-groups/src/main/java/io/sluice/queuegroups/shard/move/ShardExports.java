@@ -137,8 +137,8 @@ public final class ShardExports {
         List<Long> groupIds = ask.groups().stream().map(ExportAsk.GroupRef::id).toList();
         List<GroupCapture> captures = machine.read(now -> {
             requireExportable(now, ask.tenantId(), groupIds);
-            machine.exportHolds().pin(ask.exportId(), now.copyOfPins()::liveBytes);
-            return groupIds.stream().map(now::captureGroup).toList();
+            machine.exportHolds().pin(ask.exportId(), now.ledgers().copyOfPins()::liveBytes);
+            return groupIds.stream().map(now.moves()::capture).toList();
         });
         captures.forEach(capture -> machine.inSteps(capture::step));
         return new CapturedGroups(captures, new MovingBodies(here.reader().get(), ask.tenantId()), here.pieceBytes());
@@ -146,15 +146,15 @@ public final class ShardExports {
 
     private void requireExportable(ShardMachine now, long tenantId, List<Long> groupIds) {
         for (long groupId : groupIds) {
-            if (now.tenantOf(groupId) != tenantId) {
+            if (now.groups().tenantOf(groupId) != tenantId) {
                 throw refusal("a group was moved or deleted");
             }
-            if (now.quarantinedIndex(groupId) != 0) {
-                throw refusal("group " + now.queueAddress(groupId, 0) + " is quarantined");
+            if (now.groups().quarantinedIndex(groupId) != 0) {
+                throw refusal("group " + now.queues().queueAddress(groupId, 0) + " is quarantined");
             }
         }
         // Results for a deleted target would wait for its whole grace period, and the export leaves that target out.
-        if (now.outboxes().stream()
+        if (now.outboxes().toForward().stream()
                 .filter(id -> !tenants.isKept(id.toGroupId(), id.toQueueId()))
                 .anyMatch(id -> id.tenantId() == tenantId && !groupIds.contains(id.groupId()))) {
             throw refusal("a deleted group still forwards messages");

@@ -50,7 +50,7 @@ final class RelocationReader implements StoredMessageReader.Receiver {
     private record Copy(long endPlace, Draft draft) {}
 
     /**
-     * @param runs per queue sorted by index and ordinal, as {@code ShardMachine.liveRuns} answers them
+     * @param runs per queue sorted by index and ordinal, as {@code GroupQueries.liveRuns} answers them
      * @param version the format version in force in the shard
      */
     RelocationReader(List<LiveRun> runs, int maxCommandBytes, int version) {

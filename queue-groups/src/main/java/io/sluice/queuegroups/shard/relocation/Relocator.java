@@ -166,7 +166,8 @@ public final class Relocator {
 
     private Future<List<LiveRun>> liveRuns(SparseSegment segment, long maxBytes) {
         return context.executeBlocking(
-                () -> machine.search(now -> now.liveRuns(segment.firstIndex(), segment.lastIndex(), maxBytes)), false);
+                () -> machine.search(now -> now.groups().liveRuns(segment.firstIndex(), segment.lastIndex(), maxBytes)),
+                false);
     }
 
     private Future<?> move(List<LiveRun> runs) {

@@ -228,11 +228,11 @@ public final class ShardStateMachine implements LogStateMachine {
 
     private void publishFigures() {
         clock.applied(machine.timeMs());
-        machine.takeCounts(counts::put);
+        machine.ledgers().takeCounts(counts::put);
         nextDueMs = machine.nextDueMs();
         wantsLimits = wantsLimits(machine);
         machineVersion = machine.machineVersion();
-        fixedFrom = machine.fixedFrom();
+        fixedFrom = machine.moves().fixedFrom();
         fanOuts = machine.fanOuts();
         screeningTenants = machine.screens().tenants();
         publishHash();
@@ -275,7 +275,7 @@ public final class ShardStateMachine implements LogStateMachine {
 
     @Override
     public LivePins livePins() {
-        return exportHolds.beside(machine::liveBytes);
+        return exportHolds.beside(machine.ledgers()::liveBytes);
     }
 
     /** Any thread. */

@@ -190,7 +190,7 @@ class ShardFiguresTest {
         assertThat(meters.count("acme/sluice_dropped_total/purged")).isEqualTo(1);
         assertThat(meters.count("acme/sluice_dropped_total/deleted")).isEqualTo(1);
         assertThat(meters.count("acme/sluice_dropped_total/overflow")).isEqualTo(2);
-        assertThat(machine.quarantinedIndex(1)).isZero();
+        assertThat(machine.groups().quarantinedIndex(1)).isZero();
     }
 
     private Map<Long, Long> storageBytes() {
@@ -315,7 +315,7 @@ class ShardFiguresTest {
         look();
         publish(1);
         List<Long> told = new ArrayList<>();
-        machine.tellChanges(Integer.MAX_VALUE, new ChangeVisitor() {
+        machine.queues().tellChanges(Integer.MAX_VALUE, new ChangeVisitor() {
             @Override
             public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, StateHeap heap) {
                 told.add(queueId);
@@ -327,7 +327,7 @@ class ShardFiguresTest {
             }
         });
         assertThat(told).containsExactly(10L, 1L);
-        assertThat(machine.tellChanges(1, figures)).isFalse();
+        assertThat(machine.queues().tellChanges(1, figures)).isFalse();
     }
 
     @Test
@@ -359,7 +359,7 @@ class ShardFiguresTest {
         publish(1);
         apply(new PurgeQueueCommand(3, 10, false).forGroup(7, 1));
         apply(new HoldGroupCommand(1, HoldGroupCommand.Step.HOLD).forGroup(7, 1));
-        GroupImage image = Objects.requireNonNull(machine.image(1));
+        GroupImage image = Objects.requireNonNull(machine.moves().image(1));
         GroupState state = image.state();
 
         machine = new ShardMachine(MachineLimits.DEFAULT);
@@ -368,7 +368,7 @@ class ShardFiguresTest {
         apply(new ImportStateCommand(1, state, 0, image.slice(0, (int) state.sizeBytes())).forGroup(7, 1));
         apply(new AdoptGroupCommand(1, state).forGroup(7, 1));
         look();
-        assertThat(machine.moveStatus(1, 1).stage()).isEqualTo(Stage.ADOPTED);
+        assertThat(machine.moves().status(1, 1).stage()).isEqualTo(Stage.ADOPTED);
         assertThat(meters.count("acme/sluice_dropped_total/purged")).isZero();
         publish(2);
         apply(new PurgeQueueCommand(3, 10, false).forGroup(7, 1));

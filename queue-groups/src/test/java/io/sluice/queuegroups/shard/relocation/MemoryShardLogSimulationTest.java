@@ -174,7 +174,7 @@ class MemoryShardLogSimulationTest {
     }
 
     private List<LiveRun> live(long firstIndex, long lastIndex) {
-        return machine.search(now -> now.liveRuns(firstIndex, lastIndex, Long.MAX_VALUE));
+        return machine.search(now -> now.groups().liveRuns(firstIndex, lastIndex, Long.MAX_VALUE));
     }
 
     private void append(ShardCommand command) {

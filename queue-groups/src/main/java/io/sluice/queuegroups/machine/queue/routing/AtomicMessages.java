@@ -52,7 +52,7 @@ public final class AtomicMessages {
 
     /** Evaluates selectors, as far as the budget goes. */
     public void select(RoutingBudget budget) {
-        all.forEach((queue, newRuns) -> queues.admit(budget, queue, newRuns, entry));
+        all.forEach((queue, newRuns) -> queues.intake().admit(budget, queue, newRuns, entry));
     }
 
     /** Ids that the tenant must remember for these messages. */
@@ -82,7 +82,7 @@ public final class AtomicMessages {
             if (backlog != null) {
                 backlog.prepare(newRuns);
             }
-            queues.touch(queue);
+            queues.turns().touch(queue);
         });
         long ids = otherIdCount;
         for (Map.Entry<Queue, List<NewRun>> each : fresh.entrySet()) {
@@ -135,7 +135,7 @@ public final class AtomicMessages {
         Queue refusing = null;
         for (Map.Entry<Queue, List<NewRun>> each : leftOut.entrySet()) {
             Queue queue = each.getKey();
-            int taken = queues.offer(queue, each.getValue(), entry);
+            int taken = queues.intake().offer(queue, each.getValue(), entry);
             if (taken < NewRun.messages(each.getValue())) {
                 refusing = queue;
             }
@@ -180,8 +180,8 @@ public final class AtomicMessages {
 
     private void store(Queue queue) {
         List<NewRun> newRuns = all.getOrDefault(queue, List.of());
-        int taken = queues.offer(queue, newRuns, entry);
+        int taken = queues.intake().offer(queue, newRuns, entry);
         Check.same(NewRun.messages(newRuns), taken, "messages that a queue took of a transaction");
-        queues.touch(queue);
+        queues.turns().touch(queue);
     }
 }

@@ -184,7 +184,7 @@ public final class RoutedMessages {
                 budget.spend(DELIVERY_STEPS * newRuns.size());
             } else if (reached.add(queue) && reached.size() > PROMPT_QUEUES && queue instanceof WorkQueue work) {
                 work.subscription().dispatcher().deferOnce();
-                queues.touch(queue);
+                queues.turns().touch(queue);
             }
         }
         return all;
@@ -244,14 +244,14 @@ public final class RoutedMessages {
         } else {
             queues.outboxes().park(definition.queueId(), copy.run());
         }
-        queues.touch(full);
+        queues.turns().touch(full);
     }
 
     /** Returns why none was stored, or null. @param dispensable the queues that are left out if they are full */
     private @Nullable RoutingRefusal storeAll(
             Map<Queue, List<NewRun>> all, AtomicMessages messages, Predicate<Queue> dispensable) {
         RoutingBudget selectors = new RoutingBudget(context, true);
-        all.forEach((queue, newRuns) -> queues.admit(selectors, queue, newRuns, entry));
+        all.forEach((queue, newRuns) -> queues.intake().admit(selectors, queue, newRuns, entry));
         selectors.charge();
         if (selectors.isExceeded()) {
             return selectors.isZero()
@@ -269,7 +269,7 @@ public final class RoutedMessages {
             }
             if (queue instanceof WorkQueue work) {
                 work.makeRoomByDelivery(PartitionOutboxes.staying(queue, each.getValue()));
-                queues.touch(queue);
+                queues.turns().touch(queue);
             }
             messages.add(queue, each.getValue());
         }

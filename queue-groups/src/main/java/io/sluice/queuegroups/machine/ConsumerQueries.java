@@ -1,0 +1,56 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.Effects;
+import io.sluice.queuegroups.machine.group.Consumers;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.group.Groups;
+import io.sluice.queuegroups.machine.group.OriginSearch;
+import io.sluice.queuegroups.machine.group.QueueSearch;
+import io.sluice.queuegroups.machine.move.Moves;
+import io.sluice.queuegroups.machine.queue.Queue;
+import java.util.function.ObjLongConsumer;
+
+/** Tells the leader and the gateways of consumers, so that losses on the bus are found. Changes no state. */
+public final class ConsumerQueries {
+    private final Groups groups;
+    private final Moves moves;
+
+    ConsumerQueries(Groups groups, Moves moves) {
+        this.groups = groups;
+        this.moves = moves;
+    }
+
+    /** Origins that own something here, sorted, each once. A new leader starts a timer for each. */
+    public QueueSearch<long[]> origins() {
+        return new OriginSearch(groups);
+    }
+
+    /** Calls the visitor for each consumer with unacked messages: leaders tell gateways, so that losses are found. */
+    public void forEachConsumer(long groupId, long queueId, ObjLongConsumer<ShardEvent.ConsumerState> visitor) {
+        GroupMachine group = groups.find(groupId);
+        Queue queue = group == null || group.held() ? null : group.queues().find(queueId);
+        if (queue != null) {
+            queue.subscriptions().stream()
+                    .flatMap(subscription -> subscription.subscribers().stream())
+                    .filter(subscriber -> subscriber.outMessages() > 0)
+                    .forEach(subscriber -> visitor.accept(
+                            subscriber.state(), subscriber.client().origin()));
+        }
+    }
+
+    /** Answers a gateway about one of its consumers: with deliveries, or that it does not exist. Changes nothing. */
+    public void answer(long origin, ConsumerAsk ask, Effects effects) {
+        GroupMachine group = groups.find(ask.groupId());
+        if (moves.isAway(ask.groupId())) {
+            return;
+        }
+        if (group == null) {
+            effects.emit(ask.groupId(), origin, Consumers.unknown(ask.sender(), ask.epoch()));
+        } else if (group.quarantinedIndex() == 0 && group.presences().idOf(new ClientKey(origin, ask.sender())) == 0) {
+            group.consumers().answer(origin, ask, (to, effect) -> effects.emit(ask.groupId(), to.origin(), effect));
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.machine.context.Changes;
+import io.sluice.queuegroups.machine.context.ShardScope;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.group.Groups;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
+import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
+import io.sluice.queuegroups.machine.state.StateHeap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tells of single queues, and which of them have changed. Changes no state. */
+public final class QueueQueries {
+    private final ShardScope scope;
+    private final Groups groups;
+
+    QueueQueries(ShardScope scope, Groups groups) {
+        this.scope = scope;
+        this.groups = groups;
+    }
+
+    /** Figures of a queue, or null where there is none. */
+    public @Nullable QueueStats stats(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue == null ? null : queue.stats();
+    }
+
+    /** The same with what takes longer to find out, or null where there is no such queue. */
+    public @Nullable QueueDetails details(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        if (queue == null) {
+            return null;
+        }
+        WorkBacklog backlog = queue.backlog();
+        QueueDetails details =
+                backlog == null ? queue.describe(new QueueDetails(queue.stats(), List.of(), null)) : backlog.details();
+        GroupMachine group = groups.find(groupId);
+        return group == null ? details : OutboxQueries.withFigures(details, group.queues(), queue.definition());
+    }
+
+    /** Messages for somebody who only looks; null where there is no such queue. */
+    public @Nullable List<StoredMessage> peek(Peek peek) {
+        Queue queue = queue(peek.groupId(), peek.queueId());
+        return queue == null ? null : queue.peek(peek.part(), peek.after(), peek.most());
+    }
+
+    /** Figures of a topic's named subscriptions whose names follow {@code after}, by name. */
+    public List<SubscriptionStats> subscriptions(long groupId, long queueId, String after, int most) {
+        Queue queue = queue(groupId, queueId);
+        NamedSubscriptions named = queue == null ? null : queue.named();
+        return named == null ? List.of() : named.subscriptions(after, most);
+    }
+
+    /** As clients name it, for people: {@code group/queue}; the group alone where there is no such queue. */
+    public String queueAddress(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        GroupMachine found = groups.find(groupId);
+        String group = found == null ? String.valueOf(groupId) : found.name();
+        return queue == null ? group : group + "/" + queue.definition().name();
+    }
+
+    /** Whether the queue is deleted and kept, by itself or with its group. */
+    public boolean isKept(long groupId, long queueId) {
+        GroupMachine group = groups.find(groupId);
+        return group != null && group.queues().findStored(queueId) != null && queue(groupId, queueId) == null;
+    }
+
+    /** Whether the bound on loose runs keeps messages of the queue from its clients. */
+    public boolean isHeldUp(long groupId, long queueId) {
+        GroupMachine group = groups.find(groupId);
+        Queue queue = group == null || group.isStill() ? null : group.queues().find(queueId);
+        return queue != null
+                && queue.subscriptions().stream()
+                        .anyMatch(each -> each.dispatcher().isHeldUp());
+    }
+
+    /** Whether its messages stay when they are acked. */
+    public boolean retainsMessages(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null
+                && (queue.definition().isStream() || queue.definition().isState());
+    }
+
+    public boolean holdsExpiry(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null && queue.definition().ttl().pause().isHeld();
+    }
+
+    public boolean isPartition(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null && queue.definition().partitions() > 1;
+    }
+
+    public boolean isStateQueue(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null && queue.definition().isState();
+    }
+
+    /** Whether it is a state queue whose new messages need not wait in an outbox. */
+    public boolean deletesKeysAtOnce(long groupId, long queueId) {
+        GroupMachine group = groups.find(groupId);
+        return group != null
+                && isStateQueue(groupId, queueId)
+                && !group.queues().outboxes().has(queueId);
+    }
+
+    /**
+     * Tells which queues and groups changed since the last call; after a restore all did. @return whether any are left
+     */
+    public boolean tellChanges(int most, ChangeVisitor visitor) {
+        return scope.changes().tell(most, place -> tell(place, visitor));
+    }
+
+    private void tell(Changes.Place place, ChangeVisitor visitor) {
+        Queue queue = queue(place.groupId(), place.queueId());
+        if (place.queueId() == 0) {
+            visitor.group(place.tenantId(), place.groupId());
+        } else if (queue == null) {
+            visitor.queue(place.tenantId(), place.groupId(), place.queueId(), null, StateHeap.NONE);
+        } else {
+            visitor.queue(place.tenantId(), place.groupId(), place.queueId(), queue.stats(), queue.heap());
+        }
+    }
+
+    private @Nullable Queue queue(long groupId, long queueId) {
+        GroupMachine group = groups.find(groupId);
+        return group == null || group.queues().kept().isWholeGroup()
+                ? null
+                : group.queues().find(queueId);
+    }
+}

@@ -1,0 +1,125 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.queuegroups.api.command.CloseProducerCommand;
+import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
+import io.sluice.queuegroups.api.command.HoldExpiryCommand;
+import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.queuegroups.machine.queue.ExpiryHolds;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.store.PendingReleases;
+
+/** Gives each command for a group's queues and clients to the class that applies it. */
+final class CommandHandlers {
+    private final GroupContext context;
+    private final Queues queues;
+    private final Producers producers;
+    private final Consumers consumers;
+    private final Presences presences;
+    private final LocalQueues locals;
+    private final PendingReleases releases;
+    private final QueueCommands queueCommands;
+    private final PublishCommands publisher;
+    private final DeclareCommands declarations;
+    private final SubscriberCommands subscribers;
+    private final PullCommands pulls;
+
+    /** Part of the group's state. */
+    int lastEpoch;
+
+    /** @param group has all its other parts */
+    CommandHandlers(GroupMachine group, QueueCommands queueCommands, LocalQueues locals, PendingReleases releases) {
+        this.context = group.context();
+        this.queues = group.queues();
+        this.producers = group.producers();
+        this.consumers = group.consumers();
+        this.presences = group.presences();
+        this.locals = locals;
+        this.releases = releases;
+        this.queueCommands = queueCommands;
+        this.publisher = new PublishCommands(context, queues, producers, presences);
+        this.declarations = new DeclareCommands(context, queues, locals, presences, releases);
+        this.subscribers = new SubscriberCommands(context, queues, consumers, presences);
+        this.pulls = new PullCommands(context, queues, presences, locals);
+    }
+
+    void apply(CommandReader command, MessageArea area, int firstOrdinal, PulledAcks acks) {
+        switch (command.type()) {
+            case PUBLISH -> publisher.publish(command, area, firstOrdinal, acks);
+            case SKIP_SEQUENCES -> publisher.skip(command);
+            case SETTLE -> subscribers.settle(command);
+            case RECEIVE -> pulls.receive(command);
+            case SETTLE_RECEIPTS -> pulls.settle(command);
+            case SUBSCRIBE -> subscribers.subscribe(command, this::nextEpoch);
+            case UNSUBSCRIBE -> subscribers.unsubscribe(command);
+            case SET_PREFETCH -> subscribers.setPrefetch(command);
+            case DETACH_CONSUMER -> subscribers.detach(command);
+            case ATTACH_CONSUMER -> subscribers.attach(command, this::nextEpoch);
+            case OPEN_PRODUCER -> producers.open(command, this::nextEpoch);
+            case CLOSE_PRODUCER ->
+                producers.close(
+                        ClientKey.of(command),
+                        CloseProducerCommand.read(command.payload()).forget());
+            case CLAIM -> presenceCommands().claim(command, area, firstOrdinal);
+            case CHANGE_PRESENCE -> presenceCommands().change(command);
+            case END_PRESENCE -> presenceCommands().end(command);
+            case DECLARE -> declarations.declare(command);
+            case DEFINE_QUEUE -> keeper().define(command);
+            case DELETE_QUEUE -> queueCommands.delete(DeleteQueueCommand.read(command.payload()));
+            case PURGE_QUEUE -> queueCommands.purge(command);
+            case REDRIVE -> queueCommands.redrive(command);
+            case CHANGE_SUBSCRIPTION -> queueCommands.changeSubscription(command);
+            case CHANGE_ROUTING -> new RoutingCommands(context, queues, command).change(releases, queueCommands::close);
+            case SEEK -> queueCommands.seek(command);
+            case TRUNCATE -> queueCommands.truncate(command);
+            case DROP -> queueCommands.drop(command);
+            case SCREEN -> subscribers.screen(command);
+            case FAN_OUT -> queues.turns().touchWaiting();
+            case PICK_MESSAGES -> queueCommands.pick(command);
+            case RESTORE_MESSAGES -> restore().messages(command, area, firstOrdinal);
+            case COUNT_READS -> queueCommands.countReads(command);
+            case RESTORE_COUNTERS -> restore().counters(command);
+            case RESTORE_PRODUCER -> lastEpoch = Math.max(lastEpoch, restore().producer(command));
+            case EXPECT_LOCKOUT -> locals.expectLockout(command);
+            case HOLD_EXPIRY -> new ExpiryHolds(context, queues).apply(HoldExpiryCommand.read(command.payload()));
+            case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
+            case FORWARDED -> queues.outboxes().forwarded(ForwardedCommand.read(command.payload()), releases);
+            case SORT_LANES -> queueCommands.sortLanes(command);
+            case RELOCATE -> queueCommands.relocate(command, firstOrdinal, presences);
+            default -> throw new MalformedCommandException(command.type() + " is not for a group");
+        }
+    }
+
+    DeclareCommands declarations() {
+        return declarations;
+    }
+
+    PullCommands pulls() {
+        return pulls;
+    }
+
+    PublishCommands publisher() {
+        return publisher;
+    }
+
+    private PresenceCommands presenceCommands() {
+        return new PresenceCommands(context, presences, locals);
+    }
+
+    QueueKeeper keeper() {
+        return new QueueKeeper(context, queues, consumers, locals, releases);
+    }
+
+    private RestoreCommands restore() {
+        return new RestoreCommands(context, queues, producers);
+    }
+
+    /** Epochs of producers and consumers are never used twice in a group. */
+    private int nextEpoch() {
+        return ++lastEpoch;
+    }
+}

@@ -1,0 +1,108 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.TenantCounts;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.QueueSums;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.state.StateHeap;
+import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.KeptLoad;
+import io.sluice.queuegroups.machine.store.Ledger;
+import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** What one group holds: the runs that pin the log, its heap, and what counts against its tenant's bounds. */
+public final class GroupHoldings {
+    private static final int HEAP_BYTES = 6_200;
+
+    private final GroupMachine group;
+    private final Queues queues;
+    private final LocalQueues locals;
+    private final PendingReleases releases;
+
+    /** Told of one run at a time. */
+    @FunctionalInterface
+    public interface RunVisitor {
+        void visit(long queueId, Run run);
+    }
+
+    GroupHoldings(GroupMachine group, LocalQueues locals, PendingReleases releases) {
+        this.group = group;
+        this.queues = group.queues();
+        this.locals = locals;
+        this.releases = releases;
+    }
+
+    /** About the memory that it takes beside its queues. */
+    public StateHeap heap() {
+        long ownBytes = HEAP_BYTES
+                + queues.exchanges().heapBytes()
+                + queues.policies().heapBytes()
+                + locals.heapBytes()
+                + queues.deduplication().heapBytes();
+        return new StateHeap(
+                ownBytes,
+                group.presences().heapBytes(),
+                queues.outboxes().heapBytes(),
+                0,
+                group.consumers().shared.heapBytes());
+    }
+
+    /** After every change. */
+    void recountKept() {
+        if (queues.kept().isWholeGroup()) {
+            TenantCounts counts = queues.exchanges().counts().plus(new TenantCounts(0, locals.size(), 0, 0));
+            queues.kept()
+                    .recountGroup(group.deleted() ? KeptLoad.NONE : new KeptLoad(0, heap().totalBytes(), 0, 0, counts));
+        }
+        if (!group.isReleasing()) {
+            queues.kept().released();
+        }
+    }
+
+    /** Tells the ledger, which has forgotten it, what counts against the tenant's bounds. */
+    void count() {
+        group.producers().count();
+        countQueues(group.context().ledger());
+    }
+
+    void countQueues(Ledger ledger) {
+        QueueSums sums = new QueueSums(queues.all());
+        ledger.loosen(sums.looseRuns());
+        ledger.addKeptKeys(sums.keptKeyCount());
+        ledger.subscribe(sums.topicSubscriptions());
+        ledger.rememberIds(queues.deduplication().ids());
+        ledger.addLanes(sums.laneCount());
+        ledger.addLocalQueues(locals.size());
+        queues.exchanges().countIn(ledger);
+        queues.kept().loads().forEach(load -> load.exempt(ledger, 1));
+    }
+
+    /** Visits every run that pins an entry, with its queue's id, except those of unwanted chunks. */
+    public void forEachRun(Predicate<Chunk> wanted, RunVisitor visitor) {
+        group.presences().forEachWill(run -> visitor.visit(OutboxId.WILLS, run));
+        queues.outboxes().forEachRun(wanted, (run, queueId) -> visitor.visit(queueId, run));
+        for (Queue queue : queues.all()) {
+            long queueId = queue.definition().queueId();
+            queue.forEachRun(wanted, run -> visitor.visit(queueId, run));
+        }
+    }
+
+    void forEachPendingRelease(Consumer<Run> visitor) {
+        releases.forEach(visitor);
+    }
+
+    /** Every run that is alive. */
+    public void rewriteAll(RunDeque.Rewriter rewriter) {
+        queues.outboxes().rewriteAll(rewriter);
+        group.presences().rewriteWills(run -> true, rewriter);
+        for (Queue queue : queues.all()) {
+            queue.rewrite(chunk -> true, run -> true, rewriter);
+            queues.turns().noteDue(queue);
+        }
+    }
+}

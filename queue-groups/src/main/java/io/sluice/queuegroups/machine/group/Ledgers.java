@@ -1,0 +1,68 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.queuegroups.api.TenantCounts;
+import io.sluice.queuegroups.machine.store.KeptLoad;
+import io.sluice.queuegroups.machine.store.Ledger;
+import io.sluice.queuegroups.machine.store.PinTable;
+import io.sluice.queuegroups.machine.store.ShardTotals;
+import io.sluice.queuegroups.machine.store.TenantUsage;
+import io.sluice.queuegroups.machine.store.UnpacedGrowth;
+import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
+import java.util.Collection;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** What each tenant holds in one shard, and which log entries that pins. Its public methods change no state. */
+public final class Ledgers {
+    final PinTable pins = new PinTable();
+    private final ShardTotals totals = new ShardTotals();
+    private final Long2ObjectLinkedOpenHashMap<Ledger> tenants = new Long2ObjectLinkedOpenHashMap<>();
+
+    Ledgers() {}
+
+    /** Makes the ledger if it is missing. */
+    Ledger of(long tenantId) {
+        return tenants.computeIfAbsent(tenantId, id -> new Ledger(id, pins, totals));
+    }
+
+    @Nullable
+    Ledger find(long tenantId) {
+        return tenants.get(tenantId);
+    }
+
+    Collection<Ledger> all() {
+        return tenants.values();
+    }
+
+    public TenantUsage usage(long tenantId) {
+        Ledger ledger = tenants.get(tenantId);
+        return ledger == null ? new TenantUsage(tenantId, 0, 0, 0, 0, 0, 0, 0) : ledger.usage();
+    }
+
+    public UnpacedGrowth unpaced(long tenantId) {
+        Ledger ledger = tenants.get(tenantId);
+        return ledger == null ? UnpacedGrowth.NONE : ledger.unpaced();
+    }
+
+    /** What the tenant's deleted queues and groups hold. */
+    public KeptLoad kept(long tenantId) {
+        Ledger ledger = tenants.get(tenantId);
+        return ledger == null ? KeptLoad.NONE : ledger.kept();
+    }
+
+    /** Hands over the counts that have changed since the last call, by tenant. */
+    public void takeCounts(BiConsumer<Long, TenantCounts> taker) {
+        for (Ledger ledger = totals.pollRecounted(); ledger != null; ledger = totals.pollRecounted()) {
+            taker.accept(ledger.tenantId(), ledger.counts());
+        }
+    }
+
+    /** Live message bytes in the entries {@code [firstIndex, lastIndex]}; 0: none. May be more than there are. */
+    public long liveBytes(long firstIndex, long lastIndex) {
+        return pins.liveBytes(firstIndex, lastIndex);
+    }
+
+    public PinTable copyOfPins() {
+        return pins.copy();
+    }
+}

@@ -1,0 +1,86 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.DeadLetterReason;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
+import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.DeadLetters;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Carries messages from the queues of one group to their dead-letter queues, and back. */
+public final class DeadLetterPaths implements DeadLetters {
+    private final GroupContext context;
+    private final Queues queues;
+    private LongSupplier defaultQueueId = () -> 0;
+
+    DeadLetterPaths(GroupContext context, Queues queues) {
+        this.context = context;
+        this.queues = queues;
+    }
+
+    @Override
+    public void republish(QueueDefinition from, Run run, DeadLetterReason reason) {
+        queues.outboxes()
+                .addDeadLetters(from, run.from(new DeadLetterOrigin(from.queueId(), 0, reason, 0, 0, context.nowMs())));
+    }
+
+    @Override
+    public int room(long queueId, Run run) {
+        WorkBacklog backlog = queues.backlog(queueId);
+        return backlog == null ? 0 : backlog.bounds().room(run);
+    }
+
+    public void findDefaultBy(LongSupplier finder) {
+        defaultQueueId = finder;
+    }
+
+    @Override
+    public long defaultQueueId() {
+        return defaultQueueId.getAsLong();
+    }
+
+    @Override
+    public String name(long queueId) {
+        Queue queue = queues.findStored(queueId);
+        return queue == null ? "" : queue.definition().name();
+    }
+
+    @Override
+    public void accept(long queueId, Run run) {
+        queues.turns().touch(queueId);
+        Objects.requireNonNull(queues.backlog(queueId)).adopt(run);
+    }
+
+    @Override
+    public @Nullable DeadLetter describe(Run run) {
+        DeadLetterOrigin origin = run.origin();
+        WayBack from = origin == null ? null : WayBack.of(queues, 0, run);
+        return origin == null
+                ? null
+                : new DeadLetter(
+                        name(origin.queueId()),
+                        from == null ? "" : from.target().subscriptionName(),
+                        origin.reason(),
+                        origin.deliveries(),
+                        origin.failures(),
+                        origin.atMs());
+    }
+
+    @Override
+    public int free(long toQueueId, Run run) {
+        WayBack to = WayBack.of(queues, toQueueId, run);
+        return to == null ? -1 : to.target().fitting(run);
+    }
+
+    @Override
+    public void takeBack(long toQueueId, Run run) {
+        WayBack to = Objects.requireNonNull(WayBack.of(queues, toQueueId, run));
+        to.target().takeBack(run);
+        queues.turns().touch(to.queue(), to.target().subscription());
+    }
+}

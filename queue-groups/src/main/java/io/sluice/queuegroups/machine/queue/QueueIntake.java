@@ -1,0 +1,67 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.queue.messages.NewRun;
+import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Brings new messages to a queue of one group, or to the place where they wait for it. */
+public final class QueueIntake {
+    private final GroupContext context;
+    private final Queues queues;
+
+    QueueIntake(GroupContext context, Queues queues) {
+        this.context = context;
+        this.queues = queues;
+    }
+
+    /** As {@link #select}, for a client's messages. A queue that is closed for now leaves the command no steps. */
+    public List<NewRun> admit(RoutingBudget budget, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        if (queues.inboxes().isClosed(queue.definition().queueId())
+                || queues.partitions().holdsBack(queue, newRuns)) {
+            budget.exhaust();
+            return List.of();
+        }
+        return select(budget, queue, newRuns, entry);
+    }
+
+    /** See {@link Queue#select}. */
+    List<NewRun> select(RoutingBudget budget, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        long before = budget.steps();
+        List<NewRun> allowed = queue.select(newRuns, entry, budget);
+        if (budget.steps() > before) {
+            // Its dispatch forgets the results, also if the messages are not offered.
+            queues.turns().touch(queue);
+        }
+        return allowed;
+    }
+
+    /**
+     * Gives a queue new messages. While it is refilled after a change of form, they wait behind the old ones.
+     *
+     * @return how many of the first are stored, or were before
+     */
+    public int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        if (DelayQueues.includes(queue)) {
+            return queues.delays().hold(queue, newRuns, entry);
+        } else if (PartitionOutboxes.anyLeaves(queue, newRuns)) {
+            return queues.partitions().offer(queue, newRuns, entry);
+        }
+        int taken = store(queue, newRuns, entry);
+        context.shard().usage().published(context, queue.definition(), taken, NewRun.bytes(newRuns, taken, entry));
+        return taken;
+    }
+
+    private int store(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        long queueId = queue.definition().queueId();
+        Outboxes outboxes = queues.outboxes();
+        if (!outboxes.has(queueId)) {
+            return queues.deduplication().offer(queue, newRuns, entry);
+        }
+        newRuns.forEach(each -> outboxes.add(context.groupId(), queueId, each.run()));
+        int count = (int) NewRun.messages(newRuns);
+        queue.totals().accepted(count);
+        return count;
+    }
+}
