@@ -74,12 +74,11 @@ final class ConsoleBench implements Callable<Integer> {
     /** Of one core, without JIT compilers. */
     private double used(Server server, SteadyTenants steady, List<Pair> pairs)
             throws IOException, InterruptedException {
-        ThreadFigures before = ThreadFigures.of(server.node().pid(), server.cpuNs());
+        CpuWatch cpu = CpuWatch.start(server.node());
         long startNs = System.nanoTime();
         steady.send(pairs, options.seconds());
         long elapsedNs = System.nanoTime() - startNs;
-        ThreadFigures used =
-                ThreadFigures.of(server.node().pid(), server.cpuNs()).minus(before);
-        return (used.cpuNs() - used.compilerNs()) / (double) elapsedNs;
+
+        return cpu.spent().workNs() / elapsedNs;
     }
 }

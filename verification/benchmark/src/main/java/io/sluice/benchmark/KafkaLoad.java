@@ -1,6 +1,5 @@
 package io.sluice.benchmark;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,14 +45,14 @@ final class KafkaLoad {
         String topic = newTopic(login, PARTITIONS);
         long records = (long) (alonePerSecond * seconds);
         Thread.sleep(SETTLE_MS);
-        ThreadFigures before = threads();
+        CpuWatch cpu = CpuWatch.start(side.server);
         tools.startProducer(login, topic, records);
         alonePerSecond = tools.awaitRate(records);
-        double produceCpuNs = cpuNsSince(before) / records;
-        before = threads();
+        double produceCpuNs = cpu.spent().workNs() / records;
+        cpu = CpuWatch.start(side.server);
         tools.startConsumer(login, topic, records);
         double consumedPerSecond = tools.awaitRate(records);
-        double consumeCpuNs = cpuNsSince(before) / records;
+        double consumeCpuNs = cpu.spent().workNs() / records;
         library.deleteTopic(login, topic);
         return new Alone(alonePerSecond, produceCpuNs, consumedPerSecond, consumeCpuNs);
     }
@@ -92,16 +91,5 @@ final class KafkaLoad {
         String topic = "bench-" + UUID.randomUUID();
         library.createTopic(login, topic, partitions, side.configs);
         return topic;
-    }
-
-    private ThreadFigures threads() throws IOException {
-        return ThreadFigures.of(
-                side.server.pid(),
-                side.server.info().totalCpuDuration().orElseThrow().toNanos());
-    }
-
-    private double cpuNsSince(ThreadFigures before) throws IOException {
-        ThreadFigures used = threads().minus(before);
-        return (double) (used.cpuNs() - used.compilerNs());
     }
 }

@@ -1,13 +1,10 @@
 package io.sluice.benchmark;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +47,8 @@ final class PeerLoad {
             await(0);
             latency.reset();
             int window = Math.min(contender.windowCount(), WINDOW_BYTES / sizeBytes);
-            long serverNs = workNs(contender.processes());
-            long clientNs = workNs(ProcessHandle.current());
+            CpuWatch server = CpuWatch.startWithChildren(contender.processes());
+            CpuWatch client = CpuWatch.start(ProcessHandle.current());
             long startNs = System.nanoTime();
             long count = 0;
             for (long dueNs = startNs; dueNs - startNs < durationNs; dueNs = awaitDue(startNs, ++count)) {
@@ -60,10 +57,10 @@ final class PeerLoad {
             }
             await(0);
             double rate = count * 1e9 / (System.nanoTime() - startNs);
-            double clientEachNs = (workNs(ProcessHandle.current()) - clientNs) / (double) count;
+            double clientEachNs = client.spent().workNs() / count;
             return new Result(
                     rate,
-                    (workNs(contender.processes()) - serverNs) / (double) count,
+                    server.spent().workNs() / count,
                     clientEachNs,
                     (double) latency.getValueAtPercentile(50),
                     (double) latency.getValueAtPercentile(99));
@@ -98,23 +95,6 @@ final class PeerLoad {
             }
             LockSupport.parkNanos(POLL_NS);
         }
-    }
-
-    /** CPU time of these processes and their children so far, without JIT compilers. */
-    static long workNs(List<ProcessHandle> processes) throws IOException {
-        long sumNs = 0;
-        for (ProcessHandle node : processes) {
-            for (ProcessHandle process :
-                    Stream.concat(Stream.of(node), node.descendants()).toList()) {
-                sumNs += workNs(process);
-            }
-        }
-        return sumNs;
-    }
-
-    private static long workNs(ProcessHandle process) throws IOException {
-        ThreadFigures used = ThreadFigures.of(process);
-        return used.cpuNs() - used.compilerNs();
     }
 
     static long cpuNs(ProcessHandle process) {

@@ -113,19 +113,14 @@ final class RabbitBench implements Callable<Integer> {
     /** The CPU of both ends shows which of them limits the rate. */
     private double oneQueue(String broker, List<String> urls) throws Exception {
         try (PerfTestRun run = new PerfTestRun(jars, options.folder(), urls.get(0), 0)) {
-            List<ProcessHandle> client = List.of(run.process());
-            List<ProcessHandle> server = List.of(Objects.requireNonNull(processes.get(broker)));
             int started = run.await(STARTING_SECONDS).size();
-            long clientNs = PeerLoad.workNs(client);
-            long serverNs = PeerLoad.workNs(server);
+            CpuWatch client = CpuWatch.startWithChildren(List.of(run.process()));
+            CpuWatch server = CpuWatch.startWithChildren(List.of(Objects.requireNonNull(processes.get(broker))));
             long startNs = System.nanoTime();
             double rate = rate(run.await(started + options.seconds()).subList(started, started + options.seconds()));
             double count = rate * (System.nanoTime() - startNs) / 1e9;
-            medians.add("CPU a message: " + broker, (PeerLoad.workNs(server) - serverNs) / count, Medians::micros);
-            medians.add(
-                    "CPU a message: PerfTest with " + broker,
-                    (PeerLoad.workNs(client) - clientNs) / count,
-                    Medians::micros);
+            medians.add("CPU a message: " + broker, server.spent().workNs() / count, Medians::micros);
+            medians.add("CPU a message: PerfTest with " + broker, client.spent().workNs() / count, Medians::micros);
             return rate;
         } finally {
             deleteQueue(urls.get(0));

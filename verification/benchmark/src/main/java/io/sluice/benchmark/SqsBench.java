@@ -208,13 +208,12 @@ final class SqsBench implements Callable<Integer> {
         Warmup.rounds(warmupRuns, () -> Thread.sleep(LONGEST_WAIT_SECONDS * 1_000L));
         for (int run = 0; run < options.runs(); run++) {
             medians.beginRun();
-            ThreadFigures before = ThreadFigures.of(server.node().pid(), server.cpuNs());
+            CpuWatch cpu = CpuWatch.start(server.node());
             Thread.sleep(options.seconds() * 1_000L);
-            ThreadFigures used =
-                    ThreadFigures.of(server.node().pid(), server.cpuNs()).minus(before);
+
             medians.add(
                     "CPU of the node for " + polls + " idle long polls, of one core",
-                    (used.cpuNs() - used.compilerNs()) / (options.seconds() * 1e9),
+                    cpu.spent().workNs() / (options.seconds() * 1e9),
                     Medians::percent);
         }
         over.set(true);
