@@ -80,7 +80,7 @@
           </properties>
         </configuration>
       </plugin>
-      <!-- CrashFiles, for tests of a whole broker. -->
+      <!-- MemoryLog for the tests of state machines, and CrashFiles for those of a whole broker. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -94,6 +94,12 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- A quick build compiles no tests, but Maven still resolves this jar. It is empty then, and stays out
+                   of the distribution. -->
+              <skip>false</skip>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
           </execution>
         </executions>
       </plugin>

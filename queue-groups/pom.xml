@@ -66,6 +66,13 @@
       <artifactId>vertx-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-log</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -83,6 +90,7 @@
                     <include>io.sluice:sluice-protocol</include>
                     <include>io.sluice:sluice-vertx-access</include>
                     <include>io.sluice:sluice-log</include>
+                    <include>io.sluice:sluice-log:*:test-jar:test</include>
                     <include>io.sluice:sluice-config</include>
                     <include>io.sluice:sluice-metrics</include>
                   </includes>

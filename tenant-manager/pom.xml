@@ -95,6 +95,13 @@
       <artifactId>vertx-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-log</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -113,6 +120,7 @@
                     <include>io.sluice:sluice-vertx-access</include>
                     <include>io.sluice:sluice-archive</include>
                     <include>io.sluice:sluice-log</include>
+                    <include>io.sluice:sluice-log:*:test-jar:test</include>
                     <include>io.sluice:sluice-queue-groups</include>
                     <include>io.sluice:sluice-config</include>
                     <include>io.sluice:sluice-metrics</include>

@@ -13,7 +13,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.RecordingShards;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -37,7 +37,7 @@ class AdminRoutesIT {
          'keys':[{'name':'app','permissions':['publish:orders/*','consume:orders/created']}]}\
         """;
 
-    private final MemoryLog log = new MemoryLog();
+    private final MemoryLogNode log = new MemoryLogNode();
     private AdminServer server;
 
     @BeforeEach

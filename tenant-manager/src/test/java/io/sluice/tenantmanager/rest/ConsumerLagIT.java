@@ -6,7 +6,7 @@ import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ConsumerGroupPage.Commit;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.fakes.AdminServer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -22,7 +22,7 @@ class ConsumerLagIT {
 
     @Test
     void countsOnlyStoredOffsetsOfTheSameTopicAndNeverAPartOfThem(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.post("/version/raise", null);
             server.manager.enter("n1", List.of("n1"), 4, 1, false).await(60, TimeUnit.SECONDS);
             server.put(

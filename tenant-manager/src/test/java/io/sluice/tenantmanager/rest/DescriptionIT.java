@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.tenantmanager.fakes.AdminServer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.SomeClients;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import io.vertx.core.Vertx;
@@ -161,7 +161,7 @@ class DescriptionIT {
 
     @Test
     void everyRouteAnswersAsDescribed(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             // Before there are nodes that do not answer.
             assertThat(server.send("POST", "/version/raise", null, "Bearer " + AdminServer.TOKEN)
                             .status())
@@ -190,7 +190,7 @@ class DescriptionIT {
     @Test
     void theVersionIsRaisedOnlyOnceEveryNodeAnswers(Vertx vertx) throws Exception {
         AtomicInteger allowed = new AtomicInteger(1);
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.manager.allowVersion("n1", new OwnVersion() {
                 @Override
                 public int allowed() {
@@ -218,7 +218,7 @@ class DescriptionIT {
         String request =
                 "HEAD /v1/tenants?limit=1 HTTP/1.1\r\nHost: sluice\r\nConnection: close\r\nAuthorization: Bearer "
                         + AdminServer.TOKEN + "\r\n\r\n";
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog());
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode());
                 Socket socket = server.raw(request)) {
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(answer).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n");

@@ -7,7 +7,7 @@ import io.sluice.tenantmanager.api.AuthResult.Granted;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -28,7 +28,7 @@ class DeviceKeysIT {
 
     @BeforeEach
     void start(Vertx vertx) throws Exception {
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         server.put("/tenants/acme", "{}");
         assertThat(make(0, 1).status()).as("before all nodes know device keys").isEqualTo(503);
         server.manager.enter("n1", List.of("n1"), 1, 1, false).await(60, TimeUnit.SECONDS);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
@@ -27,7 +27,7 @@ class EarlyPurgeIT {
 
     @Test
     void aDeletionNamesThePurgeThatItCauses(Vertx vertx) throws Exception {
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         server.manager.enter("n1", List.of("n1"), 1, 1, false).await(60, TimeUnit.SECONDS);
         server.shards.queueBytes = 2L << 30;
         for (String name : List.of("first", "second")) {

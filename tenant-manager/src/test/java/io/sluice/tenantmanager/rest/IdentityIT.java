@@ -16,7 +16,7 @@ import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
@@ -59,7 +59,7 @@ class IdentityIT {
                 .listen(0, "127.0.0.1")
                 .await(60, TimeUnit.SECONDS);
         issuer = "http://127.0.0.1:" + provider.actualPort();
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         server.manager.enter("n1", List.of("n1"), 1, 1, false).await(60, TimeUnit.SECONDS);
         server.put("/tenants/acme", "{}");
     }

@@ -9,7 +9,7 @@ import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantChange.SecretEnded;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -30,13 +30,13 @@ class KeyRotationIT {
     private static final String ACME = "{'keys':[{'name':'app','permissions':['publish:*/*']}]}";
 
     private final BlockingQueue<TenantChange> changes = new LinkedBlockingQueue<>();
-    private MemoryLog log;
+    private MemoryLogNode log;
     private AdminServer server;
     private String first = "";
 
     @BeforeEach
     void start(Vertx vertx) throws Exception {
-        log = new MemoryLog();
+        log = new MemoryLogNode();
         server = new AdminServer(vertx, log);
         first = server.put("/tenants/acme", ACME)
                 .json()

@@ -9,7 +9,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -41,7 +41,7 @@ class LimitRulesIT {
 
     @BeforeEach
     void onboard(Vertx vertx) throws Exception {
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         server.manager.enter("n1", List.of("n1"), 1, 1, false).await(60, TimeUnit.SECONDS);
         server.put(ACME, "{'plan':'free','groups':[{'name':'orders','queues':[{'name':'created'}]}]}");
         String key = server.post(ACME + "/keys", "{'name':'app','permissions':['manage:orders/created']}")

@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.tenantmanager.fakes.AdminServer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ class MissedChangesIT {
 
     @BeforeEach
     void onboard(Vertx vertx) throws Exception {
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         server.put("/tenants/acme", "{}");
         key = server.post("/tenants/acme/keys", "{'name':'app','permissions':['manage:*/*']}")
                 .json()

@@ -8,7 +8,7 @@ import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.fakes.AdminServer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -31,7 +31,7 @@ class PartitionRoutesIT {
 
     @BeforeEach
     void onboard(Vertx vertx) throws Exception {
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         server.manager.enter("n1", List.of("n1"), 4, 1, false).await(60, TimeUnit.SECONDS);
         server.put("/tenants/acme", "{'groups':[{'name':'g','queues':[{'name':'q','partitions':3}]}]}");
     }

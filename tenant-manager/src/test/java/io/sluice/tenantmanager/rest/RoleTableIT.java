@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.tenantmanager.fakes.AdminServer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
@@ -34,7 +34,7 @@ class RoleTableIT {
     @ParameterizedTest
     @ValueSource(strings = {"metrics", "viewer", "operator", "admin"})
     void aRoleMayCallItsRoutesAndNoOthers(String role, Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             assertThat(server.post("/version/raise", null).status()).isEqualTo(200);
             List<String> nodes = List.of("n1", "n2", "n3", "n4");
             for (String node : nodes) {

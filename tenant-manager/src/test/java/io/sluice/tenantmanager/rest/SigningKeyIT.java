@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.RequestSignature;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -23,7 +23,7 @@ class SigningKeyIT {
             "{'groups':[{'name':'orders'}],'keys':[{'name':'boss','permissions':['manage:keys','publish:orders/*']}]}";
     private static final String KEY = "{'name':'sdk','permissions':['publish:orders/*'],'signing':{'group':'orders'}}";
 
-    private final MemoryLog log = new MemoryLog();
+    private final MemoryLogNode log = new MemoryLogNode();
     private AdminServer server;
     private String boss = "";
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.RecordingShards.Call;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -26,7 +26,7 @@ class SubscriptionRoutesIT {
 
     @BeforeEach
     void onboard(Vertx vertx) throws Exception {
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         Answer acme = server.put(
                 "/tenants/acme",
                 "{'groups':[{'name':'orders','queues':[{'name':'events','form':'topic'}]}],"

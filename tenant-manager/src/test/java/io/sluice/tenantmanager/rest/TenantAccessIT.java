@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.sluice.protocol.Message;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.SomeClients;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -35,7 +35,7 @@ class TenantAccessIT {
 
     @BeforeEach
     void onboard(Vertx vertx) throws Exception {
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         Answer acme = server.put(
                 "/tenants/acme",
                 "{" + GROUPS + ",'keys':[{'name':'reader','permissions':['consume:orders/*']},"

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.fakes.AdminServer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -19,7 +19,7 @@ class ValuesInForceIT {
 
     @Test
     void equalOptionsShowWhatTheyMeanAndCanBeSentBack(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.post("/version/raise", null);
             server.manager.enter("n1", List.of("n1"), 4, 1, false).await(60, TimeUnit.SECONDS);
             server.put(

@@ -9,7 +9,7 @@ import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
 import io.sluice.tenantmanager.fakes.AdminServer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;
@@ -28,7 +28,7 @@ class ControlServiceTest {
         CompletableFuture<Long> awaited = new CompletableFuture<>();
         vertx.eventBus().consumer("control@n2", any -> {});
         vertx.eventBus().<Long>consumer("control-applied@n2", asked -> awaited.complete(asked.body()));
-        try (MemoryLog log = new MemoryLog();
+        try (MemoryLogNode log = new MemoryLogNode();
                 ControlService service = ControlService.open(AdminServer.environment(log, vertx), "n1", null)) {
             for (String node : NODES) {
                 propose(

@@ -16,7 +16,7 @@ import io.sluice.tenantmanager.api.QueueAdmin.Settings;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.fakes.AdminServer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -41,7 +41,7 @@ class QueueAdminIT {
 
     @BeforeEach
     void start(Vertx vertx) throws Exception {
-        server = new AdminServer(vertx, new MemoryLog());
+        server = new AdminServer(vertx, new MemoryLogNode());
         queues = server.manager.queueAdmin();
         caller = onboard("acme");
     }

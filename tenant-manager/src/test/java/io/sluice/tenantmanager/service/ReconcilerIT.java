@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
-import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.RecordingShards;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -37,7 +37,7 @@ class ReconcilerIT {
 
     @Test
     void aDefinitionThatNoShardTakesIsPendingAndNotShownToClients(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.asynchronous();
             server.shards.failing(true);
             Answer answer = server.put("/tenants/acme", BODY);
@@ -61,7 +61,7 @@ class ReconcilerIT {
 
     @Test
     void queuesOfOneGroupDoNotWaitForEachOther(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.shards.confirmTogether(3);
             Answer answer = server.put(
                     "/tenants/acme",
@@ -72,7 +72,7 @@ class ReconcilerIT {
 
     @Test
     void confirmsWhatWasDoneBeforeTheLogWasOpen(Vertx vertx) throws Exception {
-        MemoryLog log = new MemoryLog();
+        MemoryLogNode log = new MemoryLogNode();
         try (AdminServer first = new AdminServer(vertx, log)) {
             first.asynchronous();
             first.shards.failing(true);
@@ -87,7 +87,7 @@ class ReconcilerIT {
 
     @Test
     void aRestartGoesOnWithWhatIsNotConfirmed(Vertx vertx) throws Exception {
-        MemoryLog log = new MemoryLog();
+        MemoryLogNode log = new MemoryLogNode();
         try (AdminServer first = new AdminServer(vertx, log)) {
             first.asynchronous();
             first.shards.failing(true);
@@ -110,7 +110,7 @@ class ReconcilerIT {
 
     @Test
     void deletedBeforeItWasDefinedTellsTheShardOnlyTheEnd(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.asynchronous();
             server.shards.failing(true);
             server.put("/tenants/acme", BODY);
@@ -128,7 +128,7 @@ class ReconcilerIT {
 
     @Test
     void groupsOfAShardWithoutLeaderHoldUpNoOther(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.asynchronous();
             server.shards.failing(true);
             JsonArray groups = new JsonArray();
@@ -151,7 +151,7 @@ class ReconcilerIT {
 
     @Test
     void aGroupIsMovedThenLeftAndShownInItsNewShard(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.put("/tenants/acme", BODY);
             Answer answer = server.post("/tenants/acme/groups/orders/move", "{'shard':3}");
             assertThat(answer.status()).isEqualTo(200);
@@ -173,7 +173,7 @@ class ReconcilerIT {
 
     @Test
     void queuesAreMadeWhileTheirGroupIsCopied(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.put("/tenants/acme", BODY);
             server.asynchronous();
             BlockingQueue<Promise<MoveProgress>> asked = new LinkedBlockingQueue<>();
@@ -201,7 +201,7 @@ class ReconcilerIT {
 
     @Test
     void aMoveThatTheShardsCallOffIsAnsweredSo(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.put("/tenants/acme", BODY);
             server.shards.answerMoves(
                     () -> Future.succeededFuture(new MoveProgress(MoveProgress.State.CALLED_OFF, "shard 3 is full")));
@@ -217,7 +217,7 @@ class ReconcilerIT {
 
     @Test
     void aMoveToAShardThatIsNotThereIsRefused(Vertx vertx) throws Exception {
-        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             server.put("/tenants/acme", BODY);
             Answer answer = server.post("/tenants/acme/groups/orders/move", "{'shard':4}");
             assertThat(answer.status()).isEqualTo(400);

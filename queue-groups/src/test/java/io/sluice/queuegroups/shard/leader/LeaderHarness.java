@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard.leader;
 
 import io.sluice.config.HeapAccount;
 import io.sluice.log.api.LogClock;
+import io.sluice.log.api.MemoryLog;
 import io.sluice.metrics.Events;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
@@ -28,7 +29,6 @@ import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.CommandReader;
-import io.sluice.queuegroups.shard.MemoryLog;
 import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Pending;
@@ -88,7 +88,7 @@ final class LeaderHarness implements AutoCloseable {
         LogClock clock = new LogClock("shard-0", System::currentTimeMillis);
         machine = new ShardStateMachine(MachineLimits.DEFAULT, clock, () -> 0);
         machine.attach(new Gatherer(), new Nobody());
-        log = new MemoryLog(machine);
+        log = new MemoryLog("shard-0", machine, List.of());
         vertx.eventBus().<EventBatch>consumer(ORIGIN.address(), m -> {
             batches.add(m.body());
             failures.addAll(m.body().events());

@@ -1,12 +1,5 @@
-package io.sluice.queuegroups.shard;
+package io.sluice.log.api;
 
-import io.sluice.log.api.LogMembership;
-import io.sluice.log.api.LogReader;
-import io.sluice.log.api.LogStateMachine;
-import io.sluice.log.api.LogStatus;
-import io.sluice.log.api.LogUnavailableException;
-import io.sluice.log.api.ReplicatedLog;
-import io.sluice.log.api.SparseSegment;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,11 +9,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A log in memory that applies on a thread of its own; it can hold entries back, fail appends and pretend that nothing
- * is cached.
- */
+/** A log in memory that applies on a thread of its own. It can hold entries back, and fail or refuse appends. */
 public final class MemoryLog implements ReplicatedLog {
+    private final String name;
     private final LogStateMachine machine;
     private final ConcurrentSkipListMap<Long, ByteBuffer> entries = new ConcurrentSkipListMap<>();
     private final ExecutorService applyThread = Executors.newSingleThreadExecutor();
@@ -28,22 +19,34 @@ public final class MemoryLog implements ReplicatedLog {
     private volatile boolean failing;
     private volatile int refusals;
     private volatile boolean leading;
-    private volatile long cachedFrom;
-    private volatile long freeDiskBytes = Long.MAX_VALUE;
-    private long lastIndex;
+    private volatile long appliedIndex;
 
-    public MemoryLog(LogStateMachine machine) {
+    /** @param earlier the entries that the log had before it was closed */
+    public MemoryLog(String name, LogStateMachine machine, List<ByteBuffer> earlier) {
+        this.name = name;
         this.machine = machine;
+        earlier.forEach(entry -> entries.put(lastIndex() + 1, entry));
     }
 
-    /** Returns when it leads. */
-    public void lead() throws Exception {
-        applyThread
-                .submit(() -> {
-                    machine.onLeading(1);
-                    leading = true;
-                })
-                .get();
+    private long lastIndex() {
+        return entries.isEmpty() ? 0 : entries.lastKey();
+    }
+
+    /** Applies the earlier entries, and returns when it leads. */
+    public void lead() {
+        CompletableFuture.runAsync(
+                        () -> {
+                            entries.forEach(this::apply);
+                            machine.onLeading(1);
+                            leading = true;
+                        },
+                        applyThread)
+                .join();
+    }
+
+    private void apply(long index, ByteBuffer entry) {
+        machine.apply(index, entry.duplicate());
+        appliedIndex = index;
     }
 
     /** Entries appended from now on are applied only after {@link #release}. */
@@ -64,43 +67,34 @@ public final class MemoryLog implements ReplicatedLog {
         refusals = count;
     }
 
-    void cacheOnlyFrom(long index) {
-        cachedFrom = index;
-    }
-
-    void freeDisk(long bytes) {
-        freeDiskBytes = bytes;
-    }
-
     public List<ByteBuffer> entries() {
         return List.copyOf(entries.values());
     }
 
     @Override
     public String name() {
-        return "shard-0";
+        return name;
     }
 
     @Override
     public synchronized CompletionStage<Long> append(ByteBuffer entry) {
-        CompletableFuture<Long> applied = new CompletableFuture<>();
         if (refusals > 0) {
             refusals--;
             throw new IllegalArgumentException("planted");
         }
         if (failing) {
-            applied.completeExceptionally(new LogUnavailableException("planted"));
-            return applied;
+            return CompletableFuture.failedFuture(new LogUnavailableException("the disk is away"));
         }
-        long index = ++lastIndex;
-        entries.put(index, entry.asReadOnlyBuffer());
+        long index = lastIndex() + 1;
         CompletableFuture<Void> pass = gate;
-        applyThread.execute(() -> {
-            pass.join();
-            machine.apply(index, entry.asReadOnlyBuffer());
-            applied.complete(index);
-        });
-        return applied;
+        entries.put(index, entry.asReadOnlyBuffer());
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    pass.join();
+                    apply(index, entry.asReadOnlyBuffer());
+                    return index;
+                },
+                applyThread);
     }
 
     @Override
@@ -118,7 +112,7 @@ public final class MemoryLog implements ReplicatedLog {
         return new LogReader() {
             @Override
             public @Nullable ByteBuffer cached(long index) {
-                return index < cachedFrom ? null : entries.get(index);
+                return entries.get(index);
             }
 
             @Override
@@ -130,7 +124,7 @@ public final class MemoryLog implements ReplicatedLog {
 
     @Override
     public LogStatus status() {
-        return new LogStatus(1, lastIndex, lastIndex, 0, 0, 1, 0, freeDiskBytes);
+        return new LogStatus(1, lastIndex(), appliedIndex, 0, 0, 1, 0, Long.MAX_VALUE);
     }
 
     @Override
@@ -150,6 +144,6 @@ public final class MemoryLog implements ReplicatedLog {
 
     @Override
     public void close() {
-        applyThread.shutdownNow();
+        applyThread.shutdown();
     }
 }
