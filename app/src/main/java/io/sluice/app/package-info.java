@@ -1,4 +1,4 @@
-/** The node: starts Vert.x and Hazelcast and wires the modules together. */
+/** The node: starts Vert.x and Hazelcast and wires the modules together. Start with {@code NodeStarter}. */
 @NullMarked
 package io.sluice.app;
 

@@ -1,4 +1,4 @@
-/** TCP and WebSocket listeners, sessions and protocol adapters. */
+/** Listeners, sessions, and the binary and the JSON protocol. Other protocols use {@code spi}. */
 @NullMarked
 package io.sluice.gateway;
 

@@ -1,4 +1,4 @@
-/** Vocabulary and wire: values, frames, codecs and error codes. */
+/** Values, frames, codecs and error codes that clients share. What only the server needs goes elsewhere (ADR 0190). */
 @NullMarked
 package io.sluice.protocol;
 

@@ -1,4 +1,4 @@
-/** The JSON protocol over WebSocket. */
+/** The JSON protocol over WebSocket and HTTP: translates to and from operations, and decides nothing. */
 @NullMarked
 package io.sluice.gateway.json;
 

@@ -1,4 +1,4 @@
-/** What the protocols of this module share towards their sockets. */
+/** Sockets of all protocols, with their limits. Vert.x never queues a pooled buffer (ADR 0063). */
 @NullMarked
 package io.sluice.gateway.link;
 

@@ -1,4 +1,4 @@
-/** Listeners and event loops. */
+/** Listeners and event loops. An HTTP response is written only on its connection's event loop. */
 @NullMarked
 package io.sluice.gateway.server;
 

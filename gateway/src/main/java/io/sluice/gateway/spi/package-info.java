@@ -1,6 +1,6 @@
 /**
- * What a protocol needs of the gateway. The gateway owns sockets, tenants, limits and flow; a protocol translates between
- * its clients and typed {@link io.sluice.gateway.spi.Operations}. To add one:
+ * What a protocol needs of the gateway. The gateway owns sockets, tenants, limits and flow; a protocol translates
+ * between its clients and typed {@link io.sluice.gateway.spi.Operations}. To add one:
  *
  * <ol>
  *   <li>Implement {@code GatewayProtocol}. It names its {@code Endpoint}s, and makes a {@code LoopProtocol} for each
@@ -10,7 +10,7 @@
  *       {@code FrameInput} and {@code FrameOutput} cut input and gather output, within turns and memory.
  *   <li>Log the client in with {@code ClientConnection.open}, and call its operations through {@code ask} and
  *       {@code run}.
- *   <li>If clients know no publish credit, publish through {@code HeldPublishers}; otherwise through a {@code Producer}.
+ *   <li>If clients know no publish credit, publish through {@code HeldPublishers}, else through a {@code Producer}.
  *   <li>Announce each write to the wire's {@code Outflow}, and charge input that is kept to its {@code Inflow}. So no
  *       buffer grows with what a client sends or does not read.
  * </ol>
@@ -21,8 +21,8 @@
  * connection may outlive a request. Bodies are gathered in memory of their own until the protocol has taken them, so
  * that clients who have proved nothing take nothing from tenants.
  *
- * <p>The tests have the smallest example, {@code io.sluice.lines.LineProtocol}: login, publish and consume over TCP, and
- * publish over HTTP.
+ * <p>The tests have the smallest example, {@code io.sluice.lines.LineProtocol}: login, publish and consume over TCP,
+ * and publish over HTTP.
  */
 @NullMarked
 package io.sluice.gateway.spi;

@@ -1,4 +1,7 @@
-/** Starts the shards of a node: puts the parts of each together, and connects it to the event bus. */
+/**
+ * Starts the shards of a node. {@code ShardReplica} has the log and the machine, {@code ShardParts} builds the rest
+ * around them, and {@code ShardRequests} receives from the event bus.
+ */
 @NullMarked
 package io.sluice.queuegroups.shard;
 

@@ -1,5 +1,6 @@
 /**
- * The control shard's pure machine: tenants, plans, keys, definitions, and what the data shards still have to be told.
+ * The control shard's pure machine, whose entries are JSON (ADR 0004). The package {@code rules} decides what a
+ * {@code command} does to the {@code state}; most other packages have its records.
  */
 @NullMarked
 package io.sluice.tenantmanager.control;

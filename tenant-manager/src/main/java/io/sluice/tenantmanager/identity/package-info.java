@@ -1,4 +1,4 @@
-/** Checks JWTs and certificates, and calls the providers that issue JWTs. */
+/** Checks JWTs and certificates. Keys of providers are fetched ahead, so that no login waits (ADR 0092). */
 @NullMarked
 package io.sluice.tenantmanager.identity;
 

@@ -1,4 +1,4 @@
-/** Groups on their way from one shard to another. */
+/** Groups on their way from one shard to another (ADR 0030). */
 @NullMarked
 package io.sluice.queuegroups.machine.move;
 

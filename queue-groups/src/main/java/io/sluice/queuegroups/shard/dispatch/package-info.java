@@ -1,4 +1,7 @@
-/** Performs the machine's effects: reads message bodies and sends events to the gateways. */
+/**
+ * Performs the machine's effects: reads message bodies and sends events to the gateways. The way is
+ * {@code GroupDispatch}, {@code QueueGroupVerticle}, {@code Bodies}, {@code EventOutbox} (ADR 0062, ADR 0124).
+ */
 @NullMarked
 package io.sluice.queuegroups.shard.dispatch;
 
