@@ -72,7 +72,7 @@ final class Consequences {
         if (!(result instanceof Done done) || before == null) {
             return Future.succeededFuture(new Forecast(result, List.of()));
         }
-        List<ShardQuestion> questions =
+        List<ConsequenceQuestion> questions =
                 new ArrayList<>(routes.about(command, before).toList());
         deletions.about(command, before).forEach(questions::add);
         List<Consequence> known = new ArrayList<>(deletions.known(command, before));
@@ -99,7 +99,7 @@ final class Consequences {
 
     /** The same for a valid change of exchanges, bindings or policies. */
     Future<Forecast> ofRouting(GroupRecord group, RoutingChange change, Requester requester) {
-        List<ShardQuestion> questions =
+        List<ConsequenceQuestion> questions =
                 new ArrayList<>(routes.ofRouting(group, change).toList());
         if (change instanceof RoutingChange.PutPolicy || change instanceof RoutingChange.DeletePolicy) {
             questions.add(options.ofPolicy(group, change));
@@ -147,18 +147,18 @@ final class Consequences {
     }
 
     /** For a change that the control shard does not decide. */
-    private static Future<Forecast> ask(List<ShardQuestion> questions, Requester requester) {
+    private static Future<Forecast> ask(List<ConsequenceQuestion> questions, Requester requester) {
         return ask(new Forecast(NO_DEFINITION, new ArrayList<>()), questions, requester);
     }
 
-    private static Future<Forecast> ask(Forecast begun, List<ShardQuestion> questions, Requester requester) {
+    private static Future<Forecast> ask(Forecast begun, List<ConsequenceQuestion> questions, Requester requester) {
         return Future.future(outcome -> askNext(new ArrayDeque<>(questions), begun, requester, outcome));
     }
 
     /** One question at a time: entries of the shard wait for each. A silent shard gets no further one. */
     private static void askNext(
-            ArrayDeque<ShardQuestion> left, Forecast forecast, Requester requester, Promise<Forecast> outcome) {
-        ShardQuestion next = left.peek();
+            ArrayDeque<ConsequenceQuestion> left, Forecast forecast, Requester requester, Promise<Forecast> outcome) {
+        ConsequenceQuestion next = left.peek();
         if (next == null) {
             outcome.complete(forecast);
             return;
@@ -176,16 +176,16 @@ final class Consequences {
     }
 
     /** Returns whether the change may go ahead without the shard's answers. */
-    private static boolean skipShard(int shard, ArrayDeque<ShardQuestion> left, Forecast forecast) {
-        List<ShardQuestion> skipped =
+    private static boolean skipShard(int shard, ArrayDeque<ConsequenceQuestion> left, Forecast forecast) {
+        List<ConsequenceQuestion> skipped =
                 left.stream().filter(each -> each.group().shard() == shard).toList();
         left.removeIf(each -> each.group().shard() == shard);
         skipped.stream()
-                .filter(each -> each.ifSilent() != ShardQuestion.IfSilent.PASS)
+                .filter(each -> each.ifSilent() != ConsequenceQuestion.IfSilent.PASS)
                 .map(each -> each.group().name())
                 .distinct()
                 .forEach(group -> forecast.consequences().add(uncounted(group)));
-        return skipped.stream().noneMatch(each -> each.ifSilent() == ShardQuestion.IfSilent.REFUSE);
+        return skipped.stream().noneMatch(each -> each.ifSilent() == ConsequenceQuestion.IfSilent.REFUSE);
     }
 
     private static Consequence uncounted(String group) {
@@ -193,15 +193,15 @@ final class Consequences {
                 group + ": did not answer, so what the change drops there is not known", Consequence.UNCOUNTED);
     }
 
-    private List<ShardQuestion> aboutMoves(Done done, TenantRecord tenant) {
-        List<ShardQuestion> questions = new ArrayList<>();
+    private List<ConsequenceQuestion> aboutMoves(Done done, TenantRecord tenant) {
+        List<ConsequenceQuestion> questions = new ArrayList<>();
         Map<String, String> updates = new TreeMap<>();
         done.changes().forEach(change -> updates.put(change.what(), change.to()));
         for (GroupRecord group : tenant.groups().values()) {
             String storage = updates.get(Change.STORAGE_OF + group.name());
             if (group.ready() && (storage != null || updates.containsKey(Change.SHARD_OF + group.name()))) {
                 boolean toMemory = GroupStorage.MEMORY.label().equals(storage);
-                questions.add(new ShardQuestion(group, () -> ofMove(tenant, group, toMemory)));
+                questions.add(new ConsequenceQuestion(group, () -> ofMove(tenant, group, toMemory)));
             }
         }
         return questions;

@@ -110,7 +110,7 @@ record DeletionQuestions(Surveys surveys) {
                 : several(messages, "message");
     }
 
-    Stream<ShardQuestion> about(ControlCommand command, TenantRecord tenant) {
+    Stream<ConsequenceQuestion> about(ControlCommand command, TenantRecord tenant) {
         if (command instanceof OffboardingCommand.RetireTenant) {
             return tenant.homeGroups().values().stream()
                     .filter(group -> ShardNumbers.isMemoryShard(group.shard()))
@@ -144,9 +144,9 @@ record DeletionQuestions(Surveys surveys) {
     }
 
     /** One question for all partitions, so that a silent one leaves the queue uncounted. */
-    private static Stream<ShardQuestion> about(
+    private static Stream<ConsequenceQuestion> about(
             List<QueuePart> parts, Function<List<QueuePart>, Future<List<Consequence>>> ask) {
-        return parts.stream().limit(1).map(first -> new ShardQuestion(first.group(), () -> ask.apply(parts)));
+        return parts.stream().limit(1).map(first -> new ConsequenceQuestion(first.group(), () -> ask.apply(parts)));
     }
 
     private Future<List<Consequence>> count(
@@ -163,9 +163,9 @@ record DeletionQuestions(Surveys surveys) {
                 .reduce(Long::sum);
     }
 
-    private ShardQuestion ofGroup(List<GroupRecord> withSiblings) {
+    private ConsequenceQuestion ofGroup(List<GroupRecord> withSiblings) {
         GroupRecord home = withSiblings.get(0);
-        return new ShardQuestion(
+        return new ConsequenceQuestion(
                 home,
                 () -> PartitionCalls.each(withSiblings, group -> group, surveys::all)
                         .map(found -> List.of(deleted(
@@ -173,8 +173,8 @@ record DeletionQuestions(Surveys surveys) {
                                 sum(found, QueueSurvey.Surveyed::messages).orElse(0L)))));
     }
 
-    ShardQuestion ofQueue(GroupRecord group, long queueId, String subject) {
-        return new ShardQuestion(
+    ConsequenceQuestion ofQueue(GroupRecord group, long queueId, String subject) {
+        return new ConsequenceQuestion(
                 group,
                 () -> surveys.one(group, queueId)
                         .map(found -> found.queues().stream()
@@ -182,10 +182,10 @@ record DeletionQuestions(Surveys surveys) {
                                 .toList()));
     }
 
-    ShardQuestion ofPresence(GroupRecord group, long presenceId) {
+    ConsequenceQuestion ofPresence(GroupRecord group, long presenceId) {
         String subject = "presence " + group.name() + "/" + presenceId;
         Consequence offsets = Consequence.risk(subject + ": is a consumer group, which loses its committed offsets");
-        return new ShardQuestion(
+        return new ConsequenceQuestion(
                 group,
                 () -> surveys.isConsumerGroup(group, presenceId)
                         .compose(hasOffsets -> hasOffsets
@@ -194,8 +194,8 @@ record DeletionQuestions(Surveys surveys) {
                                         .map(count -> List.of(deleted(subject, count)))));
     }
 
-    ShardQuestion ofPurge(GroupRecord group, long queueId) {
-        return new ShardQuestion(
+    ConsequenceQuestion ofPurge(GroupRecord group, long queueId) {
+        return new ConsequenceQuestion(
                 group,
                 () -> surveys.one(group, queueId)
                         .map(found -> found.queues().stream()
@@ -228,8 +228,8 @@ record DeletionQuestions(Surveys surveys) {
                         found -> deleted(found.subject, found.sum.lag() + found.sum.unacked() + arriving)));
     }
 
-    ShardQuestion ofSeek(String tenant, List<QueuePart> parts, String name, StartPosition to) {
-        return new ShardQuestion(
+    ConsequenceQuestion ofSeek(String tenant, List<QueuePart> parts, String name, StartPosition to) {
+        return new ConsequenceQuestion(
                 parts.get(0).group(),
                 () -> ofSubscription(tenant, parts, name, found -> {
                     long skipped = mostSkipped(found.sum, to);

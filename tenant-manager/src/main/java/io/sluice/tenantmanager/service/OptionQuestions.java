@@ -43,8 +43,8 @@ record OptionQuestions(Surveys surveys) {
             QueueOption.CONSUMER_MODE);
 
     /** @param undeletes whether the added queues have messages of their own */
-    List<ShardQuestion> about(TenantRecord before, TenantRecord after, boolean undeletes) {
-        List<ShardQuestion> questions = new ArrayList<>();
+    List<ConsequenceQuestion> about(TenantRecord before, TenantRecord after, boolean undeletes) {
+        List<ConsequenceQuestion> questions = new ArrayList<>();
         for (GroupRecord group : before.groups().values()) {
             List<QueueSurvey.Proposed> changed = new ArrayList<>();
             Map<String, QueueOptions> added = new TreeMap<>();
@@ -54,24 +54,24 @@ record OptionQuestions(Surveys surveys) {
                 if (queue == null) {
                     added.put(next.name(), next.options());
                 } else if (queue.ready() && next.form() != queue.form()) {
-                    questions.add(
-                            new ShardQuestion(group, ShardQuestion.IfSilent.REFUSE, () -> ofForm(group, queue, next)));
+                    questions.add(new ConsequenceQuestion(
+                            group, ConsequenceQuestion.IfSilent.REFUSE, () -> ofForm(group, queue, next)));
                 } else if (queue.ready() && differ(queue.options(), next.options())) {
                     changed.add(QueueSurvey.Proposed.of(queue.id(), next.options()));
                 }
                 if (queue != null && queue.ready() && compactsMore(queue.options(), next.options())) {
-                    questions.add(new ShardQuestion(
+                    questions.add(new ConsequenceQuestion(
                             group,
                             () -> surveys.one(group, queue.id()).map(found -> compacted(group, found.queues()))));
                 }
             }
             if (!changed.isEmpty()) {
-                questions.add(new ShardQuestion(
+                questions.add(new ConsequenceQuestion(
                         group, () -> surveys.some(group, changed).map(found -> excess(group, found))));
             }
             if (!added.isEmpty() && group.ready() && !group.holdsPartitions()) {
-                questions.add(
-                        new ShardQuestion(group, ShardQuestion.IfSilent.PASS, () -> ofLocals(group, added, undeletes)));
+                questions.add(new ConsequenceQuestion(
+                        group, ConsequenceQuestion.IfSilent.PASS, () -> ofLocals(group, added, undeletes)));
             }
         }
         return questions;
@@ -102,8 +102,8 @@ record OptionQuestions(Surveys surveys) {
                         .equals(after);
     }
 
-    ShardQuestion ofPolicy(GroupRecord group, RoutingChange change) {
-        return new ShardQuestion(group, () -> surveys.after(group, change).map(found -> excess(group, found)));
+    ConsequenceQuestion ofPolicy(GroupRecord group, RoutingChange change) {
+        return new ConsequenceQuestion(group, () -> surveys.after(group, change).map(found -> excess(group, found)));
     }
 
     private Future<List<Consequence>> ofForm(GroupRecord group, QueueRecord queue, QueueRecord next) {

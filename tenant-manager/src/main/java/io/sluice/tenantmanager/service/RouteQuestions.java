@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 record RouteQuestions(Surveys surveys) {
     private static final byte[] NO_CHANGE = new byte[0];
 
-    Stream<ShardQuestion> about(ControlCommand command, TenantRecord tenant) {
+    Stream<ConsequenceQuestion> about(ControlCommand command, TenantRecord tenant) {
         if (command instanceof ControlCommand.DeleteQueue delete) {
             return ofDeleting(tenant, delete.group(), delete.queue());
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
@@ -37,13 +37,13 @@ record RouteQuestions(Surveys surveys) {
     }
 
     /** @param queue empty for the group. Only a home group has exchanges. */
-    private Stream<ShardQuestion> ofDeleting(TenantRecord tenant, String groupName, String queue) {
+    private Stream<ConsequenceQuestion> ofDeleting(TenantRecord tenant, String groupName, String queue) {
         return Stream.ofNullable(tenant.groups().get(groupName))
                 .map(group -> queue.isEmpty() ? ofGroup(group) : ofQueue(group, queue));
     }
 
-    private ShardQuestion ofGroup(GroupRecord group) {
-        return new ShardQuestion(
+    private ConsequenceQuestion ofGroup(GroupRecord group) {
+        return new ConsequenceQuestion(
                 group,
                 () -> surveys.count(group, QueueSurvey.Subject.LEFT_BEHIND)
                         .map(count -> loss(
@@ -53,10 +53,10 @@ record RouteQuestions(Surveys surveys) {
     }
 
     /** Of a defined queue, or else of a local one. */
-    ShardQuestion ofQueue(GroupRecord group, String queue) {
+    ConsequenceQuestion ofQueue(GroupRecord group, String queue) {
         QueueRecord defined = group.queues().get(queue);
         long id = defined == null ? LocalQueueIds.of(group.id(), queue) : defined.id();
-        return new ShardQuestion(group, () -> ofQueues(group, List.of(id)));
+        return new ConsequenceQuestion(group, () -> ofQueues(group, List.of(id)));
     }
 
     /** For queues that lose their bindings. */
@@ -66,17 +66,18 @@ record RouteQuestions(Surveys surveys) {
                 : atRisk(group, surveys.atRisk(group, queueIds, NO_CHANGE, 0));
     }
 
-    ShardQuestion ofPresence(GroupRecord group, long presenceId) {
-        return new ShardQuestion(group, () -> atRisk(group, surveys.atRisk(group, List.of(), NO_CHANGE, presenceId)));
+    ConsequenceQuestion ofPresence(GroupRecord group, long presenceId) {
+        return new ConsequenceQuestion(
+                group, () -> atRisk(group, surveys.atRisk(group, List.of(), NO_CHANGE, presenceId)));
     }
 
-    Stream<ShardQuestion> ofRouting(GroupRecord group, RoutingChange change) {
+    Stream<ConsequenceQuestion> ofRouting(GroupRecord group, RoutingChange change) {
         boolean onlyAdds = change instanceof RoutingChange.DeclareExchange
                 || change instanceof RoutingChange.FindExchange
                 || change instanceof RoutingChange.Bind;
         return onlyAdds
                 ? Stream.empty()
-                : Stream.of(new ShardQuestion(
+                : Stream.of(new ConsequenceQuestion(
                         group, () -> atRisk(group, surveys.atRisk(group, List.of(), change.toBytes(), 0))));
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Asks the shard of one group for consequences. */
-record ShardQuestion(GroupRecord group, IfSilent ifSilent, Supplier<Future<List<Consequence>>> ask) {
+record ConsequenceQuestion(GroupRecord group, IfSilent ifSilent, Supplier<Future<List<Consequence>>> ask) {
     /** What follows if the shard does not answer. */
     enum IfSilent {
         /** The change goes ahead, since it hardly ever drops messages. */
@@ -17,7 +17,7 @@ record ShardQuestion(GroupRecord group, IfSilent ifSilent, Supplier<Future<List<
         REFUSE
     }
 
-    ShardQuestion(GroupRecord group, Supplier<Future<List<Consequence>>> ask) {
+    ConsequenceQuestion(GroupRecord group, Supplier<Future<List<Consequence>>> ask) {
         this(group, IfSilent.WARN, ask);
     }
 }
