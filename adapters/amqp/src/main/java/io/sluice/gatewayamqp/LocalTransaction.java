@@ -8,7 +8,6 @@ import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Nack;
-import io.sluice.protocol.frame.Publish;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ final class LocalTransaction {
 
     /** Returns the state of the delivery. */
     DeliveryState publish(FoundQueue to, ByteBuffer message) {
-        gathered.publish(new Publish.Section(to.queue().toString(), 0, 0), message);
+        gathered.publish(HeldPublish.to(to.queue().toString()), message);
         if (to.exclusive()) {
             replyQueues.add(to.queue());
         }
@@ -133,10 +132,7 @@ final class LocalTransaction {
         gathered.publishes()
                 .replaceAll(each -> each.queue().startsWith(group + "/")
                         ? HeldPublish.of(
-                                null,
-                                new Publish.Section(each.queue().substring(group.length() + 1), 0, 0),
-                                0,
-                                each.message())
+                                null, HeldPublish.to(each.queue().substring(group.length() + 1)), 0, each.message())
                         : each);
         gathered.publishes().sort(Comparator.comparing(HeldPublish::queue));
         deliveries.sort(Comparator.<SentDelivery>comparingInt(each -> each.source.granted.handle())

@@ -8,7 +8,6 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.SendReply;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -117,7 +116,7 @@ final class MessageRelay {
             arrival.toTemporary = to.queue().queue().startsWith(MappedNames.GENERATED_PREFIX);
             container.connection.publish(
                     to.queue().group(),
-                    HeldPublish.of(arrival, new Publish.Section(to.queue().queue(), 0, 0), 0, stored));
+                    HeldPublish.of(arrival, HeldPublish.to(to.queue().queue()), 0, stored));
         } else {
             arrival.settle(container.transactions.find(arrival.transactionId).publish(to, stored));
         }

@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 /** Declares, purges and deletes queues for one connection. */
 final class QueueMethods {
     private static final QueueFacts REPLY_QUEUE = new QueueFacts(false, true, 0, 1, LocalQueueSpec.NONE);
-
     private static final int MOST_REMEMBERED = 32;
 
     private final VirtualHost host;

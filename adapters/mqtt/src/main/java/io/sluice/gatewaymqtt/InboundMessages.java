@@ -40,8 +40,7 @@ final class InboundMessages {
 
     private static final int ALIAS_BYTES = 85;
     private static final String DROPPED = "a publish was dropped";
-
-    private static final Publish.Section TOPICS = new Publish.Section(TopicRules.QUEUE.queue(), 0, 0);
+    private static final Publish.Section TOPICS = HeldPublish.to(TopicRules.QUEUE.queue());
 
     private final SessionContext context;
     private final SessionPublisher publisher;
@@ -208,8 +207,8 @@ final class InboundMessages {
             note(incoming.packetId, true);
         }
         if (incoming.qos == 2 && context.isKept()) {
-            HeldPublish publish = HeldPublish.of(
-                    null, queue == null ? TOPICS : new Publish.Section(queue.toString(), 0, 0), 0, message);
+            HeldPublish publish =
+                    HeldPublish.of(null, queue == null ? TOPICS : HeldPublish.to(queue.toString()), 0, message);
             publisher.publish(
                     SessionContext.GROUP,
                     HeldPublish.atomic(

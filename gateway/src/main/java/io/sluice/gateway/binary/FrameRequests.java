@@ -20,6 +20,7 @@ import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.Claimed;
 import io.sluice.protocol.frame.Close;
 import io.sluice.protocol.frame.CloseProducer;
+import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
@@ -31,10 +32,15 @@ import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.PrefetchSet;
 import io.sluice.protocol.frame.PresenceChanged;
+import io.sluice.protocol.frame.ProducerClosed;
+import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.PublishCredit;
+import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.Reject;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.RoutingChanged;
@@ -43,6 +49,7 @@ import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
+import io.sluice.protocol.frame.Unrouted;
 import io.sluice.protocol.frame.Unsubscribe;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Future;
@@ -50,7 +57,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the frames of one client into operations, and their outcomes into frames. It keeps no state. */
+/** Turns the frames of one client into operations, and their outcomes into frames. */
 public record FrameRequests(ClientConnection connection, FrameLink link) {
     /** Messages in the frame must stay readable as long as they are reachable (unpooled memory). */
     public void accept(Frame frame) {
@@ -84,7 +91,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
         } else if (frame instanceof Nack nack) {
             session.settle(nack.handle(), nack.outcome(), nack.delayMs(), nack.tags());
         } else if (frame instanceof OpenProducer open) {
-            new ProducerFrames(link).open(open, this);
+            new ProducerFrames().open(open);
         } else if (frame instanceof CloseProducer close) {
             Optional.ofNullable(session.producer(close.handle(), "CLOSE_PRODUCER"))
                     .ifPresent(producer -> producer.close(close.forget()));
@@ -124,7 +131,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
         PrefetchWish wish = new PrefetchWish(it.prefetchCount(), it.prefetchBytes(), grows, stops);
         int id = it.requestId();
         if (id == 0) {
-            session.setPrefetch(it.handle(), wish);
+            session.setPrefetch(it.handle(), wish, null);
         } else {
             ask(id, ops -> ops.awaitPrefetch(it.handle(), wish), tag -> new PrefetchSet(id, it.handle(), tag));
         }
@@ -210,12 +217,51 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
         return true;
     }
 
-    <T> void ask(int id, Function<Operations, Future<T>> request, Function<T, Frame> answer) {
+    private <T> void ask(int id, Function<Operations, Future<T>> request, Function<T, Frame> answer) {
         connection.ask(request).onComplete(result -> link.send(answer.apply(result)), cause -> refuse(id, cause));
     }
 
     private void refuse(int id, Throwable cause) {
         Refusal refusal = (Refusal) cause;
         link.send(new Failure(id, refusal.code, refusal.reason, refusal.retryAfterMs));
+    }
+
+    /** Tells the client of one producer. */
+    private final class ProducerFrames implements Producer.Listener {
+        private int handle;
+
+        void open(OpenProducer open) {
+            int id = open.requestId();
+            Producer.Wish wish = new Producer.Wish(open.group(), open.producerName(), open.rejectOverRate(), false);
+            ask(id, session -> session.openProducer(wish, this), it -> {
+                handle = it.handle();
+                return new ProducerOpened(id, handle, it.nextSequence() - 1, it.room(), it.rejectsOverRate());
+            });
+        }
+
+        @Override
+        public void creditRaised(long limit) {
+            link.send(new PublishCredit(handle, limit));
+        }
+
+        @Override
+        public void confirmed(Ranges sequences, long firstOffset) {
+            link.send(new Confirm(handle, sequences, firstOffset));
+        }
+
+        @Override
+        public void rejected(long first, long last, Refusal refusal) {
+            link.send(new Reject(handle, first, last, refusal.code, refusal.reason, refusal.retryAfterMs));
+        }
+
+        @Override
+        public void unrouted(long sequence, int firstIndex, int count) {
+            link.send(new Unrouted(handle, sequence, firstIndex, count));
+        }
+
+        @Override
+        public void closed(Refusal why) {
+            link.send(new ProducerClosed(handle, why.code, why.reason));
+        }
     }
 }

@@ -39,7 +39,6 @@ public final class HeldProducers implements HeldPublishers {
     private final Answers answers;
     private final Bounds bounds;
     private final Map<ProducerName, HeldPublisher> publishers = new HashMap<>();
-
     private final RoomForecast room;
     private final Map<ProducerName, PartitionChoice> choices = new HashMap<>(0);
     private String lastGroup = "";

@@ -41,7 +41,6 @@ final class HeldPublisher implements Producer.Listener {
     private final HeldProducers owner;
     private final ClientConnection connection;
     private final HeldPublishers.Answers answers;
-
     private final HeldLines<Held> held = new HeldLines<>(this::queueOf, this::hasRate);
     private final Runnable pump = this::pump;
     private final Predicate<Held> withinRules = this::isWithinRules;
@@ -194,7 +193,7 @@ final class HeldPublisher implements Producer.Listener {
     }
 
     @Override
-    public void creditRaised() {
+    public void creditRaised(long limit) {
         pumpLater();
     }
 
@@ -390,7 +389,7 @@ final class HeldPublisher implements Producer.Listener {
                 Refusal.of(ErrorCode.UNAVAILABLE, why.reason + "; whether the message was stored is not known");
         unconfirmed.values().forEach(one -> reject(one, unknown));
         unconfirmed.clear();
-        rejectHeld(new Refusal(ErrorCode.UNAVAILABLE, why.reason, 0, why.why));
+        rejectHeld(Refusal.of(ErrorCode.UNAVAILABLE, why.reason));
     }
 
     void rejectHeld(Refusal refusal) {

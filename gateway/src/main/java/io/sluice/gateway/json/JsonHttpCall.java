@@ -52,7 +52,6 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     private final Peer peer;
     private final ClientConnection connection;
     private final HeldPublishers publishers;
-
     private final JsonArray replies = new JsonArray();
 
     private int wantedReplies;

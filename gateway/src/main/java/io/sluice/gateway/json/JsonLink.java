@@ -35,7 +35,6 @@ final class JsonLink implements JsonClient {
     private final Wire wire;
     private final LinkMeters meters;
     private final Outflow outflow;
-
     private final Int2ObjectOpenHashMap<String> queuesByConsumer = new Int2ObjectOpenHashMap<>();
 
     private boolean closed;

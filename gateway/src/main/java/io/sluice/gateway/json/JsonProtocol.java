@@ -66,7 +66,6 @@ public final class JsonProtocol implements GatewayProtocol {
         JsonLink link = new JsonLink(wire, meters);
         ClientConnection connection = services.connect(link);
         HeldPublishers publishers = services.publishers(connection, wire, link, HELD);
-
         MessagePace pace = new MessagePace(services.backlog(), wire);
         wire.open(connection, new JsonRequests(connection, link, publishers, meters, pace));
     }

@@ -7,6 +7,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.SettleReceipts;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -43,10 +44,10 @@ record JsonPublishes(HeldPublishers publishers) {
             fields.check(Names.problem("producer", producer));
         }
         List<byte[]> acks = fields.has("ack") ? fields.arrayOfBytes("ack", SettleReceipts.MAX_RECEIPTS) : List.of();
-        boolean mandatory = fields.flag("mandatory", false);
+        int flags = (overRate.equals("reject") ? Publish.REJECT_OVER_RATE : 0)
+                | (fields.flag("mandatory", false) ? Publish.MANDATORY : 0);
         if (fields.problem() == null) {
-            HeldPublish publish = new HeldPublish(
-                    id, queue, sequence, overRate.equals("reject"), acks, bytes, mandatory, transaction);
+            HeldPublish publish = new HeldPublish(id, HeldPublish.to(queue), sequence, flags, acks, bytes, transaction);
             publishers.publish(new ProducerName(group, producer), publish);
         }
     }

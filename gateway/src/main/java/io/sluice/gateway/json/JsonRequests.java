@@ -36,10 +36,8 @@ final class JsonRequests implements WireReceiver {
     private final ClientConnection connection;
     private final JsonLink link;
     private final HeldPublishers publishers;
-
     private final JsonPulls pulls;
     private final JsonPublishes publishes;
-
     private final LinkMeters meters;
     private final MessagePace pace;
     private boolean connected;
@@ -53,9 +51,7 @@ final class JsonRequests implements WireReceiver {
         this.connection = connection;
         this.link = link;
         this.publishers = publishers;
-
         this.publishes = new JsonPublishes(publishers);
-
         this.pulls = new JsonPulls(connection, link);
         this.meters = meters;
         this.pace = pace;

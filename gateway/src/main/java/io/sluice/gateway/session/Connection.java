@@ -128,7 +128,8 @@ final class Connection implements ClientConnection {
     @Override
     public void logOut() {
         if (state != State.ENDED) {
-            endSession();
+            run(guarded -> endSession());
+            state = State.ENDED;
             link.loggedOut();
             link.close();
         }
@@ -202,6 +203,7 @@ final class Connection implements ClientConnection {
         if (refusal.code == ErrorCode.BAD_FRAME) {
             loop.meters().badFrames.add(1);
         }
+        // No protocol tells a time to retry with the end of a connection.
         link.refused(Refusal.of(refusal.code, refusal.reason));
         endSession();
         closeSoon();

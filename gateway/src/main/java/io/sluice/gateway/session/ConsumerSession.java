@@ -56,7 +56,6 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     private final SessionScope scope;
     private final HeapCharge heap;
-
     private final Promise<Grant> opened = Promise.promise();
     private final QueueRef queue;
     private final long sender;
@@ -93,7 +92,6 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         this.heap = scope.heap.clients.part(heapBytes);
         this.scope = scope;
         this.handles = handles;
-
         this.queue = queue;
         this.sender = scope.shards.senders().addSecretly(this::on);
         this.commands = new ConsumerCommands(scope.shards, scope.principal.tenantId(), queue, sender);
@@ -366,7 +364,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state == State.ACTIVE && missing.applied(settled.epoch(), settles.appliedFrames())) {
             timer.requested();
         }
-        if (handle != 0 && (handles == null || scope.wantsSettled())) {
+        if (handle != 0 && (handles == null || scope.wantsSettled)) {
             deliveries.listener().settled(handle, settles.appliedFrames());
         }
         flush();

@@ -38,7 +38,6 @@ final class MergedConsumer implements ClientConsumer {
     /** A search for followers costs one scattered ack for so many open stretches. */
     private static final int STRETCHES_PER_ACK = 16;
 
-
     private enum State {
         OPENING,
         ACTIVE,
@@ -269,7 +268,7 @@ final class MergedConsumer implements ClientConsumer {
     private void tellApplied() {
         if (frames.appliedCount() > toldFrames && state != State.CLOSED) {
             toldFrames = frames.appliedCount();
-            if (scope.wantsSettled()) {
+            if (scope.wantsSettled) {
                 scope.link.settled(handle, toldFrames);
             }
             retryBarred();

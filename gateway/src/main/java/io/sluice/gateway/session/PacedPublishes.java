@@ -97,7 +97,7 @@ final class PacedPublishes {
         }
     }
 
-    /** The frame's buffer belongs to its reader. */
+    /** The batch's buffer belongs to its reader. */
     private void keep(Waiting one) {
         Batch rest = one.rest;
         ByteBuffer copy = ByteBuffer.allocate(rest.messages().remaining())

@@ -41,13 +41,11 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
 
     private static final String NO_ROOM =
             "the node has no memory for an answer of this size now: ask again, or for fewer messages";
-
     final Promise<Pulled> result = Promise.promise();
 
     private final SessionScope scope;
     private final Receipts receipts;
     private final QueueRef queue;
-
     private final Runnable answered;
     private final Runnable ask = this::ask;
     private @Nullable PullReceive asked;
@@ -63,7 +61,6 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         this.scope = scope;
         this.receipts = receipts;
         this.queue = queue;
-
         this.answered = answered;
     }
 

@@ -17,7 +17,6 @@ import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.Features;
-import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
@@ -90,7 +89,7 @@ final class PresenceSession {
             throw Refusal.of(ErrorCode.NOT_FOUND, "there is no queue group " + claim.group());
         }
         Refusal refusal = refusal(claim, group);
-        return refusal == null ? open(claim, group) : Future.failedFuture(Refusal.of(refusal.code, refusal.reason));
+        return refusal == null ? open(claim, group) : Future.failedFuture(refusal);
     }
 
     /** Claims a presence without a client id, unless the connection has one. */
@@ -143,7 +142,7 @@ final class PresenceSession {
             return Refusal.of(ErrorCode.BAD_FRAME, "will: " + checked.problem());
         }
         return scope.flow.gate.checkPublish(1, bytes, bytes) instanceof Verdict.Refused refused
-                ? Refusal.of(refused)
+                ? Refusal.of(refused.code(), refused.message())
                 : null;
     }
 
@@ -155,7 +154,7 @@ final class PresenceSession {
         // MQTT and JMS need the first one to finish their login.
         String full = all.isEmpty() ? null : scope.heap.clients.refusal(SessionHeap.PRESENCE_BYTES);
         if (full != null) {
-            return Future.failedFuture(new Refusal(ErrorCode.QUOTA_EXCEEDED, full, 0, RefusalCause.NO_HEAP));
+            return Future.failedFuture(Refusal.of(ErrorCode.QUOTA_EXCEEDED, full));
         }
         Claim.Will will = claim.will();
         ClaimCommand command = new ClaimCommand(

@@ -204,11 +204,6 @@ final class ProducerSession implements Producer, RetransmissionTimer.Requester {
     }
 
     @Override
-    public long creditLimit() {
-        return window.limit();
-    }
-
-    @Override
     public long room() {
         return window.room();
     }
@@ -480,7 +475,7 @@ final class ProducerSession implements Producer, RetransmissionTimer.Requester {
 
     private void raiseCredit(long most) {
         if (takesCredit() && window.raise(Math.min(most, paced.mostCredit())) && state == State.OPEN) {
-            client.creditRaised();
+            client.creditRaised(window.limit());
         }
     }
 
@@ -506,8 +501,8 @@ final class ProducerSession implements Producer, RetransmissionTimer.Requester {
         if (state == State.OPEN) {
             forget |= alsoForget;
             state = State.CLOSING;
-            // At once: the client may open the name again with its next frame.
-            flush();
+            // At once: the client may open the name again with its next request.
+            scope.connection.run(guarded -> flush());
         }
     }
 

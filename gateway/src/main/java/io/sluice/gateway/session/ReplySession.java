@@ -77,7 +77,6 @@ final class ReplySession {
                 .flip();
         ShardEvent.Delivered event =
                 new ShardEvent.Delivered(asker.sender(), 0, 0, asker.number(), 1, 1, 0, 0, 0, null, copy);
-
         return scope.shards.reply(
                         asker.origin(),
                         scope.principal.tenantId(),

@@ -114,7 +114,9 @@ final class Session implements Operations {
     @Override
     public Future<Producer> openProducer(Producer.Wish wish, Producer.Listener listener) {
         if (wish.internal()) {
-            return Future.future(opened -> openInTurn(wish, listener, opened));
+            Promise<Producer> opened = Promise.promise();
+            openInTurn(wish, listener, opened);
+            return opened.future();
         }
         scope.takeOperations(OPERATIONS_EACH);
         return open(wish, listener);
@@ -261,18 +263,7 @@ final class Session implements Operations {
     }
 
     @Override
-    public void setPrefetch(int handle, PrefetchWish wish) {
-        setPrefetch(handle, wish, null);
-    }
-
-    @Override
-    public Future<Long> awaitPrefetch(int handle, PrefetchWish wish) {
-        Promise<Long> answer = Promise.promise();
-        setPrefetch(handle, wish, answer);
-        return answer.future();
-    }
-
-    private void setPrefetch(int handle, PrefetchWish wish, @Nullable Promise<Long> answer) {
+    public void setPrefetch(int handle, PrefetchWish wish, @Nullable Promise<Long> answer) {
         ClientConsumer consumer = find(consumers::get, handle, "SET_PREFETCH");
         if (consumer == null) {
             return;

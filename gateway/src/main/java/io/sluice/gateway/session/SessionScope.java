@@ -42,11 +42,11 @@ final class SessionScope {
     final Rate published;
     final Rate delivered;
     final PresenceSession presences = new PresenceSession(this);
+    final boolean wantsSettled;
     final boolean wantsDurability;
     final boolean wantsPartitions;
     final boolean wantsLeaderHints;
 
-    private final boolean wantsSettled;
     private int toldPublishEpisode;
     private int toldDeliverEpisode;
     private long tellUnackedNs;
@@ -72,10 +72,6 @@ final class SessionScope {
         this.wantsPartitions = (opened.welcome().features() & Features.PARTITIONS) != 0;
         this.wantsLeaderHints = (opened.welcome().features() & Features.LEADER_HINTS) != 0;
         this.wantsSettled = (opened.welcome().features() & Features.SETTLED) != 0;
-    }
-
-    boolean wantsSettled() {
-        return wantsSettled;
     }
 
     boolean has(Trait trait) {

@@ -45,10 +45,10 @@ public interface ClientConnection {
     }
 
     /** The client asks whether this node is alive. Its link hears {@link ClientLink#heartbeatDue}, within a rate. */
-    default void answerHeartbeat() {}
+    void answerHeartbeat();
 
     /** Ends the session in order, and closes the link. */
-    default void logOut() {}
+    void logOut();
 
     /**
      * What the client sent is not of its protocol: it is told so and closed. {@code problem} says what is wrong and
@@ -69,63 +69,47 @@ public interface ClientConnection {
     void closed();
 
     /** The largest message in wire form that the node and the client's tenant allow now. */
-    default int maxMessageBytes() {
-        return Integer.MAX_VALUE;
-    }
+    int maxMessageBytes();
 
     /** Replaces {@link Login#silenceMs}, for protocols that agree on heartbeats after the login. */
-    default void permitSilence(int silenceMs) {}
+    void permitSilence(int silenceMs);
 
     /**
      * Lets the connection last as long as another secret of the same login: a newer JWT, or the next secret of a
      * rotated key. Costs an operation. A refusal changes nothing. Only after the login.
      */
-    default Verdict renew(String secret) {
-        throw new IllegalStateException("the client has not logged in");
-    }
+    Verdict renew(String secret);
 
     /** Until the client's JWT or certificate expires, and at least 1. For a key it is 0. */
-    default long loginLeftMs() {
-        return 0;
-    }
+    long loginLeftMs();
 
     /** The identity of the client; null before its login. */
-    default @Nullable Principal principal() {
-        return null;
-    }
+    @Nullable
+    Principal principal();
 
     /** The tenant as this node knows it now; null unless the client is logged in. */
-    default @Nullable TenantView tenant() {
-        return null;
-    }
+    @Nullable
+    TenantView tenant();
 
     /** Null while the client has no session, or its tenant has no such rates. */
-    default @Nullable PublishRules publishRules() {
-        return null;
-    }
+    @Nullable
+    PublishRules publishRules();
 
     /** Null while the client has no session. */
-    default @Nullable BatchPace batchPace() {
-        return null;
-    }
+    @Nullable
+    BatchPace batchPace();
 
     /** Only after the login. */
-    default StreamReader streams() {
-        throw new IllegalStateException("the client has not logged in");
-    }
+    StreamReader streams();
 
     /** Empty once that consumer has ended. */
-    default Optional<ConsumerControl> consumer(int handle) {
-        return Optional.empty();
-    }
+    Optional<ConsumerControl> consumer(int handle);
 
     /**
      * For {@link io.sluice.protocol.frame.Publish.Section#presence}, with any producer of this event loop. It is 0 if
      * the client has no presence in the group.
      */
-    default long presenceIn(String group) {
-        return 0;
-    }
+    long presenceIn(String group);
 
     /** The size of a batch. Its first message may exceed the bytes. */
     record BatchRoom(long count, long bytes) {}
@@ -134,25 +118,17 @@ public interface ClientConnection {
      * What can be published now without a refusal for a rate; a count of 0 means to wait. Credit does not promise that,
      * since credit that was not used at once has no tokens behind it.
      */
-    default BatchRoom batchRoom() {
-        return new BatchRoom(Long.MAX_VALUE, Long.MAX_VALUE);
-    }
+    BatchRoom batchRoom();
 
     /**
      * Where a growing prefetch starts that the client did not ask for: at {@link LinkTraits#usualPrefetch}, or lower
      * if the tenant's whole quota is less.
      */
-    default int firstPrefetch() {
-        return 1;
-    }
+    int firstPrefetch();
 
     /** For what the protocol keeps beyond its {@link LinkTraits}. Only after the login. */
-    default HeapCharge heap() {
-        throw new IllegalStateException("the client has not logged in");
-    }
+    HeapCharge heap();
 
     /** The same for what it keeps for each unacked delivery. Deliveries wait while that is too much. */
-    default HeapCharge unackedHeap() {
-        return heap();
-    }
+    HeapCharge unackedHeap();
 }

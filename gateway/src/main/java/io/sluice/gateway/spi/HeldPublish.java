@@ -31,45 +31,14 @@ public record HeldPublish(
     /** What a {@link Publish#TRANSACTION} has beyond a publish. */
     public record Parts(List<Publish.Section> sections, List<TagSettlement> settlements) {}
 
-    /**
-     * One for a queue of the group.
-     *
-     * @param reject whether it is rejected rather than held back when the tenant is over a rate
-     * @param mandatory whether it is rejected if no subscription wants it
-     */
-    public HeldPublish(
-            @Nullable Object id,
-            String queue,
-            long sequence,
-            boolean reject,
-            List<byte[]> receipts,
-            ByteBuffer message,
-            boolean mandatory,
-            @Nullable Parts transaction) {
-        this(
-                id,
-                new Publish.Section(queue, 0, 0),
-                sequence,
-                (reject ? Publish.REJECT_OVER_RATE : 0) | (mandatory ? Publish.MANDATORY : 0),
-                receipts,
-                message,
-                transaction);
-    }
-
-    /** One that is not mandatory. */
-    public HeldPublish(
-            @Nullable Object id,
-            String queue,
-            long sequence,
-            boolean reject,
-            List<byte[]> receipts,
-            ByteBuffer message) {
-        this(id, queue, sequence, reject, receipts, message, false, null);
-    }
-
-    /** One that acks nothing. */
+    /** One for a queue of the group. @param reject whether it is rejected rather than held back over a rate */
     public HeldPublish(@Nullable Object id, String queue, long sequence, boolean reject, ByteBuffer message) {
-        this(id, queue, sequence, reject, List.of(), message);
+        this(id, to(queue), sequence, reject ? Publish.REJECT_OVER_RATE : 0, List.of(), message, null);
+    }
+
+    /** A queue as a target. */
+    public static Publish.Section to(String queue) {
+        return new Publish.Section(queue, 0, 0);
     }
 
     /** One message that waits for credit. */
@@ -81,14 +50,7 @@ public record HeldPublish(
     public static HeldPublish atomic(
             @Nullable Object id, List<HeldPublish> publishes, List<byte[]> receipts, List<TagSettlement> settlements) {
         return new HeldPublish(
-                id,
-                "",
-                0,
-                false,
-                receipts,
-                messagesOf(publishes),
-                false,
-                new Parts(sectionsOf(publishes), settlements));
+                id, to(""), 0, 0, receipts, messagesOf(publishes), new Parts(sectionsOf(publishes), settlements));
     }
 
     /** Neighbours with the same target share a section. */
@@ -135,10 +97,6 @@ public record HeldPublish(
 
     public boolean reject() {
         return (flags & Publish.REJECT_OVER_RATE) != 0;
-    }
-
-    public boolean mandatory() {
-        return (flags & Publish.MANDATORY) != 0;
     }
 
     public int bytes() {

@@ -14,6 +14,7 @@ import io.sluice.protocol.frame.ReceiptsSettled.State;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.protocol.frame.SettleReceipts.Action;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,8 @@ public interface Operations {
             QueueBounds bounds) {}
 
     /**
-     * @param grows whether it grows up to the count as it is used. {@link Integer#MAX_VALUE} stands for no limit
+     * @param count {@link Integer#MAX_VALUE} stands for no limit
+     * @param grows whether it grows up to the count as it is used
      * @param stops whether no delivery follows, for good. The consumer keeps its unacked messages
      */
     record PrefetchWish(int count, int bytes, boolean grows, boolean stops) {}
@@ -89,11 +91,17 @@ public interface Operations {
     /** @param outcome null for an ack @param delayMs for a requeue */
     void settle(int handle, @Nullable Outcome outcome, long delayMs, Ranges tags);
 
-    /** A refusal for the tenant's quota is told as {@link ClientLink#throttled}. */
-    void setPrefetch(int handle, PrefetchWish wish);
+    /**
+     * @param answer gets the last tag of the earlier prefetch; nothing if a later one replaces it, or the consumer ends.
+     *     Without one, a refusal for the tenant's quota is told as {@link ClientLink#throttled}
+     */
+    void setPrefetch(int handle, PrefetchWish wish, @Nullable Promise<Long> answer);
 
-    /** Completes with the last tag of the earlier prefetch; never if a later call replaces it, or the consumer ends. */
-    Future<Long> awaitPrefetch(int handle, PrefetchWish wish);
+    default Future<Long> awaitPrefetch(int handle, PrefetchWish wish) {
+        Promise<Long> answer = Promise.promise();
+        setPrefetch(handle, wish, answer);
+        return answer.future();
+    }
 
     /** @param delete whether its durable subscription ends too */
     void unsubscribe(int handle, boolean delete);

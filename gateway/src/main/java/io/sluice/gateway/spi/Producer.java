@@ -16,7 +16,8 @@ public interface Producer {
 
     /** Hears of one producer. Outcomes may come out of order, and before the append returns. */
     interface Listener {
-        void creditRaised();
+        /** @param limit what its batches may cost in all, since it was opened */
+        void creditRaised(long limit);
 
         /** @param firstOffset of a batch with a stamp; 0 for others, and if it is no longer recorded */
         void confirmed(Ranges sequences, long firstOffset);
@@ -34,9 +35,6 @@ public interface Producer {
 
     /** It follows the last append; at first, the last one that has an outcome. */
     long nextSequence();
-
-    /** What its batches may cost in all, since it was opened. */
-    long creditLimit();
 
     /** The credit that is left; it may be negative. While nothing is under way, any is enough for one message. */
     long room();

@@ -9,12 +9,10 @@ import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.spi.Backlog;
-import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.LinkMeters;
-import io.sluice.gateway.spi.Login;
-import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
+import io.sluice.gateway.testkit.NoConnection;
 import io.sluice.gateway.turn.TurnBacklog;
 import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.frame.Frame;
@@ -24,7 +22,6 @@ import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +41,7 @@ final class FrameReaderTest {
     private int frameNs = FRAME_NS;
 
     /** What one client sent, as its connection sees it. */
-    private final class Client implements ClientConnection {
+    private final class Client extends NoConnection {
         final ConnectionMemory memory = new ConnectionMemory(node, waiters);
         final FakeWire wire = new FakeWire(memory, time::nowNs);
         final List<Integer> numbers = new ArrayList<>();
@@ -73,26 +70,12 @@ final class FrameReaderTest {
             return this;
         }
 
-        @Override
-        public int silenceMs(int heartbeatMs) {
-            return 0;
-        }
-
-        @Override
-        public void run(Consumer<Operations> task) {}
-
         void accept(Frame frame) {
             assertThat(closed).isFalse();
             numbers.add(((SetPrefetch) frame).prefetchCount());
             served.add(this);
             time.take(frameNs);
         }
-
-        @Override
-        public void open(Login login) {}
-
-        @Override
-        public void received(int bytes) {}
 
         @Override
         public void broken(String problem) {
@@ -103,12 +86,6 @@ final class FrameReaderTest {
         public void overloaded() {
             overloaded = true;
         }
-
-        @Override
-        public void writable() {}
-
-        @Override
-        public void leaving() {}
 
         @Override
         public void closed() {

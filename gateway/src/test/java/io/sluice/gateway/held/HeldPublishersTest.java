@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.BatchSender;
-import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
-import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Producer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
+import io.sluice.gateway.testkit.NoConnection;
 import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
@@ -48,17 +47,7 @@ final class HeldPublishersTest {
             new Answers(),
             new HeldPublishers.Bounds(256 << 10, WAIT_MS));
 
-    private final class Connection implements ClientConnection {
-        @Override
-        public void open(Login login) {}
-
-        @Override
-        public void received(int bytes) {}
-
-        @Override
-        public int silenceMs(int heartbeatMs) {
-            return 0;
-        }
+    private final class Connection extends NoConnection {
 
         /** Its session only opens producers. */
         @Override
@@ -70,21 +59,6 @@ final class HeldPublishersTest {
                         return opening.future();
                     }));
         }
-
-        @Override
-        public void broken(String problem) {}
-
-        @Override
-        public void overloaded() {}
-
-        @Override
-        public void leaving() {}
-
-        @Override
-        public void writable() {}
-
-        @Override
-        public void closed() {}
 
         @Override
         public int maxMessageBytes() {
@@ -101,11 +75,6 @@ final class HeldPublishersTest {
         @Override
         public long nextSequence() {
             return 1 + sent.stream().mapToLong(Batch::sequenceCount).sum();
-        }
-
-        @Override
-        public long creditLimit() {
-            return creditLimit;
         }
 
         @Override
@@ -156,7 +125,7 @@ final class HeldPublishersTest {
 
     private void raise(long credit) {
         creditLimit = credit;
-        listener.creditRaised();
+        listener.creditRaised(credit);
     }
 
     @Test

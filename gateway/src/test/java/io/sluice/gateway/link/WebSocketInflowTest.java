@@ -11,14 +11,11 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
-import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.Login;
-import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
+import io.sluice.gateway.testkit.NoConnection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class WebSocketInflowTest {
@@ -29,7 +26,7 @@ final class WebSocketInflowTest {
     private final ClientMemory node = ClientMemory.of(64 * MB);
     private final MemoryWaiters waiters = new MemoryWaiters(time::after);
 
-    private final class Client implements ClientConnection {
+    private final class Client extends NoConnection {
         final FakeWire wire = new FakeWire();
         final ConnectionMemory memory = new ConnectionMemory(node, waiters);
         final EmbeddedChannel channel = new EmbeddedChannel(new WebSocket13FrameDecoder(true, false, 4 * MB));
@@ -53,20 +50,6 @@ final class WebSocketInflowTest {
         }
 
         @Override
-        public void open(Login login) {}
-
-        @Override
-        public void received(int bytes) {}
-
-        @Override
-        public int silenceMs(int heartbeatMs) {
-            return 0;
-        }
-
-        @Override
-        public void run(Consumer<Operations> task) {}
-
-        @Override
         public void broken(String problem) {
             problems.add(problem);
         }
@@ -75,15 +58,6 @@ final class WebSocketInflowTest {
         public void overloaded() {
             problems.add("overloaded");
         }
-
-        @Override
-        public void writable() {}
-
-        @Override
-        public void leaving() {}
-
-        @Override
-        public void closed() {}
     }
 
     private static ByteBuf message(int bytes) {

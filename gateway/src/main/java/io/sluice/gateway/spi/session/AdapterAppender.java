@@ -74,7 +74,7 @@ public final class AdapterAppender {
         }
 
         @Override
-        public void creditRaised() {
+        public void creditRaised(long limit) {
             listener.creditChanged();
         }
 

@@ -134,7 +134,7 @@ public final class AdapterConsumer {
     /** The prefetch grows up to that count as it is used. {@link Integer#MAX_VALUE} stands for no limit. */
     public void growPrefetch(int count) {
         session.core.run(
-                core -> core.setPrefetch(handle, new PrefetchWish(count, granted.prefetchBytes(), true, false)));
+                core -> core.setPrefetch(handle, new PrefetchWish(count, granted.prefetchBytes(), true, false), null));
     }
 
     /** Completes when it is in force; never if a later change replaces it, or the consumer ends. */

@@ -51,11 +51,13 @@ public final class GatewayRequests {
         if (ended) {
             return closed();
         }
-        return Future.future(answer -> core.ask(request).onComplete(result -> {
+        Promise<T> answer = Promise.promise();
+        core.ask(request).onComplete(result -> {
             if (!ended) {
                 answer.handle(result);
             }
-        }));
+        });
+        return answer.future();
     }
 
     /** Completes when the asking connection has the direct reply, or is gone. */
