@@ -124,7 +124,7 @@ class ShardSeedTest {
     }
 
     private QueueStats stats() {
-        return Objects.requireNonNull(replica.stats(GROUP, QUEUE));
+        return Objects.requireNonNull(replica.queues().stats(GROUP, QUEUE));
     }
 
     private List<Effect.Deliver> deliveries(long timeMs, ShardCommand command) {
