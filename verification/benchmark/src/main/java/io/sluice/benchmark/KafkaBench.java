@@ -64,7 +64,7 @@ final class KafkaBench implements Callable<Integer> {
         return 0;
     }
 
-    private static Side sluice(Server server) throws IOException {
+    static Side sluice(Server server) throws IOException {
         List<Map<String, String>> logins = new ArrayList<>();
         for (int i = 0; i <= KafkaLoad.FLOODS; i++) {
             String tenant = "t" + i;

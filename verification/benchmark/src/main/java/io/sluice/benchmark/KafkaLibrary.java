@@ -27,13 +27,18 @@ final class KafkaLibrary implements AutoCloseable {
     private final URLClassLoader loader;
 
     KafkaLibrary(KafkaBroker broker) throws IOException {
+        this(broker.jars(), broker.address());
+    }
+
+    /** @param address for clients whose settings name none */
+    KafkaLibrary(Path folder, String address) throws IOException {
         List<URL> urls = new ArrayList<>();
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(broker.jars(), "*.jar")) {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(folder, "*.jar")) {
             for (Path jar : jars) {
                 urls.add(jar.toUri().toURL());
             }
         }
-        address = broker.address();
+        this.address = address;
         loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 

@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
             RabbitBench.class,
             KafkaBench.class,
             MqttBench.class,
+            AdaptersBench.class,
             JmsBench.class,
             PeersBench.class,
             WorkBench.class,

@@ -60,7 +60,7 @@ final class MqttBench implements Callable<Integer> {
         return 0;
     }
 
-    private static MqttSocket.Broker onboard(Server server, String tenant) throws IOException {
+    static MqttSocket.Broker onboard(Server server, String tenant) throws IOException {
         String key = server.onboard(tenant, List.of("q"), new JsonObject());
         server.node()
                 .admin(

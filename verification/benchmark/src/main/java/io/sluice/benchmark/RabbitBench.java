@@ -70,7 +70,7 @@ final class RabbitBench implements Callable<Integer> {
                 theirs.add(rabbit.url(i));
             }
             for (String url : List.of(ours.get(0), theirs.get(0))) {
-                warmup.run(seconds -> load(url, 0, seconds));
+                warmup.run(seconds -> load(jars, options, url, 0, seconds));
             }
             for (int run = 1; run <= options.runs(); run++) {
                 medians.beginRun();
@@ -127,7 +127,8 @@ final class RabbitBench implements Callable<Integer> {
         }
     }
 
-    private List<PerfTestRun.Second> load(String url, int perSecond, int seconds) throws Exception {
+    static List<PerfTestRun.Second> load(Path jars, Options options, String url, int perSecond, int seconds)
+            throws Exception {
         try (PerfTestRun run = new PerfTestRun(jars, options.folder(), url, perSecond)) {
             return run.await(STARTING_SECONDS + seconds).subList(STARTING_SECONDS, STARTING_SECONDS + seconds);
         } finally {
@@ -141,7 +142,7 @@ final class RabbitBench implements Callable<Integer> {
         }
     }
 
-    private static double rate(List<PerfTestRun.Second> seconds) {
+    static double rate(List<PerfTestRun.Second> seconds) {
         return seconds.stream()
                 .mapToDouble(PerfTestRun.Second::receivedCount)
                 .average()
@@ -157,7 +158,7 @@ final class RabbitBench implements Callable<Integer> {
             for (PerfTestRun flood : floods) {
                 flood.await(1);
             }
-            List<PerfTestRun.Second> quiet = load(urls.get(0), QUIET_PER_SECOND, options.seconds());
+            List<PerfTestRun.Second> quiet = load(jars, options, urls.get(0), QUIET_PER_SECOND, options.seconds());
             double flooded = 0;
             for (PerfTestRun flood : floods) {
                 flooded += rate(flood.await(1));

@@ -59,13 +59,16 @@ final class Server implements Bed {
         Path data = options.folder()
                 .toAbsolutePath()
                 .resolve("data-" + ProcessHandle.current().pid());
-        delete(data);
         LocalNodeSpec spec = LocalNodeSpec.of(data, options.heap())
                 .withJvmFlags(options.jvmFlags())
                 .withFlags(flags)
                 .withFlags(options.nodeFlags());
-        spec = new LocalNodeSpec(spec.classPath(), spec.heap(), data, spec.jvmFlags(), spec.flags(), prefix);
-        Files.createDirectories(options.folder());
+        return start(new LocalNodeSpec(spec.classPath(), spec.heap(), data, spec.jvmFlags(), spec.flags(), prefix));
+    }
+
+    static Server start(LocalNodeSpec spec) throws IOException {
+        delete(spec.data());
+        Files.createDirectories(spec.data().getParent());
         return new Server(spec, LocalNode.start(spec, READY_TIMEOUT));
     }
 
