@@ -112,6 +112,8 @@ public enum FormatFeature {
     FAIR_AUDIT(5),
     /** Messages in outboxes count for what a change drops, and wait for a deleted queue while it is kept. */
     KEPT_RESULTS(5),
+    /** The figures of a queue say whether it was made before version 4, which decides three of its defaults. */
+    VALUES_IN_FORCE(5),
     /** Control entries and shards check again what a change was allowed to do. */
     GUARDED_CHANGES(5);
 

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
@@ -41,6 +42,9 @@ public final class QueueQueries {
         WorkBacklog backlog = queue.backlog();
         QueueDetails details =
                 backlog == null ? queue.describe(new QueueDetails(queue.stats(), List.of(), null)) : backlog.details();
+        if (scope.has(FormatFeature.VALUES_IN_FORCE)) {
+            details = details.with("madeBeforeFormat4", queue.definition().recent() ? 0 : 1);
+        }
         GroupMachine group = groups.find(groupId);
         return group == null ? details : OutboxQueries.withFigures(details, group.queues(), queue.definition());
     }

@@ -78,6 +78,17 @@ class RoutedCopiesTest {
     }
 
     @Test
+    void theFiguresTellAnOlderQueueFromANewOneWithEqualOptions() {
+        bound(9, ONE);
+        bound(10, ONE);
+        group.home().restart();
+        assertThat(group.home().machine.queues().details(Harness.GROUP, 9).figures())
+                .containsEntry("madeBeforeFormat4", 1L);
+        assertThat(group.home().machine.queues().details(Harness.GROUP, 10).figures())
+                .containsEntry("madeBeforeFormat4", 0L);
+    }
+
+    @Test
     void aTransactionPassesAFullQueueOnlyIfEachMessageHasAnotherOne() {
         bound(10, ONE);
         bound(11, Map.of());

@@ -103,7 +103,9 @@ class DailyWorkIT {
         assertThat(browser.first("[name=maxPriority]").getDomProperty("value")).isEqualTo("9");
         assertThat(browser.first(".settings").getText()).contains("maxPriority").doesNotContain("poison");
         browser.click("Compatibility");
-        assertThat(browser.first(".compatibility").getText()).contains("poison").doesNotContain("maxPriority");
+        assertThat(browser.first(".compatibility").getText())
+                .contains("poison", "auto (in force: bodies)", "not set (in force: timed)")
+                .doesNotContain("maxPriority");
         browser.fitsAPhone("queue-settings");
         browser.first("[name=poison] [value=dead-letter]").click();
         browser.first("[name=suspectRule] [value=settled]").click();
