@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-queue-groups</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-tenant-manager</artifactId>
     </dependency>
     <dependency>
@@ -74,6 +78,7 @@
                     <include>io.sluice:sluice-gateway</include>
                     <include>io.sluice:sluice-gateway:*:test-jar:test</include>
                     <include>io.sluice:sluice-protocol</include>
+                    <include>io.sluice:sluice-queue-groups</include>
                     <include>io.sluice:sluice-tenant-manager</include>
                   </includes>
                 </bannedDependencies>

@@ -21,6 +21,7 @@ import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Retain;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.frame.Nack;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.tenantmanager.api.Limits;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.util.List;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes deliveries to one client in their order, as far as its Receive Maximum goes. */
 final class OutboundMessages {
-    static final int LAST_PACKET_ID = 0xFFFF;
     /** The other packet ids may be taken by deliveries of QoS 2 to earlier connections. */
     private static final int MOST_IN_FLIGHT = 60_000;
 
@@ -274,7 +274,7 @@ final class OutboundMessages {
 
     private int nextPacketId() {
         do {
-            lastPacketId = lastPacketId % LAST_PACKET_ID + 1;
+            lastPacketId = lastPacketId % StoredMqttSession.LAST_PACKET_ID + 1;
         } while (inFlight.containsKey(lastPacketId) || exact.uses(lastPacketId));
         return lastPacketId;
     }

@@ -51,11 +51,11 @@ final class Sending {
 
     void sendBatch(SqsRequest request) {
         Target target = target(request);
-        List<Parameters> entries = Batch.entries(request);
+        List<Parameters> entries = EntryBatch.entries(request);
         if (request.isRefused() || target == null) {
             return;
         }
-        Batch batch = new Batch(request, entries);
+        EntryBatch batch = new EntryBatch(request, entries);
         MessageToSend[] toSend = new MessageToSend[entries.size()];
         int bytes = 0;
         for (int i = 0; i < toSend.length; i++) {

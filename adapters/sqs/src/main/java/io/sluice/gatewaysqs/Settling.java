@@ -62,11 +62,11 @@ final class Settling {
 
     static void settleBatch(SqsRequest request, boolean deletes) {
         SqsRequest.Found queue = request.queue();
-        List<Parameters> entries = Batch.entries(request);
+        List<Parameters> entries = EntryBatch.entries(request);
         if (request.isRefused() || queue == null) {
             return;
         }
-        Batch batch = new Batch(request, entries);
+        EntryBatch batch = new EntryBatch(request, entries);
         for (int i = 0; i < entries.size(); i++) {
             int index = i;
             Parameters entry = entries.get(i);

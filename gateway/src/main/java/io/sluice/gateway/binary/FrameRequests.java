@@ -2,13 +2,13 @@ package io.sluice.gateway.binary;
 
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Operations.Grant;
 import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gateway.spi.Operations.Pull;
-import io.sluice.gateway.spi.Producer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.Browse;
@@ -112,7 +112,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
         }
     }
 
-    private static void publish(@Nullable Producer producer, Publish it) {
+    private static void publish(@Nullable ClientProducer producer, Publish it) {
         if (producer != null) {
             producer.append(new Batch(
                     it.flags(),
@@ -227,12 +227,13 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
     }
 
     /** Tells the client of one producer. */
-    private final class ProducerFrames implements Producer.Listener {
+    private final class ProducerFrames implements ClientProducer.Listener {
         private int handle;
 
         void open(OpenProducer open) {
             int id = open.requestId();
-            Producer.Wish wish = new Producer.Wish(open.group(), open.producerName(), open.rejectOverRate(), false);
+            ClientProducer.Wish wish =
+                    new ClientProducer.Wish(open.group(), open.producerName(), open.rejectOverRate(), false);
             ask(id, session -> session.openProducer(wish, this), it -> {
                 handle = it.handle();
                 return new ProducerOpened(id, handle, it.nextSequence() - 1, it.room(), it.rejectsOverRate());

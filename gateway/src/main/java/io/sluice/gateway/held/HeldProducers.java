@@ -2,12 +2,12 @@ package io.sluice.gateway.held;
 
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
-import io.sluice.gateway.spi.Producer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
@@ -178,7 +178,7 @@ public final class HeldProducers implements HeldPublishers {
     private void open(HeldPublisher publisher, @Nullable Object id, boolean asked) {
         ProducerName name = publisher.name;
         publishers.put(name, publisher);
-        Producer.Wish wish = new Producer.Wish(name.group(), name.name(), false, !name.isNamed());
+        ClientProducer.Wish wish = new ClientProducer.Wish(name.group(), name.name(), false, !name.isNamed());
         connection.ask(session -> session.openProducer(wish, publisher)).onComplete(outcome -> {
             if (!(outcome.cause() instanceof Refusal refusal)) {
                 if (name.isNamed()) {

@@ -3,10 +3,10 @@ package io.sluice.gateway.held;
 import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.HeldPublishers.ProducerName;
-import io.sluice.gateway.spi.Producer;
 import io.sluice.gateway.spi.PublishRules;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * a gap is for the session to say: a publish out of line only waits here until nothing is under way.
  * <em>Confined to:</em> the connection's event loop.
  */
-final class HeldPublisher implements Producer.Listener {
+final class HeldPublisher implements ClientProducer.Listener {
     /** What the session may be sent beyond the credit of publishes that rather want to be rejected than to wait. */
     private static final int OVERDRAFT = 16 * 1024;
 
@@ -54,7 +54,7 @@ final class HeldPublisher implements Producer.Listener {
     private long busySinceNs = NOT_BUSY;
 
     /** Null unless it is open. */
-    private @Nullable Producer producer;
+    private @Nullable ClientProducer producer;
 
     private boolean closing;
     private boolean forget;
@@ -180,13 +180,13 @@ final class HeldPublisher implements Producer.Listener {
     }
 
     private boolean mayGo(HeldPublish publish) {
-        Producer open = Objects.requireNonNull(producer);
+        ClientProducer open = Objects.requireNonNull(producer);
         boolean inLine = publish.sequence() == 0 || publish.sequence() == open.nextSequence();
         long most = open.room() + (publish.reject() ? OVERDRAFT : 0);
         return earlier.isEmpty() && (unconfirmed.isEmpty() && open.room() > 0 || inLine && publish.cost() <= most);
     }
 
-    void opened(Producer opened) {
+    void opened(ClientProducer opened) {
         producer = opened;
         closeWhenSent();
         pumpLater();
@@ -240,7 +240,7 @@ final class HeldPublisher implements Producer.Listener {
     }
 
     private void send(Held first) {
-        Producer open = Objects.requireNonNull(producer);
+        ClientProducer open = Objects.requireNonNull(producer);
         HeldPublish publish = first.publish;
         long sequence = publish.sequence() == 0 ? open.nextSequence() : publish.sequence();
         unconfirmed.put(sequence, first);
@@ -350,7 +350,7 @@ final class HeldPublisher implements Producer.Listener {
     }
 
     private void closeWhenSent() {
-        Producer open = producer;
+        ClientProducer open = producer;
         if (closing && open != null && held.isEmpty()) {
             closing = false;
             left = true;

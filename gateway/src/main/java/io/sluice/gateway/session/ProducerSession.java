@@ -9,8 +9,8 @@ import io.sluice.gateway.shards.ProducerLog;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.Batch;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.HeapCharge;
-import io.sluice.gateway.spi.Producer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.trace.ProducerTrace;
 import io.sluice.protocol.ErrorCode;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> one event loop.
  */
-final class ProducerSession implements Producer, RetransmissionTimer.Requester {
+final class ProducerSession implements ClientProducer, RetransmissionTimer.Requester {
     /** Two seconds: more than a shard under load takes. */
     private static final int OVERDUE_SWEEPS = 8;
     /** Half a minute in all. */
@@ -52,7 +52,7 @@ final class ProducerSession implements Producer, RetransmissionTimer.Requester {
         CLOSED
     }
 
-    final Promise<Producer> opened = Promise.promise();
+    final Promise<ClientProducer> opened = Promise.promise();
 
     private final SessionScope scope;
     private final Listener client;

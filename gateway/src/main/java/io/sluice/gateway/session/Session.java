@@ -5,6 +5,7 @@ import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Operations.Grant;
@@ -15,7 +16,6 @@ import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.spi.Operations.Pulled;
 import io.sluice.gateway.spi.Operations.QueueFacts;
-import io.sluice.gateway.spi.Producer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.protocol.ClaimMode;
@@ -112,9 +112,9 @@ final class Session implements Operations {
     }
 
     @Override
-    public Future<Producer> openProducer(Producer.Wish wish, Producer.Listener listener) {
+    public Future<ClientProducer> openProducer(ClientProducer.Wish wish, ClientProducer.Listener listener) {
         if (wish.internal()) {
-            Promise<Producer> opened = Promise.promise();
+            Promise<ClientProducer> opened = Promise.promise();
             openInTurn(wish, listener, opened);
             return opened.future();
         }
@@ -123,13 +123,14 @@ final class Session implements Operations {
     }
 
     /** It waits while the tenant owes operations, as its credit would. */
-    private void openInTurn(Producer.Wish wish, Producer.Listener listener, Promise<Producer> opened) {
+    private void openInTurn(
+            ClientProducer.Wish wish, ClientProducer.Listener listener, Promise<ClientProducer> opened) {
         if (!ended && !scope.flow.operations.holds(() -> openInTurn(wish, listener, opened))) {
             scope.connection.ask(stillOpen -> open(wish, listener)).onComplete(opened);
         }
     }
 
-    private Future<Producer> open(Producer.Wish wish, Producer.Listener listener) {
+    private Future<ClientProducer> open(ClientProducer.Wish wish, ClientProducer.Listener listener) {
         int most = scope.loop.settings().maxProducersPerConnection();
         String name = wish.name();
         GroupView group = group(wish.group());
@@ -164,7 +165,7 @@ final class Session implements Operations {
     }
 
     @Override
-    public @Nullable Producer producer(int handle, String use) {
+    public @Nullable ClientProducer producer(int handle, String use) {
         return find(producers::get, handle, use);
     }
 

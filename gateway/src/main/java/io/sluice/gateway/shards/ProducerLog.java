@@ -3,7 +3,7 @@ package io.sluice.gateway.shards;
 import io.sluice.gateway.flow.TenantFigures;
 import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.spi.Batch;
-import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Ranges;
@@ -36,7 +36,7 @@ public final class ProducerLog {
     private static final int MAX_PROBES = 5;
 
     private final ShardLink shards;
-    private final Producer.Listener client;
+    private final ClientProducer.Listener client;
     private final TenantFigures figures;
     private final Opened opened;
     private final Runnable giveUp;
@@ -88,7 +88,7 @@ public final class ProducerLog {
     }
 
     /** Who publishes. @param lastSequence highest sequence that had an outcome when the producer was opened */
-    public record Opened(Route route, long sender, Producer.Listener client, int epoch, long lastSequence) {}
+    public record Opened(Route route, long sender, ClientProducer.Listener client, int epoch, long lastSequence) {}
 
     /** Refused publishes that follow one another for the same reason become one command. */
     private record PendingSkip(long first, long last, long cost, Refusal refusal) {}

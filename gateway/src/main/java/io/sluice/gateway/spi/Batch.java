@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Producer} appends at once.
+ * What a {@link ClientProducer} appends at once.
  *
  * @param flags as {@link Publish} defines them
  * @param receipts of pulled messages that are acked with it

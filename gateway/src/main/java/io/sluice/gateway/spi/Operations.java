@@ -71,11 +71,11 @@ public interface Operations {
         }
     }
 
-    Future<Producer> openProducer(Producer.Wish wish, Producer.Listener listener);
+    Future<ClientProducer> openProducer(ClientProducer.Wish wish, ClientProducer.Listener listener);
 
     /** Null once it has ended. @param use names the request in the error for a handle that never was */
     @Nullable
-    Producer producer(int handle, String use);
+    ClientProducer producer(int handle, String use);
 
     /** The client's {@link ClientLink} hears of the consumer from then on. */
     Future<Grant> subscribe(String queue, SubscriptionSpec spec, int prefetchCount, int prefetchBytes);

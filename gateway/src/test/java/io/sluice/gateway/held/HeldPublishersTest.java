@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.BatchSender;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Operations;
-import io.sluice.gateway.spi.Producer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
@@ -34,8 +34,8 @@ final class HeldPublishersTest {
 
     private final List<Batch> sent = new ArrayList<>();
     private final List<Integer> retriesMs = new ArrayList<>();
-    private Promise<Producer> opening;
-    private Producer.Listener listener;
+    private Promise<ClientProducer> opening;
+    private ClientProducer.Listener listener;
     private long creditLimit;
     private final ManualLoop loop = new ManualLoop();
     private final FakeWire wire = new FakeWire();
@@ -54,7 +54,7 @@ final class HeldPublishersTest {
         public void run(Consumer<Operations> task) {
             task.accept((Operations) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {Operations.class}, (session, method, arguments) -> {
-                        listener = (Producer.Listener) arguments[1];
+                        listener = (ClientProducer.Listener) arguments[1];
                         opening = Promise.promise();
                         return opening.future();
                     }));
@@ -66,7 +66,7 @@ final class HeldPublishersTest {
         }
     }
 
-    private final class Recorder implements Producer {
+    private final class Recorder implements ClientProducer {
         @Override
         public int handle() {
             return 1;

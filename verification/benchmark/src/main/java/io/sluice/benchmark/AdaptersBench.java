@@ -48,11 +48,13 @@ final class AdaptersBench implements Callable<Integer> {
                 sides.add(new Side(RabbitBench.onboard(server, "rabbit"), MqttBench.onboard(server, "mqtt"), kafka));
             }
             for (int run = -warmupRuns; run < options.runs(); run++) {
+                Medians counted = run < 0 ? new Medians("warm-up") : medians;
+                counted.beginRun();
                 int first = run & 1;
                 double[][] rates = new double[2][];
                 rates[first] = rates(sides.get(first));
                 rates[1 - first] = rates(sides.get(1 - first));
-                add(run < 0 ? new Medians("warm-up") : medians, rates[0], rates[1]);
+                add(counted, rates[0], rates[1]);
             }
         }
         Report.print(medians, "the builds take turns, in reverse order in every second run");
@@ -68,7 +70,6 @@ final class AdaptersBench implements Callable<Integer> {
     }
 
     private static void add(Medians medians, double[] own, double[] other) {
-        medians.beginRun();
         for (int i = 0; i < own.length; i++) {
             medians.add(FIGURES.get(i), own[i], Medians::rate);
             medians.add(FIGURES.get(i) + " ÷ before", own[i] / other[i], Medians::plain);

@@ -3,7 +3,7 @@ package io.sluice.gateway.spi.session;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.Producer;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
@@ -54,14 +54,14 @@ public final class AdapterAppender {
         void refused(Refusal refusal);
     }
 
-    private final class GroupProducer implements Producer.Listener {
+    private final class GroupProducer implements ClientProducer.Listener {
         final String group;
 
         /** By their first sequences. */
         final TreeMap<Long, Appended> unanswered = new TreeMap<>();
 
         @Nullable
-        Producer open;
+        ClientProducer open;
 
         GroupProducer(String group) {
             this.group = group;
@@ -128,7 +128,7 @@ public final class AdapterAppender {
         GroupProducer producer = new GroupProducer(group);
         byGroup.put(group, producer);
         // A producer that rejects reserves no tokens for its credit. Batches wait for the rates in isReady.
-        Producer.Wish wish = new Producer.Wish(group, "", true, true);
+        ClientProducer.Wish wish = new ClientProducer.Wish(group, "", true, true);
         core.ask(session -> session.openProducer(wish, producer)).onComplete(outcome -> {
             if (outcome.cause() instanceof Refusal refusal) {
                 byGroup.remove(group);
@@ -144,7 +144,7 @@ public final class AdapterAppender {
     /** Only right after {@link #isReady}. @param messages in wire form, which must not change any more */
     public void append(QueueAddress partition, Stamp stamp, int count, ByteBuffer messages, Appended outcome) {
         GroupProducer producer = Objects.requireNonNull(byGroup.get(partition.group()));
-        Producer open = Objects.requireNonNull(producer.open);
+        ClientProducer open = Objects.requireNonNull(producer.open);
         List<Publish.Section> section = List.of(new Publish.Section(partition.queue(), count, messages.remaining()));
         long sequence = open.nextSequence();
         producer.unanswered.put(sequence, outcome);

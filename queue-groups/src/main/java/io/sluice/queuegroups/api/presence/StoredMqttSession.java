@@ -2,10 +2,9 @@ package io.sluice.queuegroups.api.presence;
 
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.ObjLongConsumer;
@@ -19,7 +18,7 @@ public record StoredMqttSession(Map<String, String> entries) {
     private static final String UNSUBSCRIBED_PREFIX = "u:";
 
     /** Marks up to this one stand for the client's packet ids, and higher ones for those of deliveries. */
-    private static final int LAST_PACKET_ID = 0xffff;
+    public static final int LAST_PACKET_ID = 0xffff;
 
     public record Unsubscribed(String filter, long number, long options) {}
 
@@ -29,7 +28,7 @@ public record StoredMqttSession(Map<String, String> entries) {
 
     /** @param set gets a filter and its options, which are -1 if the value is no number */
     public void readFilters(ObjLongConsumer<String> set, Consumer<String> removed) {
-        under(SessionEntries.FILTER_PREFIX).forEach((filter, value) -> {
+        under(SessionEntries.FILTER_PREFIX, (filter, value) -> {
             if (value.isEmpty()) {
                 removed.accept(filter);
             } else {
@@ -48,18 +47,20 @@ public record StoredMqttSession(Map<String, String> entries) {
     }
 
     /** The filters whose retained messages this change asks for. */
-    public List<String> retainedRequests() {
-        Map<String, String> requests = under(SessionEntries.RETAINED_PREFIX);
-        requests.values().removeIf(value -> !value.isEmpty());
-        return List.copyOf(requests.keySet());
+    public void readRetainedRequests(Consumer<String> reader) {
+        under(SessionEntries.RETAINED_PREFIX, (filter, value) -> {
+            if (value.isEmpty()) {
+                reader.accept(filter);
+            }
+        });
     }
 
     public static Map<String, String> retainedRequest(String filter) {
         return Map.of(SessionEntries.RETAINED_PREFIX + filter, "");
     }
 
-    public Iterable<String> disownedSubscriptions() {
-        return under(PresenceState.DISOWN_PREFIX).keySet();
+    public void readDisowned(Consumer<String> reader) {
+        under(PresenceState.DISOWN_PREFIX, (subscription, value) -> reader.accept(subscription));
     }
 
     public static Map<String, String> disowning(String subscription) {
@@ -67,7 +68,7 @@ public record StoredMqttSession(Map<String, String> entries) {
     }
 
     public void readUnsubscribed(Consumer<Unsubscribed> reader) {
-        under(UNSUBSCRIBED_PREFIX).forEach((filter, value) -> {
+        under(UNSUBSCRIBED_PREFIX, (filter, value) -> {
             int comma = value.indexOf(',');
             if (comma > 0) {
                 long options = Math.max(0, SessionEntries.number(value.substring(comma + 1)));
@@ -134,7 +135,7 @@ public record StoredMqttSession(Map<String, String> entries) {
     }
 
     private void readPacketIds(String prefix, ObjIntConsumer<String> reader) {
-        under(prefix).forEach((text, value) -> {
+        under(prefix, (text, value) -> {
             long packetId = SessionEntries.number(text);
             if (packetId > 0 && packetId <= LAST_PACKET_ID) {
                 reader.accept(value, (int) packetId);
@@ -143,13 +144,11 @@ public record StoredMqttSession(Map<String, String> entries) {
     }
 
     /** The entries whose names have the prefix, by the rest of their names. */
-    private Map<String, String> under(String prefix) {
-        Map<String, String> found = new LinkedHashMap<>();
+    private void under(String prefix, BiConsumer<String, String> reader) {
         entries.forEach((name, value) -> {
             if (name.startsWith(prefix)) {
-                found.put(name.substring(prefix.length()), value);
+                reader.accept(name.substring(prefix.length()), value);
             }
         });
-        return found;
     }
 }

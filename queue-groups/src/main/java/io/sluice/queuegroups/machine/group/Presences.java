@@ -232,7 +232,7 @@ public final class Presences {
         if (hasSessionLines()) {
             owned.steerSession(presence, entries);
         }
-        new StoredMqttSession(entries).disownedSubscriptions().forEach(name -> disown(presence, name));
+        new StoredMqttSession(entries).readDisowned(name -> disown(presence, name));
         heapBytes += presence.heapBytes();
     }
 

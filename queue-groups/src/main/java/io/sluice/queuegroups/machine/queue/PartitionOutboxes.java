@@ -132,7 +132,7 @@ public final class PartitionOutboxes {
         return true;
     }
 
-    /** As {@link Queues#offer}. The partition that stores a message counts it. */
+    /** As {@link QueueIntake#offer}. The partition that stores a message counts it. */
     int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
         int taken = 0;
         for (NewRun each : newRuns) {

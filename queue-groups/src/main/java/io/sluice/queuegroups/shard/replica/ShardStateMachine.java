@@ -380,7 +380,7 @@ public final class ShardStateMachine implements LogStateMachine {
         return diverged;
     }
 
-    /** See {@link ShardMachine#fixedFrom}. Any thread. */
+    /** See {@code MoveQueries.fixedFrom}. Any thread. */
     public long fixedFrom() {
         return exportHolds.pinsAny() ? 0 : fixedFrom;
     }

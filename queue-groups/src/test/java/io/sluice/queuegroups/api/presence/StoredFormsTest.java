@@ -42,8 +42,10 @@ final class StoredFormsTest {
                 .containsExactly("a=258", "removed b", "c=4,1", "unreleased 65535", "x=7 received true");
         StoredMqttSession change = new StoredMqttSession(
                 Map.of("retained:a", "", "retained:b", "text", "disown:s", "", "absentBytes", "100"));
-        assertThat(change.retainedRequests()).containsExactly("a");
-        assertThat(change.disownedSubscriptions()).containsExactly("s");
+        List<String> named = new ArrayList<>();
+        change.readRetainedRequests(named::add);
+        change.readDisowned(named::add);
+        assertThat(named).containsExactly("a", "s");
         assertThat(change.absentBytes()).hasValue(100);
     }
 

@@ -120,11 +120,11 @@ public record TopicSessions(
         change.absentBytes()
                 .ifPresent(bytes -> Objects.requireNonNull(lines.sessions).allow(bytes));
         change.readFilters((filter, options) -> setFilter(to, filter, options), filter -> removeFilter(to, filter));
-        for (String filter : change.retainedRequests()) {
+        change.readRetainedRequests(filter -> {
             if (session(to).has(filter)) {
                 beginScan(to, filter, retained.scan(filter));
             }
-        }
+        });
         subscriptions.touch(to);
         changed.accept(to.line);
     }

@@ -7,7 +7,7 @@ import io.sluice.protocol.frame.Ranges;
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
-public interface Producer {
+public interface ClientProducer {
     /**
      * @param name empty for one that is never opened again
      * @param internal whether the client did not ask for it. It costs no operations then, unless it stays unused

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The answer to a batch, once each of its entries has an outcome. */
-final class Batch {
+final class EntryBatch {
     private static final int MAX_ENTRIES = 10;
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,80}");
 
@@ -25,7 +25,7 @@ final class Batch {
     private int left;
     private int retryableCount;
 
-    Batch(SqsRequest request, List<Parameters> entries) {
+    EntryBatch(SqsRequest request, List<Parameters> entries) {
         this.reply = request.reply();
         this.action = request.action();
         this.ids = entries.stream().map(entry -> entry.text("Id", "")).toList();
