@@ -6,7 +6,6 @@ import io.sluice.log.api.LogStatus;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.log.api.SparseSegment;
 import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
@@ -84,8 +83,7 @@ public final class Relocator {
     }
 
     /**
-     * Called about once a second while the shard leads here. Leaves alone what {@linkplain ShardMachine#fixedFrom
-     * groups that move} need.
+     * Called about once a second while the shard leads here. Leaves alone what groups that move need.
      *
      * @param liveBytes message bytes that the state refers to, as last reported
      */
