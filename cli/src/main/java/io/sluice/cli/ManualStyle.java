@@ -61,7 +61,7 @@ final class ManualStyle {
                         "COMPATIBILITY",
                         "These queue options imitate another broker or an older release, and a new application needs"
                                 + " none: " + names.get(true) + ". `queue get` shows what their defaults mean for a"
-                                + " queue, under inForce.");
+                                + " defined queue, under inForce.");
     }
 
     private static String section(String heading, String text) {

@@ -76,7 +76,7 @@ public record LogSettings(
                 value = "3",
                 min = "1",
                 max = "7",
-                doc = "nodes that hold each data shard, decided when the cluster is formed; all of a smaller cluster")
+                doc = "nodes that store each data shard, decided when the cluster is formed; all of a smaller cluster")
         int replicas) {
 
     private static final int USUAL_REPLICAS = 3;

@@ -114,6 +114,8 @@ public enum FormatFeature {
     KEPT_RESULTS(5),
     /** The figures of a queue say whether it was made before version 4, which decides three of its defaults. */
     VALUES_IN_FORCE(5),
+    /** A change of limits can take {@code overRate} away. */
+    OVER_RATE_RESET(5),
     /** Control entries and shards check again what a change was allowed to do. */
     GUARDED_CHANGES(5);
 

@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,17 +119,6 @@ public final class QueueOptions {
             }
         }
         return set;
-    }
-
-    /** The values, by label, of the three options whose defaults depend on the format that a queue was made under. */
-    public Map<String, Object> inForce(boolean madeBeforeFormat4) {
-        Map<String, Object> inForce = new LinkedHashMap<>();
-        BiConsumer<QueueOption<String>, String> resolve =
-                (option, standard) -> inForce.put(option.label(), has(option) ? get(option) : standard);
-        resolve.accept(QueueOption.REFUSAL, madeBeforeFormat4 ? "message" : "copy");
-        resolve.accept(QueueOption.MAX_BYTES_OF, madeBeforeFormat4 ? "messages" : "bodies");
-        resolve.accept(QueueOption.SUSPECT_RULE, madeBeforeFormat4 ? "settled" : "timed");
-        return inForce;
     }
 
     /** The option's value as a number, a boolean, a string or a map. */

@@ -3682,9 +3682,11 @@ components:
         unackedMessages:
           $ref: "#/components/schemas/Quota"
         overRate:
-          description: What happens to a publish over a rate.
-          type: string
-          enum: [pace, reject]
+          description: What happens to a publish over a rate. Null, from format version 5 on, for what the plan says.
+          anyOf:
+            - type: string
+              enum: [pace, reject]
+            - type: "null"
     Rate:
       description: A number (its burst is one second's worth), or rate and burst, or `unlimited`, or null for what the
         plan says.
@@ -3990,8 +3992,8 @@ components:
         keySyntax: {$ref: "#/components/schemas/KeySyntax"}
     InForce:
       description: >-
-        The values that hold for the options whose defaults depend on when the queue was made, also under its policy.
-        Shown for a single queue, from format version 5 on. A request may send it back, which changes nothing.
+        The values in force of the options whose defaults depend on when the queue was made, also under its policy.
+        Shown for a single defined queue, from format version 5 on. A request may send it back, which changes nothing.
       type: object
       properties:
         refusal:

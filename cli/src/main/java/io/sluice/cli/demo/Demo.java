@@ -82,7 +82,7 @@ public final class Demo {
         long before = noisy.depth();
         try (FloodTraffic flood = new FloodTraffic(noisy)) {
             checks.measure(repeated ->
-                    DemoChecks.isolation(repeated ? aloneAgain(steady, flood) : alone, watch(steady, flood)));
+                    DemoChecks.isolation(alone, repeated ? aloneAgain(steady, flood) : alone, watch(steady, flood)));
             // On a busy machine the flood may not even reach the usual limit, which then has nothing to throttle.
             long limit = Math.max(LEAST_FLOOD_LIMIT, Math.min(MOST_FLOOD_LIMIT, flood.perSecond() / 4));
             say("5. the operator sets publish.messagesPerSecond=" + limit + " for noisy, live");
@@ -115,7 +115,8 @@ public final class Demo {
         String reason = flood.throttled();
         return new DemoChecks.Finding(
                 String.format(Locale.ROOT, "noisy now gets %.0f messages a second, and was told why: %s", rate, reason),
-                rate < limit * 1.5 && rate > limit * 0.5 && reason.equals("publish.messagesPerSecond"));
+                rate < limit * 1.5 && rate > limit * 0.5 && reason.equals("publish.messagesPerSecond"),
+                false);
     }
 
     private void redeploy(DemoTenant acme, SteadyTraffic steady) throws IOException, InterruptedException {

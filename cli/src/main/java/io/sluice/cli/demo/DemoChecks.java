@@ -22,7 +22,8 @@ final class DemoChecks {
     private final Consumer<String> out;
     private boolean kept = true;
 
-    record Finding(String text, boolean holds) {}
+    /** @param unsure whether a miss may be the machine's */
+    record Finding(String text, boolean holds, boolean unsure) {}
 
     interface Measurement {
         Finding take(boolean repeated) throws IOException, InterruptedException;
@@ -37,8 +38,12 @@ final class DemoChecks {
     }
 
     void check(String what, boolean holds) {
-        kept &= holds;
-        out.accept((holds ? "   ok      " : "   BROKEN  ") + what);
+        report(new Finding(what, holds, false));
+    }
+
+    private void report(Finding finding) {
+        kept &= finding.holds;
+        out.accept((finding.holds ? "   ok      " : finding.unsure ? "   unsure  " : "   BROKEN  ") + finding.text);
     }
 
     void measure(Measurement measurement) throws IOException, InterruptedException {
@@ -47,28 +52,35 @@ final class DemoChecks {
             out.accept("   again   " + finding.text + "; the machine may be busy, so this is measured again");
             finding = measurement.take(true);
         }
-        check(finding.text, finding.holds);
+        report(finding);
     }
 
-    /** Compares the median seconds of two acts. Each list has the p99 of each second; NaN if nothing arrived. */
-    static Finding isolation(List<Double> aloneP99Ms, List<Double> besideP99Ms) {
-        double aloneMs = median(aloneP99Ms);
-        double besideMs = median(besideP99Ms);
-        double promisedMs = Math.max(WORST_P99_MS, MOST_TIMES_ALONE * aloneMs);
-        return new Finding(
-                String.format(
-                        Locale.ROOT,
-                        "acme's p99 from publish to consume, in the median second: %.2f ms alone, %.2f ms beside the"
-                                + " flood (promised: under %.0f ms here)",
-                        aloneMs,
-                        besideMs,
-                        promisedMs),
-                besideMs < promisedMs);
+    /**
+     * Judges an act beside the flood. Each list has the p99 of each second; NaN if nothing arrived. Only the act before
+     * the flood sets the bound, since the flood itself may have spoilt a later one.
+     *
+     * @param latestP99Ms of acme's latest act alone
+     */
+    static Finding isolation(List<Double> beforeP99Ms, List<Double> latestP99Ms, List<Double> besideP99Ms) {
+        double beforeMs = secondWorst(beforeP99Ms);
+        double latestMs = secondWorst(latestP99Ms);
+        double besideMs = secondWorst(besideP99Ms);
+        double promisedMs = Double.isNaN(beforeMs) ? WORST_P99_MS : Math.max(WORST_P99_MS, MOST_TIMES_ALONE * beforeMs);
+        boolean holds = besideMs < promisedMs;
+        boolean unsure = !holds && (Double.isNaN(latestMs) || besideMs < MOST_TIMES_ALONE * latestMs);
+        String text = "acme's p99 from publish to consume, without its worst second: " + shown(beforeMs) + " alone, "
+                + shown(besideMs) + " beside the flood (promised: under " + Math.round(promisedMs) + " ms here)";
+        String doubt = "; too busy to judge, with " + shown(latestMs) + " in acme's latest act alone";
+        return new Finding(unsure ? text + doubt : text, holds, unsure);
     }
 
-    /** NaN sorts last, so a second without a message counts as the slowest. */
-    private static double median(List<Double> values) {
-        return values.stream().sorted().toList().get((values.size() - 1) / 2);
+    /** NaN sorts last, so a second without a message counts as the worst. */
+    private static double secondWorst(List<Double> values) {
+        return values.stream().sorted().toList().get(Math.max(0, values.size() - 2));
+    }
+
+    private static String shown(double ms) {
+        return Double.isNaN(ms) ? "no message" : String.format(Locale.ROOT, "%.2f ms", ms);
     }
 
     /** Waits until nothing is missing, and returns false once the count has not fallen for 20 s. */

@@ -17,20 +17,20 @@ class DemoChecksTest {
 
     private void measure(List<List<Double>> besideTheFlood) throws Exception {
         Iterator<List<Double>> acts = besideTheFlood.iterator();
-        checks.measure(repeated -> DemoChecks.isolation(FAST, acts.next()));
+        checks.measure(repeated -> DemoChecks.isolation(FAST, FAST, acts.next()));
     }
 
     @Test
     void aStallOfASecondBreaksNoPromise() throws Exception {
-        measure(List.of(List.of(4.0, Double.NaN, 1_200.0, 5.0, 4.0)));
+        measure(List.of(List.of(4.0, Double.NaN, 6.0, 5.0, 4.0)));
         assertThat(lines).containsExactly("ok");
         assertThat(checks.kept()).isTrue();
     }
 
     @Test
     void aSlowActIsMeasuredAgain() throws Exception {
-        measure(List.of(SLOW, FAST));
-        assertThat(lines).containsExactly("again", "ok");
+        measure(List.of(SLOW, List.of(4.0, Double.NaN, Double.NaN, 5.0, 4.0), FAST));
+        assertThat(lines).containsExactly("again", "again", "ok");
         assertThat(checks.kept()).isTrue();
     }
 
@@ -43,8 +43,27 @@ class DemoChecksTest {
 
     @Test
     void onlyALastinglySlowMachineRaisesTheBound() {
-        assertThat(DemoChecks.isolation(SLOW, SLOW).holds()).isTrue();
-        assertThat(DemoChecks.isolation(List.of(3.0, 900.0, 4.0), SLOW).holds()).isFalse();
+        assertThat(DemoChecks.isolation(SLOW, SLOW, SLOW).holds()).isTrue();
+        List<Double> oneStall = List.of(3.0, 900.0, 4.0);
+        assertThat(DemoChecks.isolation(oneStall, oneStall, SLOW).holds()).isFalse();
+    }
+
+    @Test
+    void aSlowdownThatOutlastsTheFloodDoesNotPass() throws Exception {
+        checks.measure(repeated -> DemoChecks.isolation(FAST, repeated ? SLOW : FAST, SLOW));
+        assertThat(lines).containsExactly("again", "again", "unsure");
+        assertThat(checks.kept()).isFalse();
+    }
+
+    @Test
+    void anEmptyBaselineIsTooBusyToJudge() throws Exception {
+        List<Double> empty = List.of(Double.NaN, Double.NaN);
+        checks.measure(repeated -> DemoChecks.isolation(empty, empty, SLOW));
+        assertThat(lines).containsExactly("again", "again", "unsure");
+        assertThat(DemoChecks.isolation(empty, empty, SLOW).text())
+                .contains("under 100 ms", "too busy to judge")
+                .doesNotContain("NaN");
+        assertThat(DemoChecks.isolation(empty, empty, FAST).holds()).isTrue();
     }
 
     @Test

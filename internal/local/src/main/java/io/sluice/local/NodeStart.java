@@ -64,7 +64,7 @@ final class NodeStart {
      * all.
      *
      * @throws IOException if one ends, or none makes progress for {@code patience}; then none is left running. The
-     *     first line names a node and its log, and the end of that log follows
+     *     first line names the nodes and their logs, and the ends of those logs follow
      */
     static List<LocalNode> all(List<LocalNodeSpec> specs, Duration patience, NodeLauncher launcher) throws IOException {
         List<NodeStart> starts = new ArrayList<>();
@@ -93,22 +93,23 @@ final class NodeStart {
         Duration reported = Duration.ZERO;
         for (List<NodeStart> waiting = waiting(starts); !waiting.isEmpty(); waiting = waiting(starts)) {
             Duration now = Duration.ofNanos(System.nanoTime() - beganNs);
-            NodeStart first = waiting.get(0);
             for (NodeStart start : waiting) {
                 progressed = start.hasProgressed(patience) ? now : progressed;
             }
             boolean stalled = now.minus(progressed).compareTo(patience) > 0;
             if (stalled || now.compareTo(patience.multipliedBy(MOST_PATIENCES)) > 0) {
-                throw first.failure("gave up on " + names(waiting) + " after " + now.toSeconds() + " s"
-                        + (stalled ? ", the last " + patience.toSeconds() + " s without progress" : "")
-                        + ": if the machine is busy, try again");
+                throw failure(
+                        waiting,
+                        "gave up on " + names(waiting) + " after " + now.toSeconds() + " s"
+                                + (stalled ? ", the last " + patience.toSeconds() + " s without progress" : "")
+                                + ": if the machine is busy, try again");
             }
             if (now.minus(reported).compareTo(REPORT_EVERY) >= 0) {
                 reported = now;
                 launcher.report("waiting for " + names(waiting) + ": " + now.toSeconds() + " s, last progress "
                         + now.minus(progressed).toSeconds() + " s ago");
             }
-            first.answered.await(POLL_MS, TimeUnit.MILLISECONDS);
+            waiting.get(0).answered.await(POLL_MS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -117,11 +118,13 @@ final class NodeStart {
         List<NodeStart> waiting =
                 starts.stream().filter(start -> !start.ready.isDone()).toList();
         for (NodeStart start : starts) {
-            if (start.ready.isCompletedExceptionally()) {
+            boolean early = start.ready.isCompletedExceptionally();
+            if (early || (!waiting.isEmpty() && !waiting.contains(start) && !start.process.isAlive())) {
                 String reason = start.logTail().stream()
                         .filter(line -> !line.isBlank() && !line.startsWith("\t"))
                         .reduce("it logged nothing", (earlier, later) -> later.strip());
-                throw start.failure(names(List.of(start)) + " ended before it was ready: " + reason);
+                String when = early ? " ended before it was ready: " : " ended while others were starting: ";
+                throw failure(List.of(start), start.name() + when + reason);
             }
         }
         return waiting;
@@ -161,8 +164,14 @@ final class NodeStart {
         }
     }
 
-    private IOException failure(String what) throws IOException {
-        return new IOException(what + "; see the log " + logFile + "\n" + String.join("\n", logTail()));
+    private static IOException failure(List<NodeStart> starts, String what) throws IOException {
+        String logs = starts.stream().map(start -> start.logFile.toString()).collect(Collectors.joining(" and "));
+        StringBuilder text = new StringBuilder(what + "; see the log " + logs);
+        for (NodeStart start : starts) {
+            text.append(starts.size() > 1 ? "\n" + start.name() + ":\n" : "\n")
+                    .append(String.join("\n", start.logTail()));
+        }
+        return new IOException(text.toString());
     }
 
     private static String names(List<NodeStart> starts) {

@@ -48,13 +48,23 @@ class NodeStartTest {
         assertThatThrownBy(() -> start(1_000, SERVES, stuck, SILENT))
                 .hasMessageContainingAll(
                         "node n2, node n3 after", "without progress", "see the log " + data.resolve("n2.log"))
-                .hasMessageContaining("\nattempt 1");
+                .hasMessageContainingAll(" and " + data.resolve("n3.log"), "node n2:\nattempt 1");
         assertThat(processes).noneMatch(Process::isAlive);
     }
 
     @Test
-    void endlessProgressHasALimit() {
-        assertThatThrownBy(() -> start(200, "while :; do :; done")).hasMessageStartingWith("gave up on node n1");
+    void useOfTheCpuIsProgressUpToALimit() {
+        assertThatThrownBy(() -> start(500, "while :; do :; done"))
+                .hasMessageStartingWith("gave up on node n1")
+                .hasMessageNotContaining("without progress");
+    }
+
+    @Test
+    void aNodeThatEndsAfterItsReadyLineIsNamedAtOnce() {
+        assertThatThrownBy(() -> start(600_000, SILENT, "echo 'ready {}'; sleep 0.2; echo disk full >&2", SILENT))
+                .hasMessageStartingWith(
+                        "node n2 ended while others were starting: disk full; see the log " + data.resolve("n2.log"));
+        assertThat(processes).noneMatch(Process::isAlive);
     }
 
     @Test

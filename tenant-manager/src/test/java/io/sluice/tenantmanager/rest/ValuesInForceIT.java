@@ -3,8 +3,12 @@ package io.sluice.tenantmanager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.limits.LimitPatch;
+import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
+import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -24,7 +28,10 @@ class ValuesInForceIT {
             server.manager.enter("n1", List.of("n1"), 4, 1, false).await(60, TimeUnit.SECONDS);
             server.put(
                     "/tenants/acme",
-                    "{'groups':[{'name':'jobs','queues':[{'name':'mail'},"
+                    "{'groups':[{'name':'jobs','queues':[{'name':'mail','bounds':'ready'},"
+                            + "{'name':'all','maxBytesOf':'bodies'},"
+                            + "{'name':'spills','bounds':'ready','overflow':'dead-letter',"
+                            + "'deadLetterQueue':'all','maxBytes':9000},"
                             + "{'name':'wide','partitions':2,'refusal':'copy'}]}]}");
             assertThat(server.get(QUEUES + "mail").json().getMap())
                     .as("a shard that does not tell")
@@ -33,6 +40,10 @@ class ValuesInForceIT {
             server.shards.figures.put("madeBeforeFormat4", 0L);
             assertThat(server.get(QUEUES + "mail").json().getJsonObject("inForce"))
                     .isEqualTo(values("copy", "bodies", "timed"));
+            for (String countsWhole : List.of("all", "spills")) {
+                assertThat(server.get(QUEUES + countsWhole).json().getJsonObject("inForce"))
+                        .isEqualTo(values("copy", "messages", "timed"));
+            }
 
             server.shards.figures.put("madeBeforeFormat4", 1L);
             JsonObject mail = server.get(QUEUES + "mail").json();
@@ -49,6 +60,37 @@ class ValuesInForceIT {
             assertThat(sentBack.json().getJsonArray("changes")).isEmpty();
             assertThat(server.get("/tenants/acme/definition").raw().body()).doesNotContain("inForce", "suspectRule");
         }
+    }
+
+    @Test
+    void overRateFallsBackToThePlanLikeEveryLimit(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
+            server.post("/version/raise", null);
+            server.manager.enter("n1", List.of("n1"), 4, 1, false).await(60, TimeUnit.SECONDS);
+            server.put("/plans/strict", "{'limits':{'overRate':'reject'}}");
+            server.put("/tenants/acme", "{'plan':'strict','limits':{'overRate':'pace'}}");
+
+            String reset = "{'limits':{'overRate':null}}";
+            assertThat(server.patch("/tenants/acme", reset).status()).isEqualTo(200);
+            JsonObject acme = server.get("/tenants/acme").json();
+            assertThat(acme.getJsonObject("limits")).isEmpty();
+            assertThat(acme.getJsonObject("effectiveLimits").getString("overRate"))
+                    .isEqualTo("reject");
+
+            server.put("/plans/strict", reset);
+            assertThat(server.get("/tenants/acme").raw().body()).doesNotContain("overRate");
+        }
+    }
+
+    @Test
+    void aResetOfOverRateWaitsForFormat5() {
+        LimitPatch reset =
+                new RequestReader(new KeyMaterial()).limits(new JsonObject("{\"limits\":{\"overRate\":null}}"), false);
+        assertThat(new ControlCommand.PutPlan("strict", reset).since()).isEqualTo(5);
+        assertThat(new ControlCommand.PutTenant(
+                                "acme", null, null, reset.withRules(null), null, List.of(), List.of(), true, 1, 1)
+                        .since())
+                .isEqualTo(5);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.sluice.protocol.RabbitArguments;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.ValuesInForce;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -302,8 +303,7 @@ public record QueueDefinition(
 
     /** Whether the other queues of an exchange get a message for which this one is full. */
     public boolean refusesOwnCopy() {
-        String refusal = options.get(QueueOption.REFUSAL);
-        return refusal.equals("auto") ? recent : !refusal.equals("message");
+        return !inForce().refusal().equals("message");
     }
 
     public boolean deadLettersRefusedCopy() {
@@ -312,11 +312,11 @@ public record QueueDefinition(
 
     /** Whether only the bodies of its messages count towards {@link #maxBytes}. */
     public boolean boundsBodies() {
-        if (maxBytes() == 0 || !boundsReady() || overflow() == OverflowPolicy.DEAD_LETTER) {
-            return false;
-        }
-        String counted = options.get(QueueOption.MAX_BYTES_OF);
-        return counted.equals("auto") ? recent : counted.equals("bodies");
+        return maxBytes() != 0 && inForce().maxBytesOf().equals("bodies");
+    }
+
+    private ValuesInForce inForce() {
+        return new ValuesInForce(options, recent);
     }
 
     public boolean hasDeadLetterExchange() {
@@ -324,8 +324,7 @@ public record QueueDefinition(
     }
 
     public boolean timesSuspects() {
-        String rule = options.get(QueueOption.SUSPECT_RULE);
-        return rule.isEmpty() ? recent : rule.equals("timed");
+        return inForce().suspectRule().equals("timed");
     }
 
     /**

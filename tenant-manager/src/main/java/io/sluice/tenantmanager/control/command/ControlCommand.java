@@ -5,7 +5,6 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
-import io.sluice.tenantmanager.control.limits.LimitRule;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import java.util.Collections;
 import java.util.List;
@@ -57,7 +56,7 @@ public interface ControlCommand {
         @Override
         public int since() {
             return Math.max(
-                    limits.rules() == null ? 1 : LimitRule.since(limits.rules()),
+                    limits.since(),
                     groups.stream().mapToInt(GroupSpec::since).max().orElse(1));
         }
 
@@ -370,6 +369,11 @@ public interface ControlCommand {
     }
 
     record PutPlan(String plan, LimitPatch limits) implements ControlCommand {
+        @Override
+        public int since() {
+            return limits.since();
+        }
+
         @Override
         public String action() {
             return "put plan";

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.limits;
 
+import io.sluice.protocol.FormatFeature;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param set new values
  * @param remove limits that fall back to the plan
  * @param rejectOverRate null to leave it
+ * @param resetOverRate true if {@code rejectOverRate} falls back to the plan; else null, which is not logged
  * @param rules replace a tenant's lasting rules; null to leave them
  */
 public record LimitPatch(
@@ -18,15 +20,23 @@ public record LimitPatch(
         Map<LimitName, Amount> set,
         List<LimitName> remove,
         @Nullable Boolean rejectOverRate,
+        @Nullable Boolean resetOverRate,
         @Nullable List<LimitRule> rules) {
     public static final LimitPatch NOTHING = new LimitPatch(false, Map.of(), List.of(), null);
 
     public LimitPatch(
             boolean replace, Map<LimitName, Amount> set, List<LimitName> remove, @Nullable Boolean rejectOverRate) {
-        this(replace, set, remove, rejectOverRate, null);
+        this(replace, set, remove, rejectOverRate, null, null);
     }
 
     public LimitPatch withRules(@Nullable List<LimitRule> declared) {
-        return new LimitPatch(replace, set, remove, rejectOverRate, declared);
+        return new LimitPatch(replace, set, remove, rejectOverRate, resetOverRate, declared);
+    }
+
+    /** The format version from which on all nodes can read it. */
+    public int since() {
+        return Math.max(
+                rules == null ? 1 : LimitRule.since(rules),
+                resetOverRate == null ? 1 : FormatFeature.OVER_RATE_RESET.since());
     }
 }

@@ -74,7 +74,7 @@ public record LimitSettings(
         merged.putAll(patch.set());
         patch.remove().forEach(merged::remove);
         Boolean reject = patch.rejectOverRate() != null ? patch.rejectOverRate() : rejectOverRate;
-        return new LimitSettings(merged, reject, rules);
+        return new LimitSettings(merged, patch.resetOverRate() == null ? reject : null, rules);
     }
 
     /** The value of a quota, -1 where it is not limited. */

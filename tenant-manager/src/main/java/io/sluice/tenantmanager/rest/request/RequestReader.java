@@ -74,7 +74,8 @@ public final class RequestReader {
             }
         }
         String overRate = limits.getString("overRate");
-        return new LimitPatch(replace, set, remove, overRate == null ? null : overRate.equals("reject"));
+        Boolean reset = overRate == null && limits.containsKey("overRate") ? Boolean.TRUE : null;
+        return new LimitPatch(replace, set, remove, overRate == null ? null : overRate.equals("reject"), reset, null);
     }
 
     static Amount amount(LimitName name, Object value) {

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.ValuesInForce;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Amount;
@@ -117,7 +118,16 @@ public final class Views {
     /** Adds what the options mean for this queue. They stay as they were set, so that a script can send them back. */
     public static JsonObject withInForce(JsonObject view, QueueOptions options, @Nullable Report report) {
         Long old = report == null ? null : report.details().figures().get(MADE_BEFORE_FORMAT_4);
-        return old == null ? view : view.put("inForce", new JsonObject(options.inForce(old != 0)));
+        if (old == null) {
+            return view;
+        }
+        ValuesInForce values = new ValuesInForce(options, old == 0);
+        return view.put(
+                "inForce",
+                new JsonObject()
+                        .put(QueueOption.REFUSAL.label(), values.refusal())
+                        .put(QueueOption.MAX_BYTES_OF.label(), values.maxBytesOf())
+                        .put(QueueOption.SUSPECT_RULE.label(), values.suspectRule()));
     }
 
     static JsonObject figures(JsonObject view, QueueRecord queue, Report report) {
