@@ -341,6 +341,9 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         }
         if (refusal == null && demand != null) {
             demand.take();
+        } else if (refusal != null && !reject && scope.flow.publishPace.paused()) {
+            // It may have credit from before the limit, and so never wait for any.
+            scope.tellPublishThrottled();
         }
         return refusal;
     }

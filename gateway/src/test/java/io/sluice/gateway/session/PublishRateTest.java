@@ -350,6 +350,25 @@ final class PublishRateTest {
     }
 
     @Test
+    void aClientWhoseOldCreditMeetsANewLimitIsToldWhy() {
+        limit(1_000_000);
+        Harness.Client client = harness.connected("acme");
+        int handle = client.openProducer("");
+        harness.tenants.limitPublish(Harness.ACME, new Limits.Rate(10, 10));
+        harness.tenants.change(new TenantChange.Updated(Harness.ACME));
+        harness.time.pass(1_000);
+
+        for (int sequence = 1; sequence <= 30; sequence++) {
+            client.send(TestClient.publish(handle, sequence, "created", "m"));
+        }
+
+        assertThat(client.link.last(Reject.class).code()).isEqualTo(ErrorCode.THROTTLED);
+        assertThat(client.link.all(Throttled.class))
+                .extracting(Throttled::limit)
+                .containsExactly("publish.messagesPerSecond");
+    }
+
+    @Test
     void anotherKeyOfATenantInDebtBringsNoCredit() {
         limit(10);
         flood(1, 100);
