@@ -5034,13 +5034,13 @@ components:
               const: true
         - $ref: "#/components/schemas/Changes"
     QueueDefinition:
+      required:
+        [name, status, form, maxMessages, maxBytes, overflow, maxDeliveries, deadLetterQueue, ttlMs, orderByKey,
+         consumerMode, redeliveryDelayMs, maxRedeliveryDelayMs, delayMs, subscriptions, dedupeHeader,
+         dedupeWindowMs, dedupeScope, fairBy, priority, priorityAgeMs, ackTimeoutMs, paused]
       allOf:
         - $ref: "#/components/schemas/QueueOptions"
         - type: object
-          required:
-            [name, status, form, maxMessages, maxBytes, overflow, maxDeliveries, deadLetterQueue, ttlMs, orderByKey,
-             consumerMode, redeliveryDelayMs, maxRedeliveryDelayMs, delayMs, subscriptions, dedupeHeader,
-             dedupeWindowMs, dedupeScope, fairBy, priority, priorityAgeMs, ackTimeoutMs, paused]
           properties:
             name:
               $ref: "#/components/schemas/QueueName"

@@ -114,7 +114,11 @@ public final class Demo {
         double rate = (flood.confirmed() - from) * 1e9 / (System.nanoTime() - fromNs);
         String reason = flood.throttled();
         return new DemoChecks.Finding(
-                String.format(Locale.ROOT, "noisy now gets %.0f messages a second, and was told why: %s", rate, reason),
+                String.format(
+                        Locale.ROOT,
+                        "noisy now gets %.0f messages a second, and %s",
+                        rate,
+                        reason.isEmpty() ? "was not told why" : "was told why: " + reason),
                 rate < limit * 1.5 && rate > limit * 0.5 && reason.equals("publish.messagesPerSecond"),
                 false);
     }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.config.Booleans;
 import io.sluice.config.Unit;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +76,10 @@ public final class KeyValues {
 
     private static JsonNode scalar(String name, String value) {
         if (value.equals("none") || value.equals("null")) {
-            return JSON.nullNode();
+            // A queue's option has no null. Where the manual says none, its text is empty.
+            boolean empties = QueueOption.ALL.stream()
+                    .anyMatch(each -> each.label().equals(name) && "".equals(QueueOptions.DEFAULT.json(each)));
+            return empties ? JSON.textNode("") : JSON.nullNode();
         }
         if (TEXT_FIELD.matcher(name).matches()) {
             return JSON.textNode(value);

@@ -75,6 +75,7 @@ class ClusterCommandIT {
         try (WarmCommands commands = new WarmCommands(dir);
                 ManualReader reader = new ManualReader(commands, http.get(0), tcp.get(0))) {
             reader.replacing(":7620,127.0.0.1:7630", ":7620,127.0.0.1:7630?http=" + httpPorts)
+                    .replacing("http://127.0.0.1:7611", http.get(0))
                     .replacing("127.0.0.1:7610", tcp.get(0))
                     .replacing("127.0.0.1:7620", tcp.get(1))
                     .replacing("127.0.0.1:7630", tcp.get(2))
