@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text messages of one JSON client to operations; publishes go through {@link HeldPublishers}. <em>Confined to:</em> the
- * connection's event loop.
+ * Text messages of one JSON client to operations; publishes go through {@link HeldPublishers}. <em>Confined to:</em>
+ * the connection's event loop.
  */
 final class JsonRequests implements WireReceiver {
     private static final int DEFAULT_PREFETCH = 100;

@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
  * One authenticated client, whatever its protocol: its producers and consumers by handle, its pull receives, and the
  * limits on them.
  *
- * <p>A request for a handle that was closed from this side is dropped, since the client could not know; one for a handle
- * that never was ends the connection. <em>Confined to:</em> the connection's event loop.
+ * <p>A request for a handle that was closed from this side is dropped, since the client could not know; one for a
+ * handle that never was ends the connection. <em>Confined to:</em> the connection's event loop.
  */
 final class Session implements Operations {
     /** Opening and closing: closing cannot be refused, so it is paid with opening. */

@@ -122,7 +122,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
         shards.senders().remove(sender);
     }
 
-    /** Its entries must be within {@link PresenceState#MAX_BYTES}, by {@link #sizeBytes}. @param done unless it ends first */
+    /** Its entries must be within {@link PresenceState#MAX_BYTES}, by {@link #sizeBytes}. */
     public void change(PresenceChange change, Promise<Void> done) {
         leaving |= change.leave();
         waiting.add(new Waiting(change, done));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the event loop that it was accepted on.
  */
 public interface ClientConnection {
-    /** Its link hears {@link ClientLink#loggedIn}, or, perhaps later, {@link ClientLink#refused} before it is closed. */
+    /** Its link hears {@link ClientLink#loggedIn}; or, perhaps later, {@link ClientLink#refused}, and is closed. */
     void open(Login login);
 
     /** The {@link Login#silenceMs} for a client that wishes for such heartbeats; 0 stands for the node's. */

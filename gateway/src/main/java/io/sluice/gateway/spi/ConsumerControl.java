@@ -2,7 +2,7 @@ package io.sluice.gateway.spi;
 
 import java.util.function.LongSupplier;
 
-/** What a protocol can ask of one consumer beyond the {@link Operations}. <em>Confined to:</em> the connection's event loop. */
+/** More that a protocol can ask of one consumer. <em>Confined to:</em> the connection's event loop. */
 public interface ConsumerControl {
     /**
      * Lets it have so many bytes unacked, beyond the bounds of its prefetch. For protocols that promise a prefetch by

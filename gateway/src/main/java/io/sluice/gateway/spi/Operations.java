@@ -92,7 +92,7 @@ public interface Operations {
     void settle(int handle, @Nullable Outcome outcome, long delayMs, Ranges tags);
 
     /**
-     * @param answer gets the last tag of the earlier prefetch; nothing if a later one replaces it, or the consumer ends.
+     * @param answer gets the last tag of the earlier prefetch; nothing if it is replaced, or the consumer ends.
      *     Without one, a refusal for the tenant's quota is told as {@link ClientLink#throttled}
      */
     void setPrefetch(int handle, PrefetchWish wish, @Nullable Promise<Long> answer);

@@ -104,7 +104,7 @@ class DailyWorkIT {
         assertThat(browser.first(".settings").getText()).contains("maxPriority").doesNotContain("poison");
         browser.click("Compatibility");
         assertThat(browser.first(".compatibility").getText())
-                .contains("poison", "auto (in force: bodies)", "not set (in force: timed)")
+                .contains("poison", "auto (in force: messages)", "not set (in force: timed)")
                 .doesNotContain("maxPriority");
         browser.fitsAPhone("queue-settings");
         browser.first("[name=poison] [value=dead-letter]").click();
