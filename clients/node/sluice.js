@@ -828,8 +828,13 @@ class Producer {
     }
     if (this.sent.size === 0) {
       const waitMs = backoffMs(this.failures++, error);
-      this.pausedUntil = Date.now() + waitMs;
-      this.client.later(waitMs + 1, () => this.pump());
+      const until = Date.now() + waitMs;
+      this.pausedUntil = until;
+      // A timer may fire before the clock says so. It ends its pause all the same.
+      this.client.later(waitMs + 1, () => {
+        this.pausedUntil = this.pausedUntil === until ? 0 : this.pausedUntil;
+        this.pump();
+      });
     }
   }
 

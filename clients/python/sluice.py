@@ -975,8 +975,14 @@ class _Producer:
         if not self.sent:
             wait_s = _backoff_s(self.failures, error)
             self.failures += 1
-            self.paused_until = time.monotonic() + wait_s
-            self.client._later(wait_s + 0.001, self.pump)
+            until_s = self.paused_until = time.monotonic() + wait_s
+            self.client._later(wait_s + 0.001, lambda: self.resume(until_s))
+
+    def resume(self, until_s: float) -> None:
+        """A timer may fire before the clock says so. It ends its pause all the same."""
+        if self.paused_until == until_s:
+            self.paused_until = 0.0
+        self.pump()
 
     def malformed(self, sequence, error):
         """The server could not read a message. Its number is free, so it refuses what follows, which gets new ones."""

@@ -7,6 +7,7 @@ import io.sluice.cli.terminal.Figures;
 import io.sluice.cli.terminal.InputLines;
 import io.sluice.cli.terminal.ProgressLine;
 import io.sluice.cli.terminal.StandardOutput;
+import io.sluice.client.ClientListener.Throttle;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
@@ -170,7 +171,11 @@ public final class PublishMessagesCommand implements Callable<Integer> {
     private static int finish(Publishing publishing, ConnectionNotes notes, ProgressLine progress)
             throws InterruptedException {
         while (!publishing.awaitEnd(TICK_MS, notes.throttle() != null)) {
-            progress.update(() -> publishing.progress(notes.throttle()), notes.throttle() != null);
+            Throttle throttle = notes.throttle();
+            if (throttle != null) {
+                progress.heldUpBy(throttle.limit() + throttle.perSecond());
+            }
+            progress.update(() -> publishing.progress(throttle), throttle != null);
         }
         if (publishing.problem() != null) {
             progress.end("sluice: " + publishing.describeStop());

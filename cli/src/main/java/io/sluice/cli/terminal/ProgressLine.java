@@ -18,6 +18,7 @@ public final class ProgressLine {
     private final boolean terminal = StandardOutput.kindOf(Path.of("/dev/fd/2")) == StandardOutput.Kind.TERMINAL;
     private long nextNs = System.nanoTime() + TERMINAL_NS;
     private boolean shown;
+    private String cause = "";
 
     public ProgressLine(PrintWriter err) {
         this.err = err;
@@ -37,6 +38,14 @@ public final class ProgressLine {
             err.println(text.get());
         }
         err.flush();
+    }
+
+    /** Another cause of the delay is said at the next update. */
+    public void heldUpBy(String newCause) {
+        if (!newCause.equals(cause)) {
+            cause = newCause;
+            nextNs = System.nanoTime();
+        }
     }
 
     /** Replaces the line by a last word. */

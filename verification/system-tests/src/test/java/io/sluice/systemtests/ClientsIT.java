@@ -96,11 +96,17 @@ class ClientsIT {
         return new ClientScript(language, name, onboard(language, name, publishRate));
     }
 
-    /** Returns what tells a script its tenant. */
     private static Map<String, String> onboard(Language language, String name, int publishRate) throws Exception {
+        return onboard(language, name, publishRate, "pace");
+    }
+
+    /** Returns what tells a script its tenant. */
+    private static Map<String, String> onboard(Language language, String name, int publishRate, String overRate)
+            throws Exception {
         String tenant = name + "-" + language.name().toLowerCase(Locale.ROOT);
         JsonObject rate = new JsonObject().put("rate", publishRate).put("burst", BURST);
-        JsonObject limits = new JsonObject().put("publish.messagesPerSecond", rate);
+        JsonObject limits =
+                new JsonObject().put("publish.messagesPerSecond", rate).put("overRate", overRate);
         String key = node.onboard(tenant, limits, QUEUE, "orders/created");
         node.define(tenant, QUEUE, new JsonObject().put("orderByKey", true));
         node.define(tenant, "orders/news", new JsonObject().put("form", "topic"));
@@ -161,6 +167,16 @@ class ClientsIT {
         language.assumeInstalled();
         try (ClientScript script = script(language, "refusals", 20)) {
             assertThat(script.awaitEnd()).containsExactly("closed");
+            assertThat(script.exitCode()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aPauseEndsAlthoughItsTimerFiresEarly(Language language) throws Exception {
+        language.assumeInstalled();
+        try (ClientScript script = new ClientScript(language, "timers", onboard(language, "timers", 20, "reject"))) {
+            assertThat(script.awaitEnd()).containsExactly("THROTTLED");
             assertThat(script.exitCode()).isZero();
         }
     }

@@ -147,6 +147,7 @@ class FetchCostsTest {
         UsagePage.Counts counts = rig.node
                 .reads
                 .machine()
+                .groups()
                 .usagePage(1, UsagePage.Query.counts(0, 0, Long.MAX_VALUE))
                 .rows()
                 .get(0)
