@@ -1,5 +1,7 @@
 package io.sluice.benchmark;
 
+import io.sluice.local.LocalNodeSpec;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +39,8 @@ final class AdaptersBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Medians medians = new Medians("256 B, confirmed");
-        try (Server own = Server.start(Cluster.node(options, "own", "").withFlags(PORTS));
-                Server other =
-                        Server.start(Cluster.node(options, "before", before).withFlags(PORTS));
+        try (Server own = start("own", "");
+                Server other = start("before", before);
                 KafkaLibrary library = new KafkaLibrary(jars.resolve("kafka"), "");
                 KafkaPerfTools tools = new KafkaPerfTools(jars.resolve("kafka"), options.folder())) {
             List<Side> sides = new ArrayList<>();
@@ -59,6 +60,11 @@ final class AdaptersBench implements Callable<Integer> {
         }
         Report.print(medians, "the builds take turns, in reverse order in every second run");
         return 0;
+    }
+
+    private Server start(String name, String classPath) throws IOException {
+        LocalNodeSpec node = Cluster.node(options, name, classPath);
+        return Server.start(node.withFlags(LocalNodeSpec.freePorts()).withFlags(PORTS));
     }
 
     private double[] rates(Side side) throws Exception {
