@@ -246,9 +246,7 @@ public final class Checkpoint implements AutoCloseable {
             throw new SluiceException(ErrorCode.UNAVAILABLE, "no confirm within " + WAIT_MS + " ms");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof PublishRejectedException rejected
-                    ? new SluiceException(
-                            rejected.code(),
-                            String.valueOf(rejected.getMessage()).replace(rejected.code() + ": ", ""))
+                    ? new SluiceException(rejected.code(), rejected.reason())
                     : new SluiceException(ErrorCode.INTERNAL, String.valueOf(e.getCause()));
         }
     }

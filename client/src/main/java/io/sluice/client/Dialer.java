@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Connected;
@@ -126,8 +127,7 @@ final class Dialer {
         if (mistake != null) {
             return mistake;
         }
-        if (root instanceof ConnectException
-                && String.valueOf(root.getMessage()).contains("refused")) {
+        if (root instanceof ConnectException && !(root instanceof ConnectTimeoutException)) {
             return "nothing listens there: is the node running?";
         }
         return root == failure

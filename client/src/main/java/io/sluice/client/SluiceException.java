@@ -23,4 +23,9 @@ public final class SluiceException extends RuntimeException {
     public ErrorCode code() {
         return code;
     }
+
+    /** The message without the code in front. */
+    public String reason() {
+        return reason;
+    }
 }

@@ -1,14 +1,14 @@
 package io.sluice.client;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Recognizes by its first bytes a server that speaks something else, and says what to do about it. */
 final class WrongPort {
     private static final byte[] HTTP = "HTTP".getBytes(StandardCharsets.US_ASCII);
-    private static final String HTTP_IN_HEX = "48545450";
-    private static final String NOT_TLS = "not an SSL/TLS record: ";
+    private static final String HTTP_IN_HEX = ": 48545450";
     private static final int TLS_ALERT = 0x15;
 
     private static final String SPEAKS_HTTP =
@@ -35,13 +35,12 @@ final class WrongPort {
         return true;
     }
 
-    /** What a TLS handshake failed for, or null; the failure shows the answer in hexadecimal. */
+    /** What a TLS handshake failed for, or null. Only the failure's text has the answer, in hexadecimal. */
     static @Nullable String mistake(Throwable handshakeFailure) {
-        String reason = String.valueOf(handshakeFailure.getMessage());
-        if (!reason.startsWith(NOT_TLS)) {
+        if (!(handshakeFailure instanceof NotSslRecordException)) {
             return null;
         }
-        return reason.startsWith(HTTP_IN_HEX, NOT_TLS.length())
+        return String.valueOf(handshakeFailure.getMessage()).contains(HTTP_IN_HEX)
                 ? SPEAKS_HTTP + ", and connect without TLS"
                 : "this port does not use TLS: connect without TLS";
     }

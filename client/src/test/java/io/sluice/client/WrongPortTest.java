@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -21,9 +22,9 @@ class WrongPortTest {
 
     @Test
     void recognizesWhyAHandshakeFailed() {
-        assertThat(WrongPort.mistake(new Exception("not an SSL/TLS record: 485454502f312e30")))
+        assertThat(WrongPort.mistake(new NotSslRecordException("not an SSL/TLS record: 485454502f312e30")))
                 .contains("speaks HTTP");
-        assertThat(WrongPort.mistake(new Exception("not an SSL/TLS record: 000000574b")))
+        assertThat(WrongPort.mistake(new NotSslRecordException("not an SSL/TLS record: 000000574b")))
                 .contains("without TLS");
         assertThat(WrongPort.mistake(new Exception("certificate_unknown"))).isNull();
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sluice.cli.terminal.CliException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -18,10 +19,12 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +172,12 @@ public final class AdminApi {
         return path.toString();
     }
 
+    /** The path of a queue group, or of what lies below it. */
+    public static String groupPath(String tenant, String group, String... below) {
+        return path(Stream.concat(Stream.of("tenants", tenant, "groups", group), Stream.of(below))
+                .toArray(String[]::new));
+    }
+
     private JsonNode call(String method, String path, @Nullable JsonNode body) {
         HttpRequest.BodyPublisher publisher = body == null
                 ? HttpRequest.BodyPublishers.noBody()
@@ -224,7 +233,7 @@ public final class AdminApi {
         }
     }
 
-    /** Names the mistake that the failure is typical of. */
+    /** Names the mistake that the failure is typical of. Where the JDK has no type for one, its text picks the hint. */
     private String unreached(IOException failure) {
         String reason = String.valueOf(failure.getMessage());
         if (failure instanceof HttpTimeoutException) {
@@ -233,18 +242,22 @@ public final class AdminApi {
             return "cannot connect to " + server + " (is a node running there? `./sluice up` starts one)";
         } else if (reason.contains("plaintext connection") || reason.contains("SSL message")) {
             return server + " does not use TLS: give the address as http://" + server.getAuthority();
-        } else if (reason.contains("certification path")) {
+        } else if (hasCause(failure, CertPathBuilderException.class)) {
             return server + " shows a certificate that is not trusted: --tls-trust names that of a private CA";
         } else if (failure instanceof SSLException) {
             return "no TLS connection to " + server + ": " + reason;
         } else if (reason.contains("status line")) {
             return server + " does not speak HTTP: this may be the port for clients (7610 unless set otherwise);"
                     + " --server needs the HTTP port (7611)";
-        } else if (reason.contains("received no bytes") || reason.contains("EOF")) {
+        } else if (reason.contains("received no bytes") || hasCause(failure, EOFException.class)) {
             return server + " closed the connection without an answer: if it uses TLS, give the address as https://"
                     + server.getAuthority();
         }
         return "no answer from " + server + ": " + reason;
+    }
+
+    private static boolean hasCause(@Nullable Throwable failure, Class<? extends Throwable> type) {
+        return failure != null && (type.isInstance(failure) || hasCause(failure.getCause(), type));
     }
 
     private JsonNode answer(HttpResponse<String> response) {

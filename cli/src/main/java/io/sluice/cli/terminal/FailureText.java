@@ -1,5 +1,7 @@
 package io.sluice.cli.terminal;
 
+import io.sluice.client.PublishRejectedException;
+import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
 import java.net.ConnectException;
 
@@ -13,12 +15,15 @@ public final class FailureText {
             cause = cause.getCause();
         }
         String message = cause.getMessage();
-        if (cause instanceof ConnectException) {
+        if (cause instanceof SluiceException refused) {
+            return withCodeLast(refused.reason(), refused.code());
+        } else if (cause instanceof PublishRejectedException rejected) {
+            return withCodeLast(rejected.reason(), rejected.code());
+        } else if (cause instanceof ConnectException) {
             return "cannot connect" + (message == null ? "" : ": " + message)
                     + " (is a node running? `./sluice up` starts one)";
         }
-        String text = message == null ? cause.getClass().getSimpleName() : message;
-        return withCodeLast(text.lines().findFirst().orElse(text));
+        return firstLine(message == null ? cause.getClass().getSimpleName() : message);
     }
 
     /** Whether a failure has words of its own, and its cause has only a name such as TimeoutException. */
@@ -33,14 +38,11 @@ public final class FailureText {
     }
 
     /** The client's exceptions start with a code; for a person the sentence comes first. */
-    private static String withCodeLast(String text) {
-        for (ErrorCode code : ErrorCode.values()) {
-            String start = code + ": ";
-            if (text.startsWith(start)) {
-                String sentence = text.substring(start.length());
-                return code == ErrorCode.UNAVAILABLE ? sentence : sentence + " (" + code + ")";
-            }
-        }
-        return text;
+    private static String withCodeLast(String reason, ErrorCode code) {
+        return firstLine(reason) + (code == ErrorCode.UNAVAILABLE ? "" : " (" + code + ")");
+    }
+
+    private static String firstLine(String text) {
+        return text.lines().findFirst().orElse(text);
     }
 }

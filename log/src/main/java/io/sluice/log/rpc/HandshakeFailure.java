@@ -1,7 +1,10 @@
 package io.sluice.log.rpc;
 
+import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
@@ -31,22 +34,23 @@ final class HandshakeFailure {
             if (cause instanceof CertificateNotYetValidException) {
                 return "its certificate is not valid yet (" + cause.getMessage() + "): do the clocks agree?";
             }
+            if (cause instanceof CertPathBuilderException
+                    || (cause instanceof CertPathValidatorException invalid
+                            && invalid.getReason() == CertPathValidatorException.BasicReason.INVALID_SIGNATURE)) {
+                return "its certificate is not of our CA (cluster.tls.ca)";
+            }
             root = cause;
         }
-        String message = String.valueOf(root.getMessage());
-        if (message.contains("unable to find valid certification path")
-                || message.contains("signature check failed")
-                || message.contains("Signature does not match")) {
-            return "its certificate is not of our CA (cluster.tls.ca)";
+        if (root instanceof NotSslRecordException) {
+            return "it doesn't speak TLS; do all nodes have cluster.tls?";
         }
+        // The JDK has one type for all that follows, so its text picks the hint.
+        String message = String.valueOf(root.getMessage());
         if (message.contains("Empty client certificate chain") || message.contains("Empty server certificate chain")) {
             return "it showed no certificate of our CA (cluster.tls.ca)";
         }
         if (message.contains("fatal alert")) {
             return "the other side ended the TLS handshake (" + message + "); its log says why";
-        }
-        if (message.contains("not an SSL/TLS record")) {
-            return "it doesn't speak TLS; do all nodes have cluster.tls?";
         }
         return (root instanceof IOException ? "TLS handshake failed: " : "") + message;
     }
