@@ -79,162 +79,82 @@ public record PublisherOptions(
     }
 
     public PublisherOptions withMandatory(boolean value) {
-        return new PublisherOptions(
-                producerName,
-                windowMessages,
-                windowBytes,
-                blockWhenFull,
-                rejectOverRate,
-                retryThrottled,
-                compressAboveBytes,
-                batchMessages,
-                batchBytes,
-                outcomeTimeoutMs,
-                callbacksOnEventLoop,
-                value);
+        return with(draft -> draft.mandatory = value);
     }
 
     public PublisherOptions withProducerName(String value) {
-        return new PublisherOptions(
-                value,
-                windowMessages,
-                windowBytes,
-                blockWhenFull,
-                rejectOverRate,
-                retryThrottled,
-                compressAboveBytes,
-                batchMessages,
-                batchBytes,
-                outcomeTimeoutMs,
-                callbacksOnEventLoop,
-                mandatory);
+        return with(draft -> draft.producerName = value);
     }
 
     public PublisherOptions withWindow(int messages, int bytes) {
-        return new PublisherOptions(
-                producerName,
-                messages,
-                bytes,
-                blockWhenFull,
-                rejectOverRate,
-                retryThrottled,
-                compressAboveBytes,
-                batchMessages,
-                batchBytes,
-                outcomeTimeoutMs,
-                callbacksOnEventLoop,
-                mandatory);
+        return with(draft -> {
+            draft.windowMessages = messages;
+            draft.windowBytes = bytes;
+        });
     }
 
     public PublisherOptions withBlockWhenFull(boolean value) {
-        return new PublisherOptions(
-                producerName,
-                windowMessages,
-                windowBytes,
-                value,
-                rejectOverRate,
-                retryThrottled,
-                compressAboveBytes,
-                batchMessages,
-                batchBytes,
-                outcomeTimeoutMs,
-                callbacksOnEventLoop,
-                mandatory);
+        return with(draft -> draft.blockWhenFull = value);
     }
 
     public PublisherOptions withRejectOverRate(boolean value) {
-        return new PublisherOptions(
-                producerName,
-                windowMessages,
-                windowBytes,
-                blockWhenFull,
-                value,
-                retryThrottled,
-                compressAboveBytes,
-                batchMessages,
-                batchBytes,
-                outcomeTimeoutMs,
-                callbacksOnEventLoop,
-                mandatory);
+        return with(draft -> draft.rejectOverRate = value);
     }
 
     public PublisherOptions withRetryThrottled(boolean value) {
-        return new PublisherOptions(
-                producerName,
-                windowMessages,
-                windowBytes,
-                blockWhenFull,
-                rejectOverRate,
-                value,
-                compressAboveBytes,
-                batchMessages,
-                batchBytes,
-                outcomeTimeoutMs,
-                callbacksOnEventLoop,
-                mandatory);
+        return with(draft -> draft.retryThrottled = value);
     }
 
     public PublisherOptions withCompressAboveBytes(int value) {
-        return new PublisherOptions(
-                producerName,
-                windowMessages,
-                windowBytes,
-                blockWhenFull,
-                rejectOverRate,
-                retryThrottled,
-                value,
-                batchMessages,
-                batchBytes,
-                outcomeTimeoutMs,
-                callbacksOnEventLoop,
-                mandatory);
+        return with(draft -> draft.compressAboveBytes = value);
     }
 
     public PublisherOptions withBatch(int messages, int bytes) {
-        return new PublisherOptions(
-                producerName,
-                windowMessages,
-                windowBytes,
-                blockWhenFull,
-                rejectOverRate,
-                retryThrottled,
-                compressAboveBytes,
-                messages,
-                bytes,
-                outcomeTimeoutMs,
-                callbacksOnEventLoop,
-                mandatory);
+        return with(draft -> {
+            draft.batchMessages = messages;
+            draft.batchBytes = bytes;
+        });
     }
 
     public PublisherOptions withOutcomeTimeoutMs(long value) {
-        return new PublisherOptions(
-                producerName,
-                windowMessages,
-                windowBytes,
-                blockWhenFull,
-                rejectOverRate,
-                retryThrottled,
-                compressAboveBytes,
-                batchMessages,
-                batchBytes,
-                value,
-                callbacksOnEventLoop,
-                mandatory);
+        return with(draft -> draft.outcomeTimeoutMs = value);
     }
 
     public PublisherOptions withCallbacksOnEventLoop(boolean value) {
+        return with(draft -> draft.callbacksOnEventLoop = value);
+    }
+
+    private PublisherOptions with(java.util.function.Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
         return new PublisherOptions(
-                producerName,
-                windowMessages,
-                windowBytes,
-                blockWhenFull,
-                rejectOverRate,
-                retryThrottled,
-                compressAboveBytes,
-                batchMessages,
-                batchBytes,
-                outcomeTimeoutMs,
-                value,
-                mandatory);
+                draft.producerName,
+                draft.windowMessages,
+                draft.windowBytes,
+                draft.blockWhenFull,
+                draft.rejectOverRate,
+                draft.retryThrottled,
+                draft.compressAboveBytes,
+                draft.batchMessages,
+                draft.batchBytes,
+                draft.outcomeTimeoutMs,
+                draft.callbacksOnEventLoop,
+                draft.mandatory);
+    }
+
+    /** A copy of these options that can be changed. */
+    private final class Draft {
+        String producerName = producerName();
+        int windowMessages = windowMessages();
+        int windowBytes = windowBytes();
+        boolean blockWhenFull = blockWhenFull();
+        boolean rejectOverRate = rejectOverRate();
+        boolean retryThrottled = retryThrottled();
+        int compressAboveBytes = compressAboveBytes();
+        int batchMessages = batchMessages();
+        int batchBytes = batchBytes();
+        long outcomeTimeoutMs = outcomeTimeoutMs();
+        boolean callbacksOnEventLoop = callbacksOnEventLoop();
+        boolean mandatory = mandatory();
     }
 }
