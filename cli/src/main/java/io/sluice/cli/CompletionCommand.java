@@ -9,10 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Prints a script that completes the command line in bash and zsh. */
-@Command(
-        name = "completion",
-        description = "Print a script that completes commands and options in bash and zsh.",
-        mixinStandardHelpOptions = true)
+@Command(name = "completion", description = "Print a script that completes commands and options in bash and zsh.")
 final class CompletionCommand implements Runnable {
     @CommandLine.Spec
     private CommandSpec spec;
@@ -29,8 +26,9 @@ final class CompletionCommand implements Runnable {
 
     /** Every command of an installation. */
     static CommandLine allCommands() {
-        CommandLine line = Main.commandLine();
-        // The launcher hands these to other programs than this one.
+        CommandLine line = new CommandLine(CommandSpec.create().name("sluice").mixinStandardHelpOptions(true));
+        Main.commandLine().getSubcommands().forEach(line::addSubcommand);
+        // The launcher hands these to other programs than this one. Under this root they inherit no options.
         line.addSubcommand(
                 "up",
                 command(

@@ -45,10 +45,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The root of the command line; alone it only tells that a command is missing. */
+/** The root of the command line; alone it only tells that a command is missing. All commands inherit its options. */
 @Command(
         name = "sluice",
         mixinStandardHelpOptions = true,
+        scope = CommandLine.ScopeType.INHERIT,
         resourceBundle = "io.sluice.cli.examples",
         description = "A multi-tenant message queue: tenants, queues and messages from the command line.")
 final class SluiceCommand implements Runnable {

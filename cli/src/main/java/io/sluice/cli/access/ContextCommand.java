@@ -24,14 +24,11 @@ import picocli.CommandLine.Parameters;
 /** Saved contexts. */
 @Command(
         name = "context",
-        description = "Save servers, tenants and keys under a name, so that commands need no options.",
-        mixinStandardHelpOptions = true)
+        description = "Save servers, tenants and keys under a name, so that commands need no options.")
 public final class ContextCommand extends CommandGroup {
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
 
-    @Command(
-            description = "Save a context or change what is named of it. The first one is used from then on.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Save a context or change what is named of it. The first one is used from then on.")
     void put(@Mixin Output output, @Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
         if (!name.matches(NAME)) {
             throw CliException.usage("'" + name + "' is no name for a context: use letters, digits, . _ and -");
@@ -51,7 +48,7 @@ public final class ContextCommand extends CommandGroup {
                         : "; `context use " + name + "` switches to it"));
     }
 
-    @Command(description = "Choose the context that commands use.", mixinStandardHelpOptions = true)
+    @Command(description = "Choose the context that commands use.")
     void use(@Mixin Output output, @Parameters(paramLabel = "NAME") String name) {
         Contexts contexts = Contexts.load();
         var unused = contexts.get(name);
@@ -60,7 +57,7 @@ public final class ContextCommand extends CommandGroup {
         output.say("using context " + name);
     }
 
-    @Command(description = "List the saved contexts; secrets are not shown.", mixinStandardHelpOptions = true)
+    @Command(description = "List the saved contexts; secrets are not shown.")
     void list(@Mixin Output output) {
         Contexts contexts = Contexts.load();
         ArrayNode rows = AdminApi.JSON.createArrayNode();
@@ -79,12 +76,12 @@ public final class ContextCommand extends CommandGroup {
                                 TableColumn.of("KEY", "key")));
     }
 
-    @Command(description = "Show a context; secrets are not shown.", mixinStandardHelpOptions = true)
+    @Command(description = "Show a context; secrets are not shown.")
     void get(@Mixin Output output, @Parameters(paramLabel = "NAME") String name) {
         output.printer().print(view(Contexts.load(), name));
     }
 
-    @Command(description = "Delete a saved context.", mixinStandardHelpOptions = true)
+    @Command(description = "Delete a saved context.")
     void delete(@Mixin Output output, @Parameters(paramLabel = "NAME") String name) {
         Contexts contexts = Contexts.load();
         var unused = contexts.get(name);

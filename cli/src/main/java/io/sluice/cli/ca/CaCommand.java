@@ -21,8 +21,7 @@ import picocli.CommandLine.Parameters;
 /** A private authority for TLS between nodes. */
 @Command(
         name = "ca",
-        description = "Make what the nodes of a cluster share: a secret, and a private CA with certificates for TLS.",
-        mixinStandardHelpOptions = true)
+        description = "Make what the nodes of a cluster share: a secret, and a private CA with certificates for TLS.")
 public final class CaCommand extends CommandGroup {
     /** A step that writes files. */
     private interface Step {
@@ -31,8 +30,7 @@ public final class CaCommand extends CommandGroup {
 
     @Command(
             description =
-                    "Make the CA (ca.pem for every node, ca.key to keep apart) and cluster.secret for every node.",
-            mixinStandardHelpOptions = true)
+                    "Make the CA (ca.pem for every node, ca.key to keep apart) and cluster.secret for every node.")
     void init(
             @Option(names = "--dir", defaultValue = "ca", description = "its folder (default: ${DEFAULT-VALUE})")
                     Path dir,
@@ -55,9 +53,7 @@ public final class CaCommand extends CommandGroup {
         output.say("Keep " + made.key() + " apart: whoever has it can make himself a node.");
     }
 
-    @Command(
-            description = "Make a node's key and certificate, which names its id and hosts.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Make a node's key and certificate, which names its id and hosts.")
     void issue(
             @Parameters(paramLabel = "NODE_ID", description = "its node.id") String nodeId,
             @Option(

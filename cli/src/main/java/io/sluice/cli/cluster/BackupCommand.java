@@ -29,10 +29,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Takes, lists and verifies backups. */
-@Command(
-        name = "backup",
-        description = "Back up a running node or cluster. Only what DIR lacks is copied.",
-        mixinStandardHelpOptions = true)
+@Command(name = "backup", description = "Back up a running node or cluster. Only what DIR lacks is copied.")
 public final class BackupCommand implements Runnable {
     @Parameters(paramLabel = "DIR", description = "folder or s3://BUCKET/PREFIX for the backups of one cluster")
     private String dir = "";

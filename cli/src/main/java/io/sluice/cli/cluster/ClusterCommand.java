@@ -26,10 +26,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Runs several nodes on this machine that form a cluster, until it is told to stop. */
-@Command(
-        name = "cluster",
-        description = "Runs several nodes on this machine that form a cluster.",
-        mixinStandardHelpOptions = true)
+@Command(name = "cluster", description = "Runs several nodes on this machine that form a cluster.")
 public final class ClusterCommand implements Callable<Integer> {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
     private static final int MAX_PORT = 65_535;

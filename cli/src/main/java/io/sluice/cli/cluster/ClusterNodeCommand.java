@@ -16,20 +16,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "node",
         description = "Show, add and rebalance nodes and shards; show the audit log.",
-        subcommands = RebalanceCommand.class,
-        mixinStandardHelpOptions = true)
+        subcommands = RebalanceCommand.class)
 public final class ClusterNodeCommand extends CommandGroup {
     private static final int POLLS = 120;
     private static final long POLL_MS = 500;
 
-    @Command(description = "Nodes and their versions, shards, leaders, replicas.", mixinStandardHelpOptions = true)
+    @Command(description = "Nodes and their versions, shards, leaders, replicas.")
     void status(@Mixin AdminOptions admin) {
         admin.printer().print(admin.api().get("/v1/cluster"));
     }
 
-    @Command(
-            description = "Add a node that is going to start with itself and the others in cluster.nodes.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Add a node that is going to start with itself and the others in cluster.nodes.")
     void add(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NODE") String node,
@@ -43,9 +40,7 @@ public final class ClusterNodeCommand extends CommandGroup {
         admin.printer().print(admin.api().post("/v1/cluster/nodes", body));
     }
 
-    @Command(
-            description = "Remove a node for good; the others take over what it holds.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Remove a node for good; the others take over what it holds.")
     void remove(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NODE") String node,
@@ -53,10 +48,7 @@ public final class ClusterNodeCommand extends CommandGroup {
         admin.printer().print(admin.api().delete(AdminApi.path("cluster", "nodes", node)));
     }
 
-    @Command(
-            name = "add-shard",
-            description = "Add a data shard for good, and wait until it takes groups.",
-            mixinStandardHelpOptions = true)
+    @Command(name = "add-shard", description = "Add a data shard for good, and wait until it takes groups.")
     void addShard(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NUMBER", description = "the next free one: 2 after shard-0 and shard-1")
@@ -75,10 +67,7 @@ public final class ClusterNodeCommand extends CommandGroup {
         admin.done(added, name + " takes groups");
     }
 
-    @Command(
-            name = "shard-role",
-            description = "Set which new groups a data shard takes. Its groups stay.",
-            mixinStandardHelpOptions = true)
+    @Command(name = "shard-role", description = "Set which new groups a data shard takes. Its groups stay.")
     void shardRole(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NUMBER") int shard,
@@ -99,7 +88,7 @@ public final class ClusterNodeCommand extends CommandGroup {
         return false;
     }
 
-    @Command(description = "Who did what, when, from where; newest first.", mixinStandardHelpOptions = true)
+    @Command(description = "Who did what, when, from where; newest first.")
     void audit(
             @Mixin AdminOptions admin,
             @Option(names = "--limit", defaultValue = "50", description = "records shown (default: ${DEFAULT-VALUE})")

@@ -9,29 +9,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Shows and switches encryption at rest. */
-@Command(
-        name = "encryption",
-        description = "Encryption of message bodies on disk, with a key for each tenant.",
-        mixinStandardHelpOptions = true)
+@Command(name = "encryption", description = "Encryption of message bodies on disk, with a key for each tenant.")
 public final class EncryptionAtRestCommand extends CommandGroup {
 
-    @Command(
-            description = "Show whether it is on, and how many tenants depend on each key of the cluster.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Show whether it is on, and how many tenants depend on each key of the cluster.")
     void status(@Mixin AdminOptions admin) {
         admin.printer().print(admin.api().get(AdminApi.path("encryption")));
     }
 
     @Command(
-            description = "Encrypt new messages. Keep the cluster's secret outside the data folder, and never lose it.",
-            mixinStandardHelpOptions = true)
+            description = "Encrypt new messages. Keep the cluster's secret outside the data folder, and never lose it.")
     void on(@Mixin AdminOptions admin) {
         set(admin, true);
     }
 
-    @Command(
-            description = "Store new messages as they are sent. Encrypted ones stay readable.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Store new messages as they are sent. Encrypted ones stay readable.")
     void off(@Mixin AdminOptions admin) {
         set(admin, false);
     }

@@ -15,8 +15,7 @@ import picocli.CommandLine.Option;
 /** Begins a rebalance and follows it. The cluster goes on if this command ends. */
 @Command(
         name = "rebalance",
-        description = "Spread replicas and leaders over the nodes, and move groups off busy or full shards.",
-        mixinStandardHelpOptions = true)
+        description = "Spread replicas and leaders over the nodes, and move groups off busy or full shards.")
 final class RebalanceCommand implements Callable<Integer> {
     private static final String PATH = "/v1/cluster/rebalance";
     private static final long POLL_MS = 500;

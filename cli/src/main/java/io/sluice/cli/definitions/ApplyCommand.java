@@ -24,8 +24,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Make plans and tenants equal to YAML or JSON files.",
             "Checks all files first. Prints each change, and the secret of each new key."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class ApplyCommand implements Runnable {
     @Mixin
     private AdminOptions admin;

@@ -21,8 +21,7 @@ import picocli.CommandLine.Spec;
 /** Prints the definitions that {@link ApplyCommand} reads. */
 @Command(
         name = "export",
-        description = "Print plans and tenants as YAML for `sluice apply`, without secrets and messages.",
-        mixinStandardHelpOptions = true)
+        description = "Print plans and tenants as YAML for `sluice apply`, without secrets and messages.")
 public final class ExportCommand implements Runnable {
     @Mixin
     private AdminOptions admin;

@@ -9,13 +9,10 @@ import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Printer;
 import io.sluice.config.Booleans;
 import io.sluice.config.Unit;
-import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.QueueOptions;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Gives each value of one document the type of its field: {@code 7d} becomes a number where a time belongs, and
@@ -54,8 +51,6 @@ final class FieldTypes {
             Unit.COUNT,
             "delivery-limit",
             Unit.COUNT);
-    private static final Map<String, Object> QUEUE_DEFAULTS = QueueOption.ALL.stream()
-            .collect(Collectors.toUnmodifiableMap(QueueOption::label, QueueOptions.DEFAULT::json));
 
     private final String place;
     private int valueCount;
@@ -105,7 +100,7 @@ final class FieldTypes {
     }
 
     private JsonNode scalar(Field field, JsonNode value) {
-        Object standard = field.owner.equals("queues") ? QUEUE_DEFAULTS.get(field.name) : null;
+        Object standard = field.owner.equals("queues") ? KeyValues.QUEUE_DEFAULTS.get(field.name) : null;
         if (MAPS_OF_TEXT.contains(field.owner) || TEXTS.contains(field.name) || standard instanceof String) {
             return NODES.textNode(value.asText());
         } else if (FLAGS.contains(field.name) || standard instanceof Boolean) {

@@ -104,8 +104,7 @@ record GroupRouting(Map<String, Exchange> exchanges, Set<Binding> bindings, Map<
     /** Asks the server. Bindings of temporary queues belong to their clients, and are left out. */
     static GroupRouting fetch(AdminApi api, String tenant, JsonNode group) {
         ObjectNode lists = AdminApi.JSON.createObjectNode();
-        String path =
-                AdminApi.path("tenants", tenant, "groups", group.path("name").asText());
+        String path = AdminApi.groupPath(tenant, group.path("name").asText());
         FIELDS.forEach(field -> lists.set(field, list(api, path, field)));
         lists.path("exchanges").forEach(exchange -> ((ObjectNode) exchange).remove("delayed"));
         GroupRouting routing = read(lists);

@@ -26,17 +26,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Takes over the definitions of another broker. */
-@Command(
-        name = "import",
-        description = "Make tenants and queues from the definitions of another broker.",
-        mixinStandardHelpOptions = true)
+@Command(name = "import", description = "Make tenants and queues from the definitions of another broker.")
 public final class ImportCommand extends CommandGroup {
     @Command(
             description = {
                 "Make tenants, queues, exchanges, bindings and policies from the definitions that RabbitMQ exports.",
                 "Lists what has no counterpart. Replaces nothing that exists, so it can be repeated."
-            },
-            mixinStandardHelpOptions = true)
+            })
     void rabbitmq(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "FILE", description = "written by rabbitmqctl export_definitions") Path file,

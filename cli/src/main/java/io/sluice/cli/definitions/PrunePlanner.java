@@ -38,7 +38,7 @@ final class PrunePlanner {
         ApplyPlanner.byName(before.path("groups")).forEach((name, group) -> {
             JsonNode stays = groups.get(name);
             if (stays == null) {
-                steps.add(requests.delete(tenant, "group " + name, AdminApi.path("tenants", tenant, "groups", name)));
+                steps.add(requests.delete(tenant, "group " + name, AdminApi.groupPath(tenant, name)));
             } else {
                 pruneQueues(name, group, stays);
             }
@@ -77,7 +77,7 @@ final class PrunePlanner {
             }
             for (String queue : unused) {
                 String what = "queue " + group + "/" + queue;
-                String path = AdminApi.path("tenants", tenant, "groups", group, "queues", queue);
+                String path = AdminApi.groupPath(tenant, group, "queues", queue);
                 steps.add(
                         usedNow.contains(queue)
                                 ? requests.deleteDeadLetterQueue(tenant, what, path)

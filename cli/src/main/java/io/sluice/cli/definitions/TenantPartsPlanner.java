@@ -168,7 +168,7 @@ final class TenantPartsPlanner {
 
     private void policies(
             String group, Map<String, DeclaredPolicy> wanted, Map<String, DeclaredPolicy> now, boolean prune) {
-        String path = AdminApi.path("tenants", tenant, "groups", group, "policies");
+        String path = AdminApi.groupPath(tenant, group, "policies");
         boolean exists = exists(group);
         wanted.values().stream()
                 .filter(each -> !each.equals(now.get(each.name())))
@@ -204,13 +204,13 @@ final class TenantPartsPlanner {
     }
 
     private void delete(String group, String list, String what, Object item) {
-        String path = AdminApi.path("tenants", tenant, "groups", group, list, "delete");
+        String path = AdminApi.groupPath(tenant, group, list, "delete");
         steps.add(requests.post(
                 tenant, ApplyPlanner.change("delete", what), path, AdminApi.JSON.valueToTree(item), true));
     }
 
     private void create(String group, String list, String what, Object item) {
-        String path = AdminApi.path("tenants", tenant, "groups", group, list);
+        String path = AdminApi.groupPath(tenant, group, list);
         JsonNode body = AdminApi.JSON.valueToTree(item);
         if (byKey && exists(group)) {
             checkPermission(what, path, body);

@@ -19,10 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Runs the main job on a node of its own, then leaves the node running. */
-@Command(
-        name = "demo",
-        description = "A node, two tenants, real clients, one of them flooding.",
-        mixinStandardHelpOptions = true)
+@Command(name = "demo", description = "A node, two tenants, real clients, one of them flooding.")
 public final class DemoCommand implements Callable<Integer> {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final List<Integer> DEFAULT_PORTS = List.of(7610, 7611, 7612, 7613, 7614);

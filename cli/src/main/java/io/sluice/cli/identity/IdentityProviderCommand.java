@@ -12,17 +12,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The identity providers of the cluster. */
-@Command(
-        name = "identity",
-        description = "The providers that nodes may call, and sign-in by OpenID Connect.",
-        mixinStandardHelpOptions = true)
+@Command(name = "identity", description = "The providers that nodes may call, and sign-in by OpenID Connect.")
 public final class IdentityProviderCommand extends CommandGroup {
-    @Command(description = "Show the origins and the sign-in.", mixinStandardHelpOptions = true)
+    @Command(description = "Show the origins and the sign-in.")
     void get(@Mixin AdminOptions admin) {
         admin.printer().print(admin.api().get(AdminApi.path("identity")));
     }
 
-    @Command(description = "Replace the origins and the sign-in.", mixinStandardHelpOptions = true)
+    @Command(description = "Replace the origins and the sign-in.")
     void put(
             @Mixin AdminOptions admin,
             @Option(names = "--file", required = true, description = "JSON, as `get --json` prints it") Path file,

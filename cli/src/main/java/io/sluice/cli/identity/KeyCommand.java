@@ -23,12 +23,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Keys of a tenant. */
-@Command(name = "key", description = "Make, rotate and revoke keys.", mixinStandardHelpOptions = true)
+@Command(name = "key", description = "Make, rotate and revoke keys.")
 public final class KeyCommand extends CommandGroup {
     private static final String KEY = "[TENANT] KEY";
     private static final long MAX_OLD_VALID_MS = TimeUnit.DAYS.toMillis(30);
 
-    @Command(description = "Make a key; it is shown once.", mixinStandardHelpOptions = true)
+    @Command(description = "Make a key; it is shown once.")
     void create(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = KEY, hideParamSyntax = true) List<String> words,
@@ -70,8 +70,7 @@ public final class KeyCommand extends CommandGroup {
     @Command(
             name = "create-devices",
             description =
-                    "Make a key of 28 characters for each name in a file. Prints lines of NAME,SECRET; they are shown once.",
-            mixinStandardHelpOptions = true)
+                    "Make a key of 28 characters for each name in a file. Prints lines of NAME,SECRET; they are shown once.")
     void createDevices(
             @Mixin AdminOptions admin,
             @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant,
@@ -90,7 +89,7 @@ public final class KeyCommand extends CommandGroup {
         new DeviceKeys(admin, admin.tenant(tenant)).create(file, permissions);
     }
 
-    @Command(description = "List the keys of a tenant.", mixinStandardHelpOptions = true)
+    @Command(description = "List the keys of a tenant.")
     void list(
             @Mixin AdminOptions admin,
             @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant,
@@ -118,8 +117,7 @@ public final class KeyCommand extends CommandGroup {
     @Command(
             description =
                     "Give a key another secret; it is shown once. The old one stays valid for a while, so that clients"
-                            + " can change over.",
-            mixinStandardHelpOptions = true)
+                            + " can change over.")
     void rotate(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = KEY, hideParamSyntax = true) List<String> words,
@@ -149,8 +147,7 @@ public final class KeyCommand extends CommandGroup {
     @Command(
             description =
                     "Revoke a key, or one of its two secrets while it is rotated. Connections that were opened with it"
-                            + " are closed.",
-            mixinStandardHelpOptions = true)
+                            + " are closed.")
     void revoke(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = KEY, hideParamSyntax = true) List<String> words,

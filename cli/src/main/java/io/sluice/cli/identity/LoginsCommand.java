@@ -19,16 +19,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Which JWTs and certificates log in to a tenant. */
-@Command(name = "logins", description = "Let clients log in by JWT or certificate.", mixinStandardHelpOptions = true)
+@Command(name = "logins", description = "Let clients log in by JWT or certificate.")
 public final class LoginsCommand extends CommandGroup {
-    @Command(description = "Show the issuer, authorities, rules and revocations.", mixinStandardHelpOptions = true)
+    @Command(description = "Show the issuer, authorities, rules and revocations.")
     void get(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         admin.printer().print(admin.api().get(path(admin.tenant(tenant))));
     }
 
-    @Command(
-            description = "Replace them. Revocations stay unless the file names them.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Replace them. Revocations stay unless the file names them.")
     void put(
             @Mixin AdminOptions admin,
             @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant,
@@ -52,9 +50,7 @@ public final class LoginsCommand extends CommandGroup {
         admin.printer().print(admin.api().put(path(admin.tenant(tenant)) + ChangeOptions.query(dryRun), body));
     }
 
-    @Command(
-            description = "Refuse JWTs and certificates with a claim, and close their connections.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Refuse JWTs and certificates with a claim, and close their connections.")
     void revoke(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] CLAIM=VALUE", hideParamSyntax = true)

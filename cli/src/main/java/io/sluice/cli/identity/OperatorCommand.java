@@ -14,14 +14,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Operators with names and roles. */
-@Command(
-        name = "operator",
-        description = "Make, rotate and revoke the tokens of operators.",
-        mixinStandardHelpOptions = true)
+@Command(name = "operator", description = "Make, rotate and revoke the tokens of operators.")
 public final class OperatorCommand extends CommandGroup {
     private static final String VALID = "lifetime of the token (default: ${DEFAULT-VALUE})";
 
-    @Command(description = "Make an operator; the token is shown once.", mixinStandardHelpOptions = true)
+    @Command(description = "Make an operator; the token is shown once.")
     void create(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME") String name,
@@ -35,7 +32,7 @@ public final class OperatorCommand extends CommandGroup {
         show(admin, admin.api().post(AdminApi.path("operators"), body));
     }
 
-    @Command(description = "List the operators.", mixinStandardHelpOptions = true)
+    @Command(description = "List the operators.")
     void list(@Mixin AdminOptions admin) {
         JsonNode answer = admin.api().get(AdminApi.path("operators"));
         admin.printer()
@@ -49,7 +46,7 @@ public final class OperatorCommand extends CommandGroup {
                                 TableColumn.time("OLD TOKEN ENDS", "oldTokenEnds")));
     }
 
-    @Command(description = "Give an operator a new token; it is shown once.", mixinStandardHelpOptions = true)
+    @Command(description = "Give an operator a new token; it is shown once.")
     void rotate(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME") String name,
@@ -67,12 +64,12 @@ public final class OperatorCommand extends CommandGroup {
         show(admin, admin.api().post(AdminApi.path("operators", name, "rotate"), body));
     }
 
-    @Command(description = "Revoke an operator.", mixinStandardHelpOptions = true)
+    @Command(description = "Revoke an operator.")
     void revoke(@Mixin AdminOptions admin, @Parameters(paramLabel = "NAME") String name) {
         admin.done(admin.api().delete(AdminApi.path("operators", name)), "revoked operator " + name);
     }
 
-    @Command(description = "Show whose token is in use, and its role.", mixinStandardHelpOptions = true)
+    @Command(description = "Show whose token is in use, and its role.")
     void whoami(@Mixin AdminOptions admin) {
         admin.printer().print(admin.api().get(AdminApi.path("session")));
     }

@@ -43,8 +43,7 @@ import picocli.CommandLine.Spec;
                     + " has read all of them. What the reader has not taken goes back to the queue: to take exactly"
                     + " three messages, use --count 3, not `| head -3`.",
             "A message whose body cannot be decompressed is reported and returned as failed. The exit code is then 1."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class ConsumeCommand implements Callable<Integer> {
     /** The least time that the first message gets: it may have to be read from disk. */
     private static final long FIRST_MS = 1_000;

@@ -41,8 +41,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Publish messages: the arguments, or else standard input, one a line.",
             "Stops at the first message that is refused. Then, and on Ctrl-C, it says what is stored and how to go on."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class PublishMessagesCommand implements Callable<Integer> {
     private static final int TICK_MS = 100;
     private static final int SIGNAL_GRACE_MS = 10_000;

@@ -29,8 +29,7 @@ import picocli.CommandLine.Spec;
             "Prints them as JSON, one a line. Each has a receipt for `sluice settle`. A message that is not settled"
                     + " before its lease is over returns to the queue as failed.",
             "With --ack the messages are printed as they are, and acked when all are printed."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class ReceiveMessagesCommand implements Callable<Integer> {
     private static final int MOST_AT_ONCE = 1_000;
 

@@ -24,8 +24,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Answer and ack the requests of a queue, until stopped.",
             "Ends with an error at a message that is no request, and gives that message back."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class ReplyCommand implements Callable<Integer> {
     @Mixin
     private TenantConnection connection;

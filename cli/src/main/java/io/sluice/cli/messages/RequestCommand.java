@@ -27,8 +27,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Publish a request, and print the replies, one a line.",
             "Fails if fewer replies come in time than were asked for."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class RequestCommand implements Callable<Integer> {
     @Mixin
     private TenantConnection connection;

@@ -24,8 +24,7 @@ import picocli.CommandLine.Spec;
             "ack: done. fail: deliver it again, and count a failure. discard: to the dead-letter queue. release:"
                     + " back to the queue, without a failure. extend: keep it for the time of --lease from now on.",
             "The exit code is 1 if the lease of a message was over."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class SettleMessagesCommand implements Callable<Integer> {
     @Mixin
     private TenantConnection connection;

@@ -19,10 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Clients that are connected. */
-@Command(
-        name = "connection",
-        description = "See which clients are connected, and close connections.",
-        mixinStandardHelpOptions = true)
+@Command(name = "connection", description = "See which clients are connected, and close connections.")
 public final class ConnectionCommand extends CommandGroup {
     private static final int MOST = 200;
 
@@ -45,8 +42,7 @@ public final class ConnectionCommand extends CommandGroup {
                 "List clients with what they do, the newest first: of a tenant, or of all where none is named.",
                 "HELD BY says what a client waits for: a rate of its tenant; acks, which are its own; reading, if it"
                         + " does not read what it is sent; memory, if the node is short of it."
-            },
-            mixinStandardHelpOptions = true)
+            })
     void list(
             @Mixin AdminOptions admin,
             @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant,
@@ -77,9 +73,7 @@ public final class ConnectionCommand extends CommandGroup {
         return queues.isEmpty() ? "-" : String.join(", ", queues);
     }
 
-    @Command(
-            description = "Close a connection. What its consumers have not acked goes back to the queues at once.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Close a connection. What its consumers have not acked goes back to the queues at once.")
     void close(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] ID", hideParamSyntax = true)

@@ -10,8 +10,7 @@ import picocli.CommandLine.Spec;
 /** Tells where the web console is. */
 @Command(
         name = "console",
-        description = "Print the address of the web console; of a node on this machine with the admin token in it.",
-        mixinStandardHelpOptions = true)
+        description = "Print the address of the web console; of a node on this machine with the admin token in it.")
 public final class ConsoleCommand implements Callable<Integer> {
     @Mixin
     private AdminOptions admin;

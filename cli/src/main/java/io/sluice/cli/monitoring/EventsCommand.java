@@ -22,8 +22,7 @@ import picocli.CommandLine.Parameters;
                     + " nodes that were lost.",
             "What goes on is one line with its begin, its end so far and a count. Who changed what is in the audit log"
                     + " (GET /v1/audit)."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class EventsCommand implements Callable<Integer> {
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.time("SINCE", "time"),

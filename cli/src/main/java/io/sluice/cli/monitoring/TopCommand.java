@@ -19,8 +19,7 @@ import picocli.CommandLine.Spec;
 /** What the tenants do now, as the first page of the console shows it. */
 @Command(
         name = "top",
-        description = "Show what matters now, and which tenant does most: anew each second, until Ctrl-C.",
-        mixinStandardHelpOptions = true)
+        description = "Show what matters now, and which tenant does most: anew each second, until Ctrl-C.")
 public final class TopCommand implements Callable<Integer> {
     private static final long EVERY_MS = 1_000;
     private static final String CLEAR = "\u001b[H\u001b[2J";

@@ -26,8 +26,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Show what tenants used in the last 13 months: messages, bytes, storage, connections, time held back.",
             "A time is a month, day or hour in UTC: 2030-01, 2030-01-31 or 2030-01-31T12:00Z."
-        },
-        mixinStandardHelpOptions = true)
+        })
 public final class UsageRecordsCommand implements Callable<Integer> {
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.of("FROM", "time"),

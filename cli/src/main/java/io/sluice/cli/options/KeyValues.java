@@ -14,12 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Turns {@code name=value} options into JSON: numbers, sizes, times and booleans as the configuration writes them,
  * {@code none} as null, the rest as text.
  */
 public final class KeyValues {
+    /** By the option's name; the class of each value is the option's type. */
+    public static final Map<String, Object> QUEUE_DEFAULTS = QueueOption.ALL.stream()
+            .collect(Collectors.toUnmodifiableMap(QueueOption::label, QueueOptions.DEFAULT::json));
+
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     /** Fields that hold names, which may look like a number or a boolean. */
     private static final Pattern TEXT_FIELD = Pattern.compile(".*(Header|Queue|Exchange|LetterKey|By|Subscription)");
@@ -77,9 +82,7 @@ public final class KeyValues {
     private static JsonNode scalar(String name, String value) {
         if (value.equals("none") || value.equals("null")) {
             // A queue's option has no null. Where the manual says none, its text is empty.
-            boolean empties = QueueOption.ALL.stream()
-                    .anyMatch(each -> each.label().equals(name) && "".equals(QueueOptions.DEFAULT.json(each)));
-            return empties ? JSON.textNode("") : JSON.nullNode();
+            return "".equals(QUEUE_DEFAULTS.get(name)) ? JSON.textNode("") : JSON.nullNode();
         }
         if (TEXT_FIELD.matcher(name).matches()) {
             return JSON.textNode(value);

@@ -20,10 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sluice consumer-group}. */
-@Command(
-        name = "consumer-group",
-        description = "Consumer groups of Kafka's clients, and their lag.",
-        mixinStandardHelpOptions = true)
+@Command(name = "consumer-group", description = "Consumer groups of Kafka's clients, and their lag.")
 public final class ConsumerGroupCommand extends CommandGroup {
     private static final String FIELD = "consumerGroups";
     private static final String HOME = "queue group of the topics (default: kafka)";
@@ -43,7 +40,7 @@ public final class ConsumerGroupCommand extends CommandGroup {
             TableColumn.of("MISSED", "missed"),
             TableColumn.time("COMMITTED", "committed"));
 
-    @Command(description = "List them, also those without members.", mixinStandardHelpOptions = true)
+    @Command(description = "List them, also those without members.")
     void list(
             @Mixin AdminOptions admin,
             @Option(names = "--group", paramLabel = "GROUP", defaultValue = "kafka", description = HOME) String home,
@@ -51,7 +48,7 @@ public final class ConsumerGroupCommand extends CommandGroup {
         admin.printer().rows(FIELD, admin.api().all(path(admin.tenant(tenant), home), FIELD), GROUPS);
     }
 
-    @Command(description = "Show the offset and the lag of one in each partition.", mixinStandardHelpOptions = true)
+    @Command(description = "Show the offset and the lag of one in each partition.")
     void get(
             @Mixin AdminOptions admin,
             @Option(names = "--group", paramLabel = "GROUP", defaultValue = "kafka", description = HOME) String home,
@@ -77,6 +74,6 @@ public final class ConsumerGroupCommand extends CommandGroup {
     }
 
     private static String path(String tenant, String home) {
-        return AdminApi.path("tenants", tenant, "groups", home, "consumer-groups");
+        return AdminApi.groupPath(tenant, home, "consumer-groups");
     }
 }

@@ -18,8 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code sluice deleted}. */
 @Command(
         name = "deleted",
-        description = "Deleted queues and groups, which `queue undelete` and `group undelete` bring back.",
-        mixinStandardHelpOptions = true)
+        description = "Deleted queues and groups, which `queue undelete` and `group undelete` bring back.")
 public final class DeletedCommand extends CommandGroup {
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.of("ID", "id"),
@@ -31,7 +30,7 @@ public final class DeletedCommand extends CommandGroup {
             TableColumn.of("BY", "deletedBy"),
             TableColumn.time("KEPT UNTIL", "keptUntil"));
 
-    @Command(description = "List those of a tenant, the newest first.", mixinStandardHelpOptions = true)
+    @Command(description = "List those of a tenant, the newest first.")
     void list(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         admin.printer()
                 .rows(
@@ -40,7 +39,7 @@ public final class DeletedCommand extends CommandGroup {
                         COLUMNS);
     }
 
-    @Command(description = "End the grace period of one now; this cannot be undone.", mixinStandardHelpOptions = true)
+    @Command(description = "End the grace period of one now; this cannot be undone.")
     void erase(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] ID", hideParamSyntax = true)

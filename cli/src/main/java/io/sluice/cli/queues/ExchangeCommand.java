@@ -21,17 +21,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Exchanges and bindings of a queue group. */
-@Command(
-        name = "exchange",
-        description = "Manage exchanges and bindings, which route the messages of AMQP 0-9-1.",
-        mixinStandardHelpOptions = true)
+@Command(name = "exchange", description = "Manage exchanges and bindings, which route the messages of AMQP 0-9-1.")
 public final class ExchangeCommand extends CommandGroup {
     private static final String GROUP = "[TENANT] GROUP";
     private static final String EXCHANGE = "[TENANT] GROUP/EXCHANGE";
 
-    @Command(
-            description = "List the declared exchanges of a group. Those named amq.* always exist.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "List the declared exchanges of a group. Those named amq.* always exist.")
     void list(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true)
@@ -49,7 +44,7 @@ public final class ExchangeCommand extends CommandGroup {
                         TableColumn.of("DELAYED", "delayed")));
     }
 
-    @Command(description = "List the bindings of a group.", mixinStandardHelpOptions = true)
+    @Command(description = "List the bindings of a group.")
     void bindings(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true)
@@ -72,7 +67,7 @@ public final class ExchangeCommand extends CommandGroup {
                                         : Printer.plain(row.path("arguments").toString()))));
     }
 
-    @Command(description = "Declare an exchange; repeating it changes nothing.", mixinStandardHelpOptions = true)
+    @Command(description = "Declare an exchange; repeating it changes nothing.")
     void put(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = EXCHANGE, hideParamSyntax = true)
@@ -81,9 +76,7 @@ public final class ExchangeCommand extends CommandGroup {
         admin.done(post(admin, words, "/exchanges", "name", exchange.toJson()), "declared " + admin.item(words));
     }
 
-    @Command(
-            description = "Delete an exchange with its bindings. Messages in queues stay.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Delete an exchange with its bindings. Messages in queues stay.")
     void delete(
             @Mixin AdminOptions admin,
             @Mixin DropOptions drop,
@@ -100,7 +93,7 @@ public final class ExchangeCommand extends CommandGroup {
                 admin.item(words) + " is gone");
     }
 
-    @Command(description = "Bind a queue or another exchange to an exchange.", mixinStandardHelpOptions = true)
+    @Command(description = "Bind a queue or another exchange to an exchange.")
     void bind(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = EXCHANGE, hideParamSyntax = true)
@@ -109,9 +102,7 @@ public final class ExchangeCommand extends CommandGroup {
         admin.done(post(admin, words, "/bindings", "source", binding.toJson()), "bound to " + admin.item(words));
     }
 
-    @Command(
-            description = "Remove the binding with exactly this key and these arguments.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Remove the binding with exactly this key and these arguments.")
     void unbind(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = EXCHANGE, hideParamSyntax = true)
@@ -124,10 +115,7 @@ public final class ExchangeCommand extends CommandGroup {
 
     static void print(AdminOptions admin, TenantItem group, String kind, List<TableColumn> columns) {
         admin.printer()
-                .rows(
-                        kind,
-                        admin.api().all(AdminApi.path("tenants", group.tenant(), "groups", group.name(), kind), kind),
-                        columns);
+                .rows(kind, admin.api().all(AdminApi.groupPath(group.tenant(), group.name(), kind), kind), columns);
     }
 
     /** @param field of the body that gets the exchange's name */
@@ -137,8 +125,7 @@ public final class ExchangeCommand extends CommandGroup {
         if (names.length < 2) {
             throw CliException.usage("'" + item.name() + "' should be GROUP/EXCHANGE");
         }
-        return admin.api()
-                .post(AdminApi.path("tenants", item.tenant(), "groups", names[0]) + path, body.put(field, names[1]));
+        return admin.api().post(AdminApi.groupPath(item.tenant(), names[0]) + path, body.put(field, names[1]));
     }
 
     /** An exchange without its name. */

@@ -20,11 +20,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Queue groups of a tenant. */
-@Command(name = "group", description = "Manage virtual queue groups.", mixinStandardHelpOptions = true)
+@Command(name = "group", description = "Manage virtual queue groups.")
 public final class GroupCommand extends CommandGroup {
     private static final String GROUP = "[TENANT] GROUP";
 
-    @Command(description = "Make or change a group; repeating it changes nothing.", mixinStandardHelpOptions = true)
+    @Command(description = "Make or change a group; repeating it changes nothing.")
     void put(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true) List<String> group,
@@ -45,7 +45,7 @@ public final class GroupCommand extends CommandGroup {
         admin.printer().print(admin.api().put(path(admin.item(group)) + ChangeOptions.query(dryRun), body));
     }
 
-    @Command(description = "List the groups of a tenant.", mixinStandardHelpOptions = true)
+    @Command(description = "List the groups of a tenant.")
     void list(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         admin.printer()
                 .rows(
@@ -62,7 +62,7 @@ public final class GroupCommand extends CommandGroup {
                                 TableColumn.of("STORAGE", "storage")));
     }
 
-    @Command(description = "Show a group.", mixinStandardHelpOptions = true)
+    @Command(description = "Show a group.")
     void get(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true)
@@ -70,9 +70,7 @@ public final class GroupCommand extends CommandGroup {
         admin.printer().print(admin.api().get(path(admin.item(group))));
     }
 
-    @Command(
-            description = "Move a group to another shard while it is in use; 'node status' says which there are.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Move a group to another shard while it is in use; 'node status' says which there are.")
     void move(
             @Mixin AdminOptions admin,
             @Parameters(
@@ -95,9 +93,7 @@ public final class GroupCommand extends CommandGroup {
                         JsonNodeFactory.instance.objectNode().put("shard", shard));
     }
 
-    @Command(
-            description = "Delete a group with all its queues and messages; it is kept for a grace period.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Delete a group with all its queues and messages; it is kept for a grace period.")
     void delete(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true) List<String> group,
@@ -108,7 +104,7 @@ public final class GroupCommand extends CommandGroup {
         admin.done(admin.api().delete(path), "deleted " + admin.item(group));
     }
 
-    @Command(description = "Bring a deleted group back, with its queues and messages.", mixinStandardHelpOptions = true)
+    @Command(description = "Bring a deleted group back, with its queues and messages.")
     void undelete(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true) List<String> group,
@@ -125,6 +121,6 @@ public final class GroupCommand extends CommandGroup {
     }
 
     private static String path(TenantItem group) {
-        return AdminApi.path("tenants", group.tenant(), "groups", group.name());
+        return AdminApi.groupPath(group.tenant(), group.name());
     }
 }

@@ -18,8 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code sluice local-queue}. */
 @Command(
         name = "local-queue",
-        description = "Temporary queues that clients made: exclusive, auto-delete or expiring ones.",
-        mixinStandardHelpOptions = true)
+        description = "Temporary queues that clients made: exclusive, auto-delete or expiring ones.")
 public final class LocalQueueCommand extends CommandGroup {
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.of("NAME", "name"),
@@ -32,20 +31,17 @@ public final class LocalQueueCommand extends CommandGroup {
             TableColumn.of("UNACKED", "unacked"),
             TableColumn.of("CONSUMERS", "consumers"));
 
-    @Command(description = "List those of a queue group.", mixinStandardHelpOptions = true)
+    @Command(description = "List those of a queue group.")
     void list(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] GROUP", hideParamSyntax = true)
                     List<String> words) {
         TenantItem group = admin.item(words);
-        ArrayNode rows = admin.api()
-                .all(AdminApi.path("tenants", group.tenant(), "groups", group.name(), "local-queues"), "queues");
+        ArrayNode rows = admin.api().all(AdminApi.groupPath(group.tenant(), group.name(), "local-queues"), "queues");
         admin.printer().rows(rows, rows, COLUMNS);
     }
 
-    @Command(
-            description = "Delete a local queue with its messages, and close its consumers.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Delete a local queue with its messages, and close its consumers.")
     void delete(
             @Mixin AdminOptions admin,
             @Mixin DropOptions drop,
@@ -59,13 +55,8 @@ public final class LocalQueueCommand extends CommandGroup {
         }
         admin.done(
                 admin.api()
-                        .delete(drop.addTo(grace.addTo(AdminApi.path(
-                                "tenants",
-                                item.tenant(),
-                                "groups",
-                                parts[0],
-                                "local-queues",
-                                MappedNames.queue(parts[1]))))),
+                        .delete(drop.addTo(grace.addTo(AdminApi.groupPath(
+                                item.tenant(), parts[0], "local-queues", MappedNames.queue(parts[1]))))),
                 "deleted " + item);
     }
 }

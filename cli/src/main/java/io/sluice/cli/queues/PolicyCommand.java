@@ -20,12 +20,11 @@ import picocli.CommandLine.Parameters;
 /** The policies of a queue group. */
 @Command(
         name = "policy",
-        description = "Manage policies, which give options to all queues and exchanges whose names match a pattern.",
-        mixinStandardHelpOptions = true)
+        description = "Manage policies, which give options to all queues and exchanges whose names match a pattern.")
 public final class PolicyCommand extends CommandGroup {
     private static final String POLICY = "[TENANT] GROUP/POLICY";
 
-    @Command(description = "List the policies of a group.", mixinStandardHelpOptions = true)
+    @Command(description = "List the policies of a group.")
     void list(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] GROUP", hideParamSyntax = true)
@@ -44,9 +43,7 @@ public final class PolicyCommand extends CommandGroup {
                                 row -> Printer.plain(row.path("definition").toString()))));
     }
 
-    @Command(
-            description = "Make or replace a policy. A lower bound or time to live drops waiting messages at once.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Make or replace a policy. A lower bound or time to live drops waiting messages at once.")
     void put(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = POLICY, hideParamSyntax = true) List<String> words,
@@ -56,9 +53,7 @@ public final class PolicyCommand extends CommandGroup {
                 post(admin, words, drop.addTo("/policies"), policy.body()), "policy " + admin.item(words) + " is set");
     }
 
-    @Command(
-            description = "Delete a policy. The next one that matches then holds for its queues.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Delete a policy. The next one that matches then holds for its queues.")
     void delete(
             @Mixin AdminOptions admin,
             @Mixin DropOptions drop,
@@ -75,8 +70,7 @@ public final class PolicyCommand extends CommandGroup {
         if (names.length < 2) {
             throw CliException.usage("'" + item.name() + "' should be GROUP/POLICY");
         }
-        return admin.api()
-                .post(AdminApi.path("tenants", item.tenant(), "groups", names[0]) + path, body.put("name", names[1]));
+        return admin.api().post(AdminApi.groupPath(item.tenant(), names[0]) + path, body.put("name", names[1]));
     }
 
     /** A policy without its name. */

@@ -15,10 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sluice presence}. */
-@Command(
-        name = "presence",
-        description = "Sessions of MQTT, client ids of JMS, and owners of exclusive queues.",
-        mixinStandardHelpOptions = true)
+@Command(name = "presence", description = "Sessions of MQTT, client ids of JMS, and owners of exclusive queues.")
 public final class PresenceCommand extends CommandGroup {
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.of("ID", "id"),
@@ -31,20 +28,17 @@ public final class PresenceCommand extends CommandGroup {
             TableColumn.of("QUEUES", "exclusiveQueues"),
             TableColumn.of("WILL", "will"));
 
-    @Command(description = "List those of a queue group.", mixinStandardHelpOptions = true)
+    @Command(description = "List those of a queue group.")
     void list(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] GROUP", hideParamSyntax = true)
                     List<String> words) {
         TenantItem group = admin.item(words);
-        ArrayNode rows = admin.api()
-                .all(AdminApi.path("tenants", group.tenant(), "groups", group.name(), "presences"), "presences");
+        ArrayNode rows = admin.api().all(AdminApi.groupPath(group.tenant(), group.name(), "presences"), "presences");
         admin.printer().rows(rows, rows, COLUMNS);
     }
 
-    @Command(
-            description = "End a presence with its subscriptions and exclusive queues. Its will is published.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "End a presence with its subscriptions and exclusive queues. Its will is published.")
     void delete(
             @Mixin AdminOptions admin,
             @Mixin DropOptions drop,
@@ -57,7 +51,7 @@ public final class PresenceCommand extends CommandGroup {
         if (parts.length < 2) {
             throw CliException.usage("expected GROUP/ID, got " + item.name());
         }
-        String path = AdminApi.path("tenants", item.tenant(), "groups", parts[0], "presences", parts[1]);
+        String path = AdminApi.groupPath(item.tenant(), parts[0], "presences", parts[1]);
         admin.done(admin.api().delete(drop.addTo(DropOptions.with(path, "force", force))), "deleted " + item);
     }
 }

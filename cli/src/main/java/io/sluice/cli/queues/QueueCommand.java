@@ -30,11 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Queues of a group. */
-@Command(
-        name = "queue",
-        description = "Manage queues.",
-        subcommands = QueueTraceCommand.class,
-        mixinStandardHelpOptions = true)
+@Command(name = "queue", description = "Manage queues.", subcommands = QueueTraceCommand.class)
 public final class QueueCommand extends CommandGroup {
     private static final int PEEK_MOST = 100;
     private static final int BODY_WIDTH = 60;
@@ -42,7 +38,7 @@ public final class QueueCommand extends CommandGroup {
     private static final String QUEUE = "[TENANT] GROUP/QUEUE";
     private static final String SUBSCRIPTION = "of a topic: this subscription only";
 
-    @Command(description = "Make a queue or change its options.", mixinStandardHelpOptions = true)
+    @Command(description = "Make a queue or change its options.")
     void put(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -92,9 +88,7 @@ public final class QueueCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            description = "List queues with what waits in them: of a tenant, or of all where none is named.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "List queues with what waits in them: of a tenant, or of all where none is named.")
     void list(
             @Mixin AdminOptions admin,
             @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant,
@@ -140,9 +134,7 @@ public final class QueueCommand extends CommandGroup {
                                         row -> Printer.text(row.path("form")) + (row.has("local") ? ",local" : ""))));
     }
 
-    @Command(
-            description = "Show a queue: depth, unacked, consumers, failing messages, what it dropped and why.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Show a queue: depth, unacked, consumers, failing messages, what it dropped and why.")
     void get(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true)
@@ -161,8 +153,7 @@ public final class QueueCommand extends CommandGroup {
             description = {
                 "List the named subscriptions of a topic: how far they are behind, and what they missed.",
                 "LAG is what they have still to deliver."
-            },
-            mixinStandardHelpOptions = true)
+            })
     void subscriptions(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true)
@@ -199,8 +190,7 @@ public final class QueueCommand extends CommandGroup {
                 "Look at messages, the oldest first, and leave them as they are.",
                 "Keys, headers and bodies are shown where the tenant's key is set (SLUICE_TENANT and SLUICE_KEY, or a"
                         + " context) and may consume."
-            },
-            mixinStandardHelpOptions = true)
+            })
     void peek(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -260,8 +250,7 @@ public final class QueueCommand extends CommandGroup {
                 "Send dead letters back to the queues that they came from, or to another one of the group.",
                 "There they begin anew. Only free room is taken: while a queue is full, the others wait.",
                 "The server does it: Ctrl-C ends the display only, and --stop the redrive."
-            },
-            mixinStandardHelpOptions = true)
+            })
     void redrive(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -282,8 +271,7 @@ public final class QueueCommand extends CommandGroup {
             description = {
                 "Have a queue keep its messages and give none out. It still takes new ones, and consumers can settle"
                         + " what they have."
-            },
-            mixinStandardHelpOptions = true)
+            })
     void pause(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -292,7 +280,7 @@ public final class QueueCommand extends CommandGroup {
         pause(admin, admin.queue(queue), subscription, true);
     }
 
-    @Command(description = "Have a paused queue give out messages again.", mixinStandardHelpOptions = true)
+    @Command(description = "Have a paused queue give out messages again.")
     void resume(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -308,9 +296,7 @@ public final class QueueCommand extends CommandGroup {
                 (paused ? "paused " : "resumed ") + name(queue, subscription));
     }
 
-    @Command(
-            description = "Move a subscription of a stream, to read messages again or to skip them.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Move a subscription of a stream, to read messages again or to skip them.")
     void seek(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -330,7 +316,7 @@ public final class QueueCommand extends CommandGroup {
                 "moved " + name(item, subscription) + " to " + to);
     }
 
-    @Command(description = "Drop single messages that no consumer has.", mixinStandardHelpOptions = true)
+    @Command(description = "Drop single messages that no consumer has.")
     void discard(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -341,9 +327,7 @@ public final class QueueCommand extends CommandGroup {
         admin.done(dropped, "discarded " + dropped.path("discarded") + " of " + positions.size() + " messages");
     }
 
-    @Command(
-            description = "Release every waiting message of a queue, or of one subscription.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Release every waiting message of a queue, or of one subscription.")
     void purge(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -358,9 +342,7 @@ public final class QueueCommand extends CommandGroup {
                 "purged " + name(item, subscription));
     }
 
-    @Command(
-            description = "Delete a queue, which is kept for a grace period; or one subscription, which is not.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Delete a queue, which is kept for a grace period; or one subscription, which is not.")
     void delete(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -376,9 +358,7 @@ public final class QueueCommand extends CommandGroup {
                 "deleted " + name(item, subscription));
     }
 
-    @Command(
-            description = "Bring a deleted queue back, with its messages, subscriptions and bindings.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Bring a deleted queue back, with its messages, subscriptions and bindings.")
     void undelete(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -399,8 +379,7 @@ public final class QueueCommand extends CommandGroup {
             }
             String[] parts = Addresses.split(
                     QueueFinder.local(admin, queue, e).path("queue").asText());
-            return request.apply(
-                    AdminApi.path("tenants", queue.tenant(), "groups", parts[0], "local-queues", parts[1]));
+            return request.apply(AdminApi.groupPath(queue.tenant(), parts[0], "local-queues", parts[1]));
         }
     }
 
@@ -408,15 +387,7 @@ public final class QueueCommand extends CommandGroup {
         String[] parts = Addresses.split(Addresses.mapped(queue.name()));
         return subscription == null
                 ? path(queue)
-                : AdminApi.path(
-                        "tenants",
-                        queue.tenant(),
-                        "groups",
-                        parts[0],
-                        "queues",
-                        parts[1],
-                        "subscriptions",
-                        subscription);
+                : AdminApi.groupPath(queue.tenant(), parts[0], "queues", parts[1], "subscriptions", subscription);
     }
 
     private static String name(TenantItem queue, @Nullable String subscription) {
@@ -425,6 +396,6 @@ public final class QueueCommand extends CommandGroup {
 
     static String path(TenantItem queue) {
         String[] parts = Addresses.split(Addresses.mapped(queue.name()));
-        return AdminApi.path("tenants", queue.tenant(), "groups", parts[0], "queues", parts[1]);
+        return AdminApi.groupPath(queue.tenant(), parts[0], "queues", parts[1]);
     }
 }

@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show the recent events of a message on all nodes, the oldest first.",
             "MESSAGE numbers the messages that match."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class QueueTraceCommand implements Runnable {
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.of("TIME", "time"),

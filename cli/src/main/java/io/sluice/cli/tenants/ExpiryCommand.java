@@ -21,29 +21,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows, holds and releases the expiry of messages. */
-@Command(
-        name = "expiry",
-        description = "Keep messages past their time, or let them expire.",
-        mixinStandardHelpOptions = true)
+@Command(name = "expiry", description = "Keep messages past their time, or let them expire.")
 public final class ExpiryCommand extends CommandGroup {
-    @Command(
-            description = "List the queues that have messages past their time, or are held.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "List the queues that have messages past their time, or are held.")
     void list(@Mixin AdminOptions admin, @Mixin ExpiryScope scope) {
         print(admin, scope.ask(admin, "", admin.api()::get));
     }
 
-    @Command(
-            description = "Stop expiry in the queues that have messages which can expire.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Stop expiry in the queues that have messages which can expire.")
     void hold(@Mixin AdminOptions admin, @Mixin ExpiryScope scope) {
         AdminApi api = admin.api();
         print(admin, scope.ask(admin, "/hold", path -> api.post(path, null)));
     }
 
-    @Command(
-            description = "Let the original times count again. Overdue messages expire at once.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Let the original times count again. Overdue messages expire at once.")
     void release(@Mixin AdminOptions admin, @Mixin ExpiryScope scope) {
         AdminApi api = admin.api();
         ArrayNode rows = scope.ask(admin, "/release", path -> api.post(path, null));

@@ -20,11 +20,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A tenant's limits. */
-@Command(name = "limits", description = "Show and change a tenant's limits, live.", mixinStandardHelpOptions = true)
+@Command(name = "limits", description = "Show and change a tenant's limits, live.")
 public final class LimitsCommand extends CommandGroup {
-    @Command(
-            description = "Show the limits in force, of the tenant's own and of its plan.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Show the limits in force, of the tenant's own and of its plan.")
     void get(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         String name = admin.tenant(tenant);
         JsonNode view = admin.api().get(AdminApi.path("tenants", name));
@@ -37,9 +35,7 @@ public final class LimitsCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            description = "Change limits for connected clients at once; NAME=none takes one away.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Change limits for connected clients at once; NAME=none takes one away.")
     void set(
             @Mixin AdminOptions admin,
             @Mixin LimitRuleOptions rule,
@@ -67,15 +63,13 @@ public final class LimitsCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            description = "List the limits of groups, queues and keys, and observed and temporary ones.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "List the limits of groups, queues and keys, and observed and temporary ones.")
     void rules(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         String name = admin.tenant(tenant);
         printRules(admin, admin.api().get(AdminApi.path("tenants", name)));
     }
 
-    @Command(description = "End a temporary limit before its time.", mixinStandardHelpOptions = true)
+    @Command(description = "End a temporary limit before its time.")
     void end(
             @Mixin AdminOptions admin,
             @Mixin LimitRuleOptions rule,

@@ -21,8 +21,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Move a tenant's groups to a dedicated shard, or back, while they are in use.",
             "The server does it: Ctrl-C ends the wait only."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class PlaceCommand implements Callable<Integer> {
 
     private static final long POLL_MS = 500;

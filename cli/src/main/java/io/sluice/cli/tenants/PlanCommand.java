@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Plans: named sets of limits. */
-@Command(name = "plan", description = "Show and edit plans.", mixinStandardHelpOptions = true)
+@Command(name = "plan", description = "Show and edit plans.")
 public final class PlanCommand extends CommandGroup {
-    @Command(description = "List plans.", mixinStandardHelpOptions = true)
+    @Command(description = "List plans.")
     void list(@Mixin AdminOptions admin) {
         ArrayNode plans = admin.api().all("/v1/plans", "plans");
         JsonNode answer = plans.objectNode().set("plans", plans);
@@ -25,8 +25,7 @@ public final class PlanCommand extends CommandGroup {
     }
 
     @Command(
-            description = "Make a plan or change limits of it; tenants on it follow at once. NAME=none takes one away.",
-            mixinStandardHelpOptions = true)
+            description = "Make a plan or change limits of it; tenants on it follow at once. NAME=none takes one away.")
     void put(
             @Mixin AdminOptions admin,
             @Option(names = "--replace", description = TenantCommand.REPLACE) boolean replace,

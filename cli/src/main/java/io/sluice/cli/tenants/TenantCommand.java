@@ -37,15 +37,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "tenant",
         description = "Onboard and manage tenants.",
-        mixinStandardHelpOptions = true,
         subcommands = {PlaceCommand.class, TenantExportCommand.class, TenantImportCommand.class},
         subcommandsRepeatable = false)
 public final class TenantCommand extends CommandGroup {
     static final String REPLACE = "take away the limits that are not named; without it they stay";
 
-    @Command(
-            description = "Onboard a tenant, or change what is named of it; repeating it changes nothing.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Onboard a tenant, or change what is named of it; repeating it changes nothing.")
     void put(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "TENANT") String tenant,
@@ -56,7 +53,7 @@ public final class TenantCommand extends CommandGroup {
         admin.onboarded(tenant, admin.api().put(path, definition.toJson()));
     }
 
-    @Command(description = "List tenants.", mixinStandardHelpOptions = true)
+    @Command(description = "List tenants.")
     void list(@Mixin AdminOptions admin) {
         admin.printer()
                 .rows(
@@ -74,33 +71,29 @@ public final class TenantCommand extends CommandGroup {
                                 TableColumn.of("NAME", "displayName")));
     }
 
-    @Command(description = "Show a tenant.", mixinStandardHelpOptions = true)
+    @Command(description = "Show a tenant.")
     void get(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         admin.printer().print(admin.api().get(AdminApi.path("tenants", admin.tenant(tenant))));
     }
 
-    @Command(
-            description = "Show what a tenant uses of its limits and of the heap, and whether a rate holds it back.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Show what a tenant uses of its limits and of the heap, and whether a rate holds it back.")
     void usage(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         JsonNode answer = admin.api().get(AdminApi.path("tenants", admin.tenant(tenant), "usage"));
         admin.printer().rows(answer, LimitTables.usage(answer), LimitTables.USAGE);
     }
 
-    @Command(description = "Close a tenant's connections and refuse new ones.", mixinStandardHelpOptions = true)
+    @Command(description = "Close a tenant's connections and refuse new ones.")
     void suspend(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant) {
         admin.done(admin.api().post(AdminApi.path("tenants", tenant, "suspend"), null), "suspended " + tenant);
     }
 
-    @Command(description = "Let a suspended tenant in again.", mixinStandardHelpOptions = true)
+    @Command(description = "Let a suspended tenant in again.")
     void resume(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant, @Mixin HoldExpiry hold) {
         JsonNode answer = admin.api().post(hold.addTo(AdminApi.path("tenants", tenant, "resume")), null);
         admin.done(answer, "resumed " + tenant + HoldExpiry.describe(answer));
     }
 
-    @Command(
-            description = "Move the groups of a tenant into one shard while they are in use, one after the other.",
-            mixinStandardHelpOptions = true)
+    @Command(description = "Move the groups of a tenant into one shard while they are in use, one after the other.")
     void gather(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "TENANT") String tenant,
@@ -131,8 +124,7 @@ public final class TenantCommand extends CommandGroup {
             description = {
                 "Delete a tenant. Its name is free at once, and its data is kept for a grace period.",
                 "If disk space or memory runs short, it is purged early: export what must stay."
-            },
-            mixinStandardHelpOptions = true)
+            })
     void delete(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "TENANT") String tenant,
@@ -144,13 +136,13 @@ public final class TenantCommand extends CommandGroup {
         admin.done(answer, DeletedTenantOptions.describe(answer));
     }
 
-    @Command(description = "List the deleted tenants that can be undeleted.", mixinStandardHelpOptions = true)
+    @Command(description = "List the deleted tenants that can be undeleted.")
     void deleted(@Mixin AdminOptions admin) {
         List<TableColumn> columns = DeletedTenantOptions.columns(TableColumn.time("KEPT UNTIL", "keptUntil"));
         admin.printer().rows("tenants", admin.api().all("/v1/deleted-tenants", "tenants"), columns);
     }
 
-    @Command(description = "Restore a deleted tenant with its keys and messages.", mixinStandardHelpOptions = true)
+    @Command(description = "Restore a deleted tenant with its keys and messages.")
     void undelete(
             @Mixin AdminOptions admin,
             @Mixin DeletedTenantOptions which,
@@ -161,7 +153,7 @@ public final class TenantCommand extends CommandGroup {
         admin.done(answer, "undeleted " + answer.path("tenant").asText() + HoldExpiry.describe(answer));
     }
 
-    @Command(description = "Destroy the data of a deleted tenant now.", mixinStandardHelpOptions = true)
+    @Command(description = "Destroy the data of a deleted tenant now.")
     void purge(
             @Mixin AdminOptions admin,
             @Mixin DeletedTenantOptions which,
@@ -172,19 +164,19 @@ public final class TenantCommand extends CommandGroup {
         admin.done(answer, DeletedTenantOptions.describe(answer));
     }
 
-    @Command(description = "List the receipts of purged tenants.", mixinStandardHelpOptions = true)
+    @Command(description = "List the receipts of purged tenants.")
     void receipts(@Mixin AdminOptions admin) {
         List<TableColumn> columns =
                 DeletedTenantOptions.columns(TableColumn.time("PURGED", "purged"), TableColumn.of("REASON", "reason"));
         admin.printer().rows("receipts", admin.api().all("/v1/purge-receipts", "receipts"), columns);
     }
 
-    @Command(description = "Protect a tenant from deletion.", mixinStandardHelpOptions = true)
+    @Command(description = "Protect a tenant from deletion.")
     void protect(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant) {
         admin.done(putProtection(admin, tenant, true), "protected " + tenant);
     }
 
-    @Command(description = "Allow the deletion of a tenant again.", mixinStandardHelpOptions = true)
+    @Command(description = "Allow the deletion of a tenant again.")
     void unprotect(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant) {
         admin.done(putProtection(admin, tenant, false), tenant + " can be deleted");
     }

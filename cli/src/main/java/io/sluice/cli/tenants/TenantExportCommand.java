@@ -27,8 +27,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Write a tenant's definitions, keys and messages to a file, while it is in use.",
             "The file is not encrypted."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class TenantExportCommand implements Runnable {
     @Mixin
     private AdminOptions admin;

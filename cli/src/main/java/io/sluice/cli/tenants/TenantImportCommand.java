@@ -25,8 +25,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Make a new tenant from a file of `tenant export`.",
             "The whole file is checked first. An import that is interrupted leaves nothing."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class TenantImportCommand implements Runnable {
     @Mixin
     private AdminOptions admin;

@@ -16,8 +16,7 @@ import picocli.CommandLine.Option;
         description = {
             "Compares the rates of PerfTest, MQTT and Kafka's tools with those of another build.",
             "Needs ./mvnw -f verification/benchmark/peers/perf-test.xml, and the same with kafka.xml."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class AdaptersBench implements Callable<Integer> {
     private static final List<String> PORTS = List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0");
     private static final List<String> FIGURES = List.of("PerfTest", "MQTT", "Kafka produced", "Kafka consumed");

@@ -14,10 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A deep backlog: published with no consumer, the node killed and started again, then drained completely. */
-@Command(
-        name = "backlog",
-        description = "Publishes a deep backlog, kills and restarts the node, drains it.",
-        mixinStandardHelpOptions = true)
+@Command(name = "backlog", description = "Publishes a deep backlog, kills and restarts the node, drains it.")
 final class BacklogBench implements Callable<Integer> {
     private static final long TIMEOUT_MS = 600_000;
 

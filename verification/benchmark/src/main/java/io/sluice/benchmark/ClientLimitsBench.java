@@ -16,8 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "clients",
         description = "What clients of several kinds get of a tenant's publish rate, after its burst is used up. Ends"
-                + " with 1 if one gets more than 105 %%, or an ordinary one less than 95 %%.",
-        mixinStandardHelpOptions = true)
+                + " with 1 if one gets more than 105 %%, or an ordinary one less than 95 %%.")
 final class ClientLimitsBench implements Callable<Integer> {
     private static final long SPEND_BURST_MS = 5_000;
     private static final long WARMUP_NS = 20_000_000_000L;

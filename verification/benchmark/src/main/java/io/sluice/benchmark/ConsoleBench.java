@@ -14,8 +14,7 @@ import picocli.CommandLine.Option;
             "CPU that open web consoles cost a node with many active tenants: a run is --seconds without them and"
                     + " --seconds with them.",
             "Ends with 1 if the median is above --most."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class ConsoleBench implements Callable<Integer> {
     private static final String COST = "CPU for the consoles, of one core";
     private static final double PERCENT = 100;

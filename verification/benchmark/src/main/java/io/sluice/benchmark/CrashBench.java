@@ -12,8 +12,7 @@ import picocli.CommandLine.Option;
 /** Kills the node under full load many times, on one data folder, while one client publishes and one consumes. */
 @Command(
         name = "crash",
-        description = "kill -9 at full speed, many times on the same data folder; nothing confirmed may be lost.",
-        mixinStandardHelpOptions = true)
+        description = "kill -9 at full speed, many times on the same data folder; nothing confirmed may be lost.")
 final class CrashBench implements Callable<Integer> {
     private static final long TIMEOUT_MS = 120_000;
 

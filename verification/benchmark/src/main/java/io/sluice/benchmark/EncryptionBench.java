@@ -8,10 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The throughput of one node with encryption at rest off and on, in turn. */
-@Command(
-        name = "encryption",
-        description = "Throughput with encryption at rest on, divided by that with it off.",
-        mixinStandardHelpOptions = true)
+@Command(name = "encryption", description = "Throughput with encryption at rest on, divided by that with it off.")
 final class EncryptionBench implements Callable<Integer> {
     @Mixin
     private Options options;

@@ -11,8 +11,7 @@ import picocli.CommandLine.Option;
 /** Kills the leading node many times, and measures for how long publishers get no confirm. */
 @Command(
         name = "failover",
-        description = "kill -9 of the leader in a cluster of three, many times; for how long nothing is confirmed.",
-        mixinStandardHelpOptions = true)
+        description = "kill -9 of the leader in a cluster of three, many times; for how long nothing is confirmed.")
 final class FailoverBench implements Callable<Integer> {
     private static final int SIZE = 3;
     private static final long MOST_LAG_ENTRIES = 200;

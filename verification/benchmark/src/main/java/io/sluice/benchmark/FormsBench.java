@@ -11,10 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** What topics and fair turns cost on one node. */
-@Command(
-        name = "forms",
-        description = "Topics and fair turns, 256 B: one table for each scenario.",
-        mixinStandardHelpOptions = true)
+@Command(name = "forms", description = "Topics and fair turns, 256 B: one table for each scenario.")
 final class FormsBench implements Callable<Integer> {
     @Parameters(paramLabel = "SCENARIO", description = "of ${COMPLETION-CANDIDATES}; all if none is given")
     private List<Kind> chosen = List.of(Kind.values());

@@ -20,8 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "heap",
         description = "Tenants on the plan standard grow everything that takes heap until they are refused, beside a"
-                + " neighbour; then kill -9. One run, whatever --runs says. Exit code 1 if a target is missed.",
-        mixinStandardHelpOptions = true)
+                + " neighbour; then kill -9. One run, whatever --runs says. Exit code 1 if a target is missed.")
 final class HeapBench implements Callable<Integer> {
     private static final String NEIGHBOUR = "neighbour";
     private static final int MOST_TIMES_ALONE = 3;

@@ -12,8 +12,7 @@ import picocli.CommandLine.Option;
 /** What a cluster costs that has nothing to do. */
 @Command(
         name = "idle",
-        description = "CPU of each node of a cluster that has nothing to do; a run is one stretch of --seconds.",
-        mixinStandardHelpOptions = true)
+        description = "CPU of each node of a cluster that has nothing to do; a run is one stretch of --seconds.")
 final class IdleBench implements Callable<Integer> {
     private static final int TOP_THREADS = 12;
 

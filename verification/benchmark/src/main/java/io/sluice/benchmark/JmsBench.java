@@ -16,8 +16,7 @@ import picocli.CommandLine.Option;
         description = {
             "Compares AMQP 1.0 with Artemis: asynchronous sends, synchronous sends and transactions.",
             "Needs ./mvnw -f verification/benchmark/peers/artemis.xml."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class JmsBench implements Callable<Integer> {
     @Mixin
     private Options options;

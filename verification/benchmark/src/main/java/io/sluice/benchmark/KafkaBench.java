@@ -24,8 +24,7 @@ import picocli.CommandLine.Option;
             "Compares Kafka's protocol with a Kafka that forces each batch to disk, and with one that does not:"
                     + " the rates of a producer and of a consumer, and the latency beside four floods.",
             "Needs ./mvnw -f verification/benchmark/peers/kafka.xml."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class KafkaBench implements Callable<Integer> {
     @Mixin
     private Options options;

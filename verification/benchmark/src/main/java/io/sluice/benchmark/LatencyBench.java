@@ -10,10 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** One producer at a steady rate; latency from the intended send time. */
-@Command(
-        name = "latency",
-        description = "1 producer at a steady rate, 1 consumer; from the intended send time.",
-        mixinStandardHelpOptions = true)
+@Command(name = "latency", description = "1 producer at a steady rate, 1 consumer; from the intended send time.")
 final class LatencyBench implements Callable<Integer> {
     @Mixin
     private Options options;

@@ -34,8 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "long-stream",
         description = "Fills a stream with keyed messages of 16 B, kills the node, restarts it, seeks and replays."
-                + " One run, on Linux.",
-        mixinStandardHelpOptions = true)
+                + " One run, on Linux.")
 final class LongStreamBench implements Callable<Integer> {
     private static final String TENANT = "long";
     private static final int SEEKS = 20;

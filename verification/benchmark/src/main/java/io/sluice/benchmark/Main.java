@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
+        scope = CommandLine.ScopeType.INHERIT,
         version = ReleaseVersion.LINE,
         description = "Measures a node in a JVM of its own, or a cluster of them; prints medians, and the machine's own"
                 + " limits beside them.",
@@ -51,11 +52,8 @@ public final class Main implements Runnable {
 
     public static void main(String[] args) {
         System.getProperties().putIfAbsent("logback.configurationFile", "io/sluice/benchmark/chaos/logback.xml");
-        CommandLine commands = new CommandLine(new Main());
-        commands.getSubcommands()
-                .values()
-                .forEach(bench -> bench.getCommandSpec().version(ReleaseVersion.LINE));
-        System.exit(commands.setExecutionExceptionHandler((failure, line, parsed) -> {
+        System.exit(new CommandLine(new Main())
+                .setExecutionExceptionHandler((failure, line, parsed) -> {
                     line.getErr().println("bench: " + failure);
                     failure.printStackTrace(line.getErr());
                     return 1;

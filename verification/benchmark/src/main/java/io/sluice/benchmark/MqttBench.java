@@ -14,10 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The rate of MQTT beside Mosquitto's, and what idle clients cost. */
-@Command(
-        name = "mqtt",
-        mixinStandardHelpOptions = true,
-        description = "MQTT with QoS 1 and 256 B beside Mosquitto; or the cost of idle clients.")
+@Command(name = "mqtt", description = "MQTT with QoS 1 and 256 B beside Mosquitto; or the cost of idle clients.")
 final class MqttBench implements Callable<Integer> {
     private static final int MOSQUITTO_DEFAULT_IN_FLIGHT = 20;
     private static final int IDLE_TENANTS = 20;

@@ -6,11 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The former name of {@code bench tenants beside-floods}. */
-@Command(
-        name = "neighbour",
-        hidden = true,
-        description = "Deprecated: use `bench tenants beside-floods`.",
-        mixinStandardHelpOptions = true)
+@Command(name = "neighbour", hidden = true, description = "Deprecated: use `bench tenants beside-floods`.")
 final class NeighbourBench implements Callable<Integer> {
     @Mixin
     private Options options;

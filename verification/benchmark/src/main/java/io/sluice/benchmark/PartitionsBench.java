@@ -22,8 +22,7 @@ import picocli.CommandLine.Spec;
 /** What partitions gain where disks bound the rate, and what they cost where nothing does. */
 @Command(
         name = "partitions",
-        description = "One queue on three nodes with capped disks against one, and the CPU that partitions cost.",
-        mixinStandardHelpOptions = true)
+        description = "One queue on three nodes with capped disks against one, and the CPU that partitions cost.")
 final class PartitionsBench implements Callable<Integer> {
     private static final int SIZE_BYTES = 256;
     private static final int NODES = 3;

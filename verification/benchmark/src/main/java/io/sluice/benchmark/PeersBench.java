@@ -31,8 +31,7 @@ import picocli.CommandLine.Spec;
             "Compares Sluice with Kafka, Artemis and RabbitMQ: 1 producer, 1 consumer, confirmed and acked.",
             "Fetch them first: ./mvnw -f verification/benchmark/peers/kafka.xml, the same with artemis.xml,"
                     + " and build/tools.sh for RabbitMQ."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class PeersBench implements Callable<Integer> {
     private static final List<String> PEERS =
             List.of("kafka", "forcing-kafka", "artemis", "rabbitmq", "one-node", "none");

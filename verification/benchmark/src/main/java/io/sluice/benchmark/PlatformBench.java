@@ -26,8 +26,7 @@ import picocli.CommandLine.Option;
 /** How the operator's commands scale with the number of tenants. */
 @Command(
         name = "platform",
-        description = "Time of apply, backup and export with ten times the tenants ÷ with --tenants.",
-        mixinStandardHelpOptions = true)
+        description = "Time of apply, backup and export with ten times the tenants ÷ with --tenants.")
 final class PlatformBench implements Callable<Integer> {
     private static final int FACTOR = 10;
     private static final int MESSAGES_EACH = 20;

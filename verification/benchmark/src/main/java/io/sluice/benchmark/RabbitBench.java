@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
         description = {
             "Compares AMQP 0-9-1 with RabbitMQ: the rate, the latency beside four floods, and short-lived queues.",
             "Needs build/tools.sh, and ./mvnw -f verification/benchmark/peers/perf-test.xml."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class RabbitBench implements Callable<Integer> {
     private static final int FLOODS = 4;
     private static final int QUIET_PER_SECOND = 200;

@@ -22,8 +22,7 @@ import picocli.CommandLine.Mixin;
 /** Request and reply through a transient topic, beside bare sockets in the same run. */
 @Command(
         name = "round-trip",
-        description = "Request and reply through a transient topic, 256 B, beside a loopback echo.",
-        mixinStandardHelpOptions = true)
+        description = "Request and reply through a transient topic, 256 B, beside a loopback echo.")
 final class RoundTripBench implements Callable<Integer> {
     private static final int BODY_BYTES = 256;
     private static final int MANY = 256;

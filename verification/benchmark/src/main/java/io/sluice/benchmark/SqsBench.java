@@ -27,8 +27,7 @@ import picocli.CommandLine.Option;
         description = {
             "Messages that clients of Amazon SQS send, receive and delete a second, and what idle long polls cost.",
             "ElasticMQ can be measured in turn with the node, by the same client."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class SqsBench implements Callable<Integer> {
 
     private static final int LONGEST_WAIT_SECONDS = 20;

@@ -16,8 +16,7 @@ import picocli.CommandLine.Spec;
 /** Many tenants at once: whether they are served fast, fairly and cheaply. */
 @Command(
         name = "tenants",
-        description = "Many tenants on one node, 256 B, confirmed and acked: one table for each scenario.",
-        mixinStandardHelpOptions = true)
+        description = "Many tenants on one node, 256 B, confirmed and acked: one table for each scenario.")
 final class TenantsBench implements Callable<Integer> {
     @Parameters(paramLabel = "SCENARIO", description = "which ones; all of them if none is given: see --list")
     private List<String> scenarios = List.of();

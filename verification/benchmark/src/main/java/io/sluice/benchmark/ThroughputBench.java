@@ -10,8 +10,7 @@ import picocli.CommandLine.Option;
 /** One producer, one consumer, as fast as it goes: confirmed, delivered and acked. */
 @Command(
         name = "throughput",
-        description = "1 producer, 1 consumer, confirmed, delivered and acked, as fast as it goes.",
-        mixinStandardHelpOptions = true)
+        description = "1 producer, 1 consumer, confirmed, delivered and acked, as fast as it goes.")
 final class ThroughputBench implements Callable<Integer> {
     @Mixin
     private Options options;

@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "transactions",
-        description = "Transactions a second that ack a pushed delivery and publish to another queue group.",
-        mixinStandardHelpOptions = true)
+        description = "Transactions a second that ack a pushed delivery and publish to another queue group.")
 final class TransactionBench implements Callable<Integer> {
 
     private static final String TENANT = "bench";

@@ -24,8 +24,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "work",
-        description = "Messages that clients take, and whose results they publish with the ack, a second.",
-        mixinStandardHelpOptions = true)
+        description = "Messages that clients take, and whose results they publish with the ack, a second.")
 final class WorkBench implements Callable<Integer> {
     private static final String TENANT = "bench";
     private static final List<String> QUEUES = List.of("there", "back");

@@ -16,7 +16,6 @@ import picocli.CommandLine.Spec;
 /** {@code ./sluice bench isolation}: the table of docs/reference/performance.md. */
 @Command(
         name = "isolation",
-        mixinStandardHelpOptions = true,
         description = {
             "A tenant at 500 msg/s alone, then beside hostile tenants: one attack after the other, then all at once.",
             "Exit code 1 if an attack ended a node, or the victim was refused a publish or a login, or lost a message."
