@@ -42,7 +42,6 @@ import io.sluice.tenantmanager.rest.request.GrowingBacklogs;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.tenants.ExpiryHandlers;
 import io.sluice.tenantmanager.rest.tenants.OffboardingHandlers;
 import io.sluice.tenantmanager.rest.tenants.TenantAudit;
@@ -309,7 +308,7 @@ public final class AdminRoutes {
             RoleAccess role = RoleAccess.of(route.getOperation());
             route.addHandler(ctx -> refuseOr(ctx, role.check(new Request(ctx)), ctx::next))
                     .addHandler(ctx -> refuseOr(ctx, access.check(ctx), ctx::next))
-                    .addHandler(ctx -> refuseOr(ctx, query.check(ctx), () -> handle(new Request(ctx), handler)));
+                    .addHandler(ctx -> refuseOr(ctx, query.check(ctx), () -> new Request(ctx).handle(handler)));
         }
         return builder.createRouter();
     }
@@ -320,20 +319,6 @@ public final class AdminRoutes {
         } else {
             problem.send(ctx);
         }
-    }
-
-    private static void handle(Request request, Consumer<Request> handler) {
-        request.offLoop(() -> {
-                    handler.accept(request);
-                    return true;
-                })
-                .onFailure(failure -> {
-                    if (failure instanceof RequestReader.InvalidRequest invalid) {
-                        request.refuse(invalid.problem());
-                    } else {
-                        request.ctx().fail(failure);
-                    }
-                });
     }
 
     /** For what only the data shards know. */

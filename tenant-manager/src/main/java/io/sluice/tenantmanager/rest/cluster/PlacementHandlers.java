@@ -29,9 +29,7 @@ public final class PlacementHandlers {
 
     public void get(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            request.answer(200, view(tenant.name()));
-        }
+        request.answer(200, view(tenant.name()));
     }
 
     public void put(Request request) {

@@ -10,7 +10,7 @@ import io.sluice.tenantmanager.directory.CompiledPermissions;
 import io.sluice.tenantmanager.identity.CertificateCheck;
 import io.sluice.tenantmanager.identity.ProviderCalls;
 import io.sluice.tenantmanager.identity.SignedClaims;
-import io.sluice.tenantmanager.rest.request.RequestReader.InvalidRequest;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.vertx.core.json.JsonObject;
 import java.security.cert.CertificateException;
 import java.util.HashSet;
@@ -74,7 +74,7 @@ public final class IdentityBodies {
         try {
             var unused = CertificateCheck.of(pem);
         } catch (CertificateException e) {
-            throw new InvalidRequest("ca", "must be the text of a PEM file with certificates: " + e.getMessage());
+            throw Declined.invalid("ca", "must be the text of a PEM file with certificates: " + e.getMessage());
         }
     }
 
@@ -87,7 +87,7 @@ public final class IdentityBodies {
 
     private static void require(boolean holds, String field, String problem) {
         if (!holds) {
-            throw new InvalidRequest(field, problem);
+            throw Declined.invalid(field, problem);
         }
     }
 }

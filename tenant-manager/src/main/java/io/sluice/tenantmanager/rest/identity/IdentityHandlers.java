@@ -78,9 +78,7 @@ public final class IdentityHandlers {
 
     private void getLogins(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            request.answer(200, bodies.view(state.identities().trustOf(tenant.name())));
-        }
+        request.answer(200, bodies.view(state.identities().trustOf(tenant.name())));
     }
 
     private void putLogins(Request request) {

@@ -44,11 +44,8 @@ public final class KeyHandlers {
 
     public void list(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            request.answer(
-                    200,
-                    new JsonObject().put("keys", Views.array(tenant.keyTable().withoutDevices(), Views::key)));
-        }
+        request.answer(
+                200, new JsonObject().put("keys", Views.array(tenant.keyTable().withoutDevices(), Views::key)));
     }
 
     public void make(Request request) {
@@ -64,16 +61,14 @@ public final class KeyHandlers {
 
     public void listDevices(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            String prefix = request.parameter("prefix", "");
-            TreeMap<String, Key> ahead = new TreeMap<>();
-            tenant.keyTable()
-                    .after(request.ctx().request().getParam("after", ""))
-                    .filter(key -> key.isOfDevice() && key.name().startsWith(prefix))
-                    .limit(LARGEST_PAGE + 1)
-                    .forEach(key -> ahead.put(key.name(), key));
-            request.answer(200, Pages.byName(request, "keys", ahead, Views::key));
-        }
+        String prefix = request.parameter("prefix", "");
+        TreeMap<String, Key> ahead = new TreeMap<>();
+        tenant.keyTable()
+                .after(request.ctx().request().getParam("after", ""))
+                .filter(key -> key.isOfDevice() && key.name().startsWith(prefix))
+                .limit(LARGEST_PAGE + 1)
+                .forEach(key -> ahead.put(key.name(), key));
+        request.answer(200, Pages.byName(request, "keys", ahead, Views::key));
     }
 
     public void makeDevices(Request request) {

@@ -35,9 +35,7 @@ public final class ConnectionHandlers {
 
     public void list(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            list(request, tenant.id());
-        }
+        list(request, tenant.id());
     }
 
     private void list(Request request, long tenantId) {
@@ -67,9 +65,6 @@ public final class ConnectionHandlers {
 
     public void close(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant == null) {
-            return;
-        }
         String id = request.path("connection");
         ChangeOrder order = ConnectionChanges.close(tenant, id, why -> connections.close(id, tenant.id(), why));
         changes.run(request, order, JsonObject.of("id", id, "closed", true));

@@ -4,8 +4,8 @@ import io.sluice.metrics.Event;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.EventList;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -32,9 +32,7 @@ public final class EventHandlers {
 
     public void list(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            list(request, tenant.name());
-        }
+        list(request, tenant.name());
     }
 
     private void list(Request request, String tenant) {
@@ -52,7 +50,7 @@ public final class EventHandlers {
         try {
             return time == null ? Long.MAX_VALUE : Instant.parse(time).toEpochMilli();
         } catch (DateTimeParseException e) {
-            throw new RequestReader.InvalidRequest("before", "must be a time such as 2030-01-31T12:00:00Z, is " + time);
+            throw Declined.invalid("before", "must be a time such as 2030-01-31T12:00:00Z, is " + time);
         }
     }
 

@@ -106,9 +106,6 @@ public final class NowHandlers {
 
     public void tenant(Request request) {
         TenantRecord known = request.tenant(state);
-        if (known == null) {
-            return;
-        }
         TenantSample tenant = samples.tenant(known.name());
         request.answer(
                 200,
@@ -180,9 +177,6 @@ public final class NowHandlers {
 
     public void history(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant == null) {
-            return;
-        }
         Samples.Past past = samples.past(tenant.name(), "24h".equals(request.parameter("range")));
         JsonArray points = new JsonArray();
         for (float[] point : past.points()) {

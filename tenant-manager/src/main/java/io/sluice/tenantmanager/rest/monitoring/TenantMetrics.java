@@ -53,14 +53,12 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
 
     public void scrape(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            queues.rows(request, tenant, MOST_LOCAL_QUEUES)
-                    .compose(rows -> subscriptions(request, rows)
-                            .compose(named -> lags(request, tenant, rows)
-                                    .compose(lags -> request.offLoop(() -> text(tenant, rows.values(), named, lags)))))
-                    .onSuccess(text -> Responses.end(request.ctx(), 200, PrometheusText.TYPE, text))
-                    .onFailure(request.ctx()::fail);
-        }
+        queues.rows(request, tenant, MOST_LOCAL_QUEUES)
+                .compose(rows -> subscriptions(request, rows)
+                        .compose(named -> lags(request, tenant, rows)
+                                .compose(lags -> request.offLoop(() -> text(tenant, rows.values(), named, lags)))))
+                .onSuccess(text -> Responses.end(request.ctx(), 200, PrometheusText.TYPE, text))
+                .onFailure(request.ctx()::fail);
     }
 
     /** By the address of their queue. One question at a time, until a shard does not answer. */

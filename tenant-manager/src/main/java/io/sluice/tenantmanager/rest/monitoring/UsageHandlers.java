@@ -2,10 +2,9 @@ package io.sluice.tenantmanager.rest.monitoring;
 
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.tenantmanager.control.command.ControlResult;
-import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Responses;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.usage.UsageQuery;
@@ -40,12 +39,9 @@ public final class UsageHandlers {
 
     public void addTo(Map<String, Consumer<Request>> handlers) {
         handlers.put("listAllUsageRecords", request -> list(request, 0));
-        handlers.put("listUsageRecords", request -> {
-            TenantRecord tenant = request.tenant(control.state());
-            if (tenant != null) {
-                list(request, tenant.id());
-            }
-        });
+        handlers.put(
+                "listUsageRecords",
+                request -> list(request, request.tenant(control.state()).id()));
     }
 
     private void list(Request request, long tenantId) {
@@ -77,23 +73,21 @@ public final class UsageHandlers {
     private static void fail(Request request, Throwable failure) {
         if (failure instanceof UsageUnavailable) {
             request.refuse(Problem.unavailable(failure.getMessage() + "; ask again shortly"));
-        } else if (failure instanceof RequestReader.InvalidRequest invalid) {
-            request.refuse(invalid.problem());
         } else {
-            request.ctx().fail(failure);
+            request.fail(failure);
         }
     }
 
     /** Only a client that expects pages gets one: a bill must not end early unnoticed. */
     private static Future<Void> answer(Request request, UsageQuery query, UsageReport report) {
         if (report.isTooLarge()) {
-            throw new RequestReader.InvalidRequest(
+            throw Declined.invalid(
                     "by",
                     "gives more than " + UsageReport.MOST_RECORDS
                             + " records at once: name a tenant, or choose a shorter step");
         }
         if (report.nextHour() != 0 && !request.isTrue("paged")) {
-            throw new RequestReader.InvalidRequest(
+            throw Declined.invalid(
                     "step",
                     "gives " + UsageReport.PAGE_RECORDS
                             + " records or more: ask for less, or page with paged=true as `sluice usage` does");
@@ -114,7 +108,7 @@ public final class UsageHandlers {
         String to = request.parameter("to");
         long endHour = to == null ? Long.MAX_VALUE : hour("to", to);
         if (endHour <= fromHour) {
-            throw new RequestReader.InvalidRequest(
+            throw Declined.invalid(
                     "to",
                     "is not included, so it must be later than from (" + UsageViews.time(fromHour) + "), is " + to);
         }
@@ -134,11 +128,11 @@ public final class UsageHandlers {
                     .toInstant()
                     .toEpochMilli();
             if (ms % UsagePage.HOUR_MS != 0) {
-                throw new RequestReader.InvalidRequest(field, "must be a full hour in UTC, is " + text);
+                throw Declined.invalid(field, "must be a full hour in UTC, is " + text);
             }
             return ms / UsagePage.HOUR_MS;
         } catch (DateTimeParseException | ArithmeticException e) {
-            throw new RequestReader.InvalidRequest(
+            throw Declined.invalid(
                     field, "must be a month, day or hour such as 2030-01, 2030-01-31 or 2030-01-31T12:00Z, is " + text);
         }
     }

@@ -5,9 +5,7 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lag.ConsumerLags;
 import io.sluice.tenantmanager.lag.TopicLag;
 import io.sluice.tenantmanager.lag.TopicLag.Position;
-import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueueList;
-import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -20,14 +18,10 @@ public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues) {
 
     public void list(Request request) {
         TenantRecord tenant = request.tenant(lags.state());
-        GroupRecord home = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant == null || home == null) {
-            return;
-        }
+        GroupRecord home = request.group(tenant);
         String id = request.parameter("id", "");
         lags.page(tenant, home, id, request.parameter("after", ""), request.intParameter("limit", DEFAULT_LIMIT))
-                .onFailure(
-                        failure -> request.refuse(Problem.of(request.requester().unanswered(home, failure))))
+                .onFailure(failure -> request.shardFailed(home, failure))
                 .onSuccess(page -> {
                     queues.charge(request.caller(), page.cost());
                     request.answer(200, () -> pageView(page, !id.isEmpty()));

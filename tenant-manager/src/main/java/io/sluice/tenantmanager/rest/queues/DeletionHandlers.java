@@ -17,10 +17,10 @@ import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Pages;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ChangeTerms;
@@ -41,7 +41,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Deletes queues and groups with a grace period, and lists, undeletes and erases them. */
 public final class DeletionHandlers {
@@ -74,7 +73,7 @@ public final class DeletionHandlers {
     private void delete(Request request, String queue) {
         String group = request.path("group");
         if (request.isTrue("purge") && request.parameter("keepMs") != null) {
-            throw new RequestReader.InvalidRequest("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
+            throw Declined.invalid("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
         }
         var retire = new KeepingCommand.RetireItem(
                 request.path("tenant"),
@@ -165,10 +164,7 @@ public final class DeletionHandlers {
 
     private void undelete(Request request, String queue) {
         TenantRecord tenant = request.tenant(state);
-        DeletedItem item = tenant == null ? null : find(request, tenant, queue);
-        if (tenant == null || item == null) {
-            return;
-        }
+        DeletedItem item = find(request, tenant, queue);
         String group = request.path("group");
         var command = new KeepingCommand.UndeleteItem(
                 tenant.name(),
@@ -211,8 +207,8 @@ public final class DeletionHandlers {
         });
     }
 
-    /** The last deletion of that name, and rather one with messages. Null if the request was refused. */
-    private @Nullable DeletedItem find(Request request, TenantRecord tenant, String queue) {
+    /** The last deletion of that name, and rather one with messages.  @throws Declined if there is none */
+    private DeletedItem find(Request request, TenantRecord tenant, String queue) {
         String group = request.path("group");
         long id = request.longParameter("id", 0);
         List<DeletedItem> ofGroup = itemsOf(tenant).values().stream()
@@ -225,7 +221,7 @@ public final class DeletionHandlers {
         if (found.isEmpty()) {
             boolean withGroup = ofGroup.stream()
                     .anyMatch(item -> item.isGroup() && item.home().queues().containsKey(queue));
-            request.refuse(Problem.notFound(
+            throw Declined.notFound(
                     withGroup
                             ? "the queue was deleted with its group: run `sluice group undelete " + tenant.name() + " "
                                     + group + "`"
@@ -233,25 +229,20 @@ public final class DeletionHandlers {
                                     + (queue.isEmpty() ? "group " + group : "queue " + group + "/" + queue)
                                     + (id == 0 ? "" : " with id " + id)
                                     + " is kept: `sluice deleted list` shows what"
-                                    + " is, and the audit log what was erased"));
+                                    + " is, and the audit log what was erased");
         }
-        return found.orElse(null);
+        return found.get();
     }
 
     private void list(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            TreeMap<String, DeletedItem> newestFirst = new TreeMap<>();
-            itemsOf(tenant).forEach((id, item) -> newestFirst.put(Long.toString(Long.MAX_VALUE - id), item));
-            request.answer(200, Pages.byName(request, "deleted", newestFirst, item -> view(tenant, item)));
-        }
+        TreeMap<String, DeletedItem> newestFirst = new TreeMap<>();
+        itemsOf(tenant).forEach((id, item) -> newestFirst.put(Long.toString(Long.MAX_VALUE - id), item));
+        request.answer(200, Pages.byName(request, "deleted", newestFirst, item -> view(tenant, item)));
     }
 
     private void erase(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant == null) {
-            return;
-        }
         String id = request.path("id");
         DeletedItem item = id.matches("[0-9]{1,18}") ? itemsOf(tenant).get(Long.parseLong(id)) : null;
         if (item == null) {

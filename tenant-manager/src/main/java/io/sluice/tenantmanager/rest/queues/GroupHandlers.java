@@ -47,16 +47,12 @@ public final class GroupHandlers {
 
     public void list(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            request.answer(200, Pages.byName(request, "groups", tenant.homeGroups(), Views::group));
-        }
+        request.answer(200, Pages.byName(request, "groups", tenant.homeGroups(), Views::group));
     }
 
     public void get(Request request) {
-        GroupRecord group = group(request);
-        if (group != null) {
-            request.answer(200, Views.group(group));
-        }
+        GroupRecord group = request.group(request.tenant(state));
+        request.answer(200, Views.group(group));
     }
 
     public void put(Request request) {
@@ -109,17 +105,12 @@ public final class GroupHandlers {
     }
 
     public void listQueues(Request request) {
-        GroupRecord group = group(request);
-        if (group != null) {
-            request.answer(200, Pages.byName(request, "queues", group.queues(), Views::queue));
-        }
+        GroupRecord group = request.group(request.tenant(state));
+        request.answer(200, Pages.byName(request, "queues", group.queues(), Views::queue));
     }
 
     public void getQueue(Request request) {
         QueuePath at = QueuePath.find(state, request);
-        if (at == null) {
-            return;
-        }
         if (!at.queue().ready()) {
             request.answer(200, Views.queue(at.queue()));
             return;
@@ -137,7 +128,7 @@ public final class GroupHandlers {
                 .compose(stats -> policies.map(found -> PolicyViews.queue(queue, stats, found.get(queue.id()))))
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .onSuccess(view -> request.answer(200, view))
-                .onFailure(failure -> at.shardFailed(request, failure));
+                .onFailure(failure -> request.shardFailed(at.group(), failure));
     }
 
     public void putQueue(Request request) {
@@ -181,10 +172,5 @@ public final class GroupHandlers {
         TenantRecord decided = done.tenant();
         TenantRecord tenant = decided == null ? null : state.tenant(decided.name());
         return tenant == null ? null : tenant.groups().get(name);
-    }
-
-    private @Nullable GroupRecord group(Request request) {
-        TenantRecord tenant = request.tenant(state);
-        return tenant == null ? null : QueuePath.group(tenant, request);
     }
 }

@@ -15,7 +15,6 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
-import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ChangeTerms;
@@ -39,10 +38,7 @@ public record LocalQueueDeletion(
         ControlService control, ChangeResponder changes, DataShards shards, Consumer<Request> forGood) {
     public void delete(Request request) {
         TenantRecord tenant = request.tenant(control.state());
-        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant == null || group == null) {
-            return;
-        }
+        GroupRecord group = request.group(tenant);
         if (request.isTrue("purge")
                 || !control.state().has(FormatFeature.KEPT_QUEUES)
                 || !KeepingRules.canKeep(control.state(), group)) {
@@ -50,15 +46,14 @@ public record LocalQueueDeletion(
             return;
         }
         worthKeeping(group, request.path("queue"))
-                .onFailure(
-                        failure -> request.refuse(Problem.of(request.requester().unanswered(group, failure))))
+                .onFailure(failure -> request.shardFailed(group, failure))
                 .onSuccess(found -> found.ifPresentOrElse(
                         queue -> keep(request, tenant, group, queue), () -> withoutGrace(request)));
     }
 
     private void withoutGrace(Request request) {
         if (request.parameter("keepMs") == null) {
-            forGood.accept(request);
+            request.handle(forGood);
         } else {
             request.refuse(Problem.of(ControlResult.Refused.conflict(
                     "keepMs", "this local queue cannot be kept: without keepMs or --keep, it is deleted for good")));

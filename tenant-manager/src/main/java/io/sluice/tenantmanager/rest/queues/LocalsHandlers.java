@@ -9,10 +9,8 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
-import io.sluice.tenantmanager.rest.request.Problem;
-import io.sluice.tenantmanager.rest.request.QueuePath;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -59,11 +57,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
 
     private void list(
             Request request, boolean ofPresences, String name, long afterId, Function<LocalsPage, JsonObject> view) {
-        TenantRecord tenant = request.tenant(state);
-        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (group == null) {
-            return;
-        }
+        GroupRecord group = request.group(request.tenant(state));
         LocalsPage.Query query = new LocalsPage.Query(
                 group.id(), ofPresences, name, afterId, request.intParameter("limit", DEFAULT_LIMIT) + 1);
         Future<LocalsPage> found = !state.has(FormatFeature.LOCAL_QUEUES)
@@ -91,8 +85,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
 
     private static <T> Future<T> await(Request request, GroupRecord group, Future<T> answer) {
         return answer.timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .onFailure(
-                        failure -> request.refuse(Problem.of(request.requester().unanswered(group, failure))));
+                .onFailure(failure -> request.shardFailed(group, failure));
     }
 
     private static JsonObject page(Request request, String field, String cursor, int total, List<JsonObject> rows) {
@@ -137,8 +130,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
     public void deletePresence(Request request) {
         String id = request.path("presence");
         if (!id.matches("[0-9]{1,18}")) {
-            throw new RequestReader.InvalidRequest(
-                    "presence", "must be the number that the list shows as id, not a client id");
+            throw Declined.invalid("presence", "must be the number that the list shows as id, not a client id");
         }
         drop(request, "deleted", (tenant, group) -> changes.inShards().endPresence(tenant, group, Long.parseLong(id)));
     }
@@ -156,9 +148,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
 
     private void drop(Request request, String field, BiFunction<TenantRecord, GroupRecord, ChangeOrder> order) {
         TenantRecord tenant = request.tenant(state);
-        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant != null && group != null) {
-            changes.run(request, order.apply(tenant, group), JsonObject.of(field, true));
-        }
+        GroupRecord group = request.group(tenant);
+        changes.run(request, order.apply(tenant, group), JsonObject.of(field, true));
     }
 }

@@ -60,10 +60,7 @@ public final class MessageHandlers {
 
     public void peek(Request request) {
         TenantRecord tenant = request.tenant(state);
-        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant == null || group == null) {
-            return;
-        }
+        GroupRecord group = request.group(tenant);
         Wish wish = new Wish(
                 request.longParameter("after", 0),
                 request.intParameter("limit", DEFAULT_MESSAGES),
@@ -84,8 +81,7 @@ public final class MessageHandlers {
     private void peekLocal(Request request, TenantRecord tenant, GroupRecord group, Wish wish) {
         String name = request.path("queue");
         LocalQueueWalk.find(state, shards, group, name)
-                .onFailure(
-                        failure -> request.refuse(Problem.of(request.requester().unanswered(group, failure))))
+                .onFailure(failure -> request.shardFailed(group, failure))
                 .onSuccess(found -> {
                     if (found.isEmpty()) {
                         request.refuse(Problem.notFound("group '" + group.name() + "' has no queue '" + name + "'"));
@@ -128,7 +124,7 @@ public final class MessageHandlers {
         }
         PeekWalk walk = new PeekWalk(shards, at.parts(), peek);
         walk.read()
-                .onFailure(failure -> at.shardFailed(request, failure))
+                .onFailure(failure -> request.shardFailed(at.group(), failure))
                 .compose(read -> answer(request, peek, wish, walk, read, charge))
                 .onComplete(over -> {
                     charge.close();

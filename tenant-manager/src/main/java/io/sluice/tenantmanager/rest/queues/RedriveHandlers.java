@@ -4,9 +4,9 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Selector;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.service.Redrives.Order;
@@ -54,12 +54,10 @@ public final class RedriveHandlers {
 
     private void answer(Request request, Function<Source, ChangeOrder> order, LongFunction<JsonObject> view) {
         QueuePath at = QueuePath.find(state, request);
-        if (at != null) {
-            changes.then(
-                    request,
-                    order.apply(new Source(at.tenant(), at.parts())),
-                    made -> request.answer(200, view.apply(made.count()).put("queue", at.address())));
-        }
+        changes.then(
+                request,
+                order.apply(new Source(at.tenant(), at.parts())),
+                made -> request.answer(200, view.apply(made.count()).put("queue", at.address())));
     }
 
     private static List<Long> positions(JsonObject body) {
@@ -78,7 +76,7 @@ public final class RedriveHandlers {
             problem = "needs format version 3: finish the upgrade of all nodes";
         }
         if (problem != null) {
-            throw new RequestReader.InvalidRequest("where", problem);
+            throw Declined.invalid("where", problem);
         }
         return Selector.parse(text);
     }

@@ -10,7 +10,6 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.Problem;
-import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonObject;
@@ -25,10 +24,7 @@ public record RouteHandler(ControlState state, AdmissionControl admission, DataS
 
     public void route(Request request) {
         TenantRecord tenant = request.tenant(state);
-        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant == null || group == null) {
-            return;
-        }
+        GroupRecord group = request.group(tenant);
         JsonObject body = request.body();
         Map<String, String> headers = new LinkedHashMap<>();
         body.getJsonObject("headers", new JsonObject())
@@ -47,8 +43,7 @@ public record RouteHandler(ControlState state, AdmissionControl admission, DataS
                         ShardQuestion.ROUTE,
                         new RouteProbe(group.id(), body.getString("exchange"), MessageWriter.toBuffer(message)))
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .onFailure(
-                        failure -> request.refuse(Problem.of(request.requester().unanswered(group, failure))))
+                .onFailure(failure -> request.shardFailed(group, failure))
                 .onSuccess(found -> {
                     if (!request.caller().isOperator()) {
                         admission.gate(tenant.id()).chargeOperations(1 + found.visitCount() / VISITS_PER_OPERATION);

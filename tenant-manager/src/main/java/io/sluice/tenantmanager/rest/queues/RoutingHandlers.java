@@ -15,8 +15,6 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
-import io.sluice.tenantmanager.rest.request.Problem;
-import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.RoutingChanges;
@@ -105,11 +103,7 @@ public final class RoutingHandlers {
     }
 
     private void list(Request request, String kind) {
-        TenantRecord tenant = request.tenant(state);
-        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (group == null) {
-            return;
-        }
+        GroupRecord group = request.group(request.tenant(state));
         int limit = request.intParameter("limit", DEFAULT_LIMIT);
         Future<JsonObject> listed = page(group, kind, request.longParameter("after", 0), limit + 1)
                 .map(RoutingPage::items)
@@ -124,19 +118,16 @@ public final class RoutingHandlers {
 
     private static <T> Future<T> await(Future<T> answer, Request request, GroupRecord group) {
         return answer.timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
-                .onFailure(
-                        failure -> request.refuse(Problem.of(request.requester().unanswered(group, failure))));
+                .onFailure(failure -> request.shardFailed(group, failure));
     }
 
     private void change(Request request, RoutingChange change) {
         TenantRecord tenant = request.tenant(state);
-        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant != null && group != null) {
-            changes.run(
-                    request,
-                    changes.inShards().routing().of(tenant, group, change),
-                    JsonObject.of("group", group.name(), "done", RoutingChanges.action(change)));
-        }
+        GroupRecord group = request.group(tenant);
+        changes.run(
+                request,
+                changes.inShards().routing().of(tenant, group, change),
+                JsonObject.of("group", group.name(), "done", RoutingChanges.action(change)));
     }
 
     private static ExchangeSpec exchange(JsonObject body) {

@@ -4,11 +4,9 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.ControlResult.Reason;
-import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
-import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
@@ -16,7 +14,6 @@ import io.sluice.tenantmanager.service.PartitionFigures;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Subscriptions of a topic. They are made by consumers, or with their queue. */
 public final class SubscriptionHandlers {
@@ -35,15 +32,12 @@ public final class SubscriptionHandlers {
 
     public void list(Request request) {
         QueuePath at = QueuePath.find(state, request);
-        if (at == null) {
-            return;
-        }
         int limit = request.intParameter("limit", DEFAULT_LIMIT);
         String after = request.parameter("after", "");
         new PartitionFigures(shards)
                 .subscriptions(at.parts(), after, limit + 1)
                 .onSuccess(found -> request.answer(200, page(found, limit)))
-                .onFailure(failure -> at.shardFailed(request, failure));
+                .onFailure(failure -> request.shardFailed(at.group(), failure));
     }
 
     private static JsonObject page(List<SubscriptionStats> found, int limit) {
@@ -73,52 +67,43 @@ public final class SubscriptionHandlers {
 
     public void patch(Request request) {
         QueuePath at = QueuePath.find(state, request);
-        if (at != null) {
-            String name = request.path("subscription");
-            boolean paused = request.body().getBoolean("paused");
-            changes.run(
-                    request,
-                    changes.inShards().pause(at.tenant(), at.parts(), name, paused),
-                    JsonObject.of("queue", at.address(), "subscription", name, "paused", paused));
-        }
+        String name = request.path("subscription");
+        boolean paused = request.body().getBoolean("paused");
+        changes.run(
+                request,
+                changes.inShards().pause(at.tenant(), at.parts(), name, paused),
+                JsonObject.of("queue", at.address(), "subscription", name, "paused", paused));
     }
 
     public void seek(Request request) {
         QueuePath at = QueuePath.find(state, request);
-        StartPosition to = at == null ? null : target(request, at);
-        if (at != null && to != null) {
-            String name = request.path("subscription");
-            changes.run(
-                    request,
-                    changes.inShards().seek(at.tenant(), at.parts(), name, to),
-                    JsonObject.of("queue", at.address(), "subscription", name, "to", to.toString()));
-        }
+        StartPosition to = target(request, at);
+        String name = request.path("subscription");
+        changes.run(
+                request,
+                changes.inShards().seek(at.tenant(), at.parts(), name, to),
+                JsonObject.of("queue", at.address(), "subscription", name, "to", to.toString()));
     }
 
-    /** Null where the request was refused. */
-    private static @Nullable StartPosition target(Request request, QueuePath at) {
+    private static StartPosition target(Request request, QueuePath at) {
         if (at.queue().form() != GroupForm.STREAM) {
-            request.refuse(invalidTarget("queue " + at.address() + " has form '"
-                    + at.queue().form() + "': only a subscription of a stream can seek"));
-            return null;
+            throw Declined.invalid(
+                    "to",
+                    "queue " + at.address() + " has form '" + at.queue().form()
+                            + "': only a subscription of a stream can seek");
         }
         try {
             StartPosition to = StartPosition.parse(request.body().getString("to"));
             if (to.kind() == StartPosition.Kind.OFFSET && at.parts().size() > 1) {
-                request.refuse(invalidTarget(
+                throw Declined.invalid(
+                        "to",
                         "each partition has its own offsets: seek to a time, or name one partition, such as "
-                                + at.parts().get(0).address()));
-                return null;
+                                + at.parts().get(0).address());
             }
             return to;
         } catch (IllegalArgumentException e) {
-            request.refuse(invalidTarget(String.valueOf(e.getMessage())));
-            return null;
+            throw Declined.invalid("to", String.valueOf(e.getMessage()));
         }
-    }
-
-    private static Problem invalidTarget(String why) {
-        return Problem.of(new Refused(Reason.INVALID, "to", why));
     }
 
     public void purge(Request request) {

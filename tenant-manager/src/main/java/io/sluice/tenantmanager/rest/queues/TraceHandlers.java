@@ -7,7 +7,6 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.NodeLists;
 import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.rest.request.Problem;
-import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -36,13 +35,11 @@ public final class TraceHandlers {
             return;
         }
         TenantRecord tenant = request.tenant(state);
-        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant != null && group != null) {
-            traces.find(tenant.id(), group.name(), id, key)
-                    .compose(found -> request.offLoop(() -> page(request, group.name(), found)))
-                    .onSuccess(page -> answer(request, group, page))
-                    .onFailure(request.ctx()::fail);
-        }
+        GroupRecord group = request.group(tenant);
+        traces.find(tenant.id(), group.name(), id, key)
+                .compose(found -> request.offLoop(() -> page(request, group.name(), found)))
+                .onSuccess(page -> answer(request, group, page))
+                .onFailure(request.ctx()::fail);
     }
 
     /** A local queue is not in the control state, but may have events. */

@@ -6,6 +6,7 @@ import io.sluice.protocol.RoutingChange;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ChangeTerms;
@@ -50,7 +51,7 @@ record ManagedPolicies(DataShards shards, ChangeResponder changes) {
         ChangeOrder order = changes.inShards().routing().of(call.tenant(), call.group(), change);
         return changes.perform(call.request(), order, ChangeTerms.UNTOLD)
                 .compose(outcome -> outcome.result() instanceof ControlResult.Refused refused
-                        ? Future.failedFuture(new ManagementCall.Declined(Problem.of(refused)))
+                        ? Future.failedFuture(new Declined(Problem.of(refused)))
                         : call.request().answer(status, Buffer.buffer()));
     }
 
@@ -79,7 +80,7 @@ record ManagedPolicies(DataShards shards, ChangeResponder changes) {
                 && body.getValue("priority", 0) instanceof Integer priority) {
             return PolicySpec.of(call.name(), pattern, applyTo, priority, definition.getMap());
         }
-        throw new ManagementCall.Declined(Problem.invalid(
+        throw new Declined(Problem.invalid(
                 "",
                 "a policy is an object with the string 'pattern' and the object 'definition';"
                         + " it may have the string 'apply-to' and the whole number 'priority'"));

@@ -10,6 +10,7 @@ import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.service.PartitionFigures;
@@ -149,7 +150,7 @@ record ManagedQueues(DataShards shards, Admission admission) {
     private static Optional<QueueReports.Report> sum(List<QueuePart> parts, Map<Long, QueueReports.Report> found) {
         Optional<QueueReports.Report> sum = PartitionFigures.allOf(parts, found).map(PartitionSums::of);
         if (sum.isEmpty() && parts.size() > 1) {
-            throw new ManagementCall.Declined(Problem.unavailable("not all partitions of queue '"
+            throw new Declined(Problem.unavailable("not all partitions of queue '"
                     + parts.get(0).queue().name() + "' answered: send the request again"));
         }
         return sum;

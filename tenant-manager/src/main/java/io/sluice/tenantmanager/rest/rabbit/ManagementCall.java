@@ -5,6 +5,7 @@ import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.ChangeRequests;
@@ -16,17 +17,6 @@ import java.util.concurrent.TimeUnit;
 
 /** One request of a tenant to the management API. */
 record ManagementCall(Request request, TenantRecord tenant, ControlState state) {
-    /** Ends a chain of futures with this answer. */
-    static final class Declined extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        final transient Problem problem;
-
-        Declined(Problem problem) {
-            super(problem.detail(), null, false, false);
-            this.problem = problem;
-        }
-    }
 
     static ManagementCall of(Request request, ControlState state) {
         Principal key = request.caller().tenant();
@@ -44,8 +34,8 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         String name = RabbitServer.groupOf(vhost, tenant.name());
         GroupRecord group = name == null ? null : tenant.groups().get(name);
         if (group == null || !group.ready() || group.holdsPartitions()) {
-            throw new Declined(Problem.notFound("there is no vhost '" + vhost + "': use %2F or TENANT%2FGROUP."
-                    + " The first AMQP login makes the group of a vhost"));
+            throw Declined.notFound("there is no vhost '" + vhost + "': use %2F or TENANT%2FGROUP."
+                    + " The first AMQP login makes the group of a vhost");
         }
         return group;
     }
@@ -70,8 +60,7 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
     }
 
     Declined missing(String kind) {
-        return new Declined(
-                Problem.notFound("there is no " + kind + " '" + name() + "' in vhost '" + request.path("vhost") + "'"));
+        return Declined.notFound("there is no " + kind + " '" + name() + "' in vhost '" + request.path("vhost") + "'");
     }
 
     /** A silent shard fails the whole request: an autoscaler would take missing figures for an empty queue. */

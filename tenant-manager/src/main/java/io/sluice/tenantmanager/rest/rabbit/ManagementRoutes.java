@@ -6,7 +6,6 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.spi.ClusterView;
@@ -80,15 +79,7 @@ public final class ManagementRoutes {
             Request request = new Request(ctx);
             request.offLoop(() -> handler.apply(ManagementCall.of(request, state)))
                     .compose(answered -> answered)
-                    .onFailure(failure -> {
-                        if (failure instanceof ManagementCall.Declined declined) {
-                            request.refuse(declined.problem);
-                        } else if (failure instanceof RequestReader.InvalidRequest invalid) {
-                            request.refuse(invalid.problem());
-                        } else {
-                            ctx.fail(failure);
-                        }
-                    });
+                    .onFailure(request::fail);
         });
     }
 

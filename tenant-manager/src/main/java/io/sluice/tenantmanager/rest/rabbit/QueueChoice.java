@@ -1,8 +1,8 @@
 package io.sluice.tenantmanager.rest.rabbit;
 
 import io.sluice.protocol.NamePattern;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -36,14 +36,14 @@ record QueueChoice(int page, int pageSize, Predicate<String> filter, int stepsPe
             NamePattern pattern = NamePattern.compile(text.startsWith("(?i)") ? text : "(?i)" + text);
             return new QueueChoice(page, pageSize, pattern::isFoundIn, pattern.stateCount());
         } catch (IllegalArgumentException wrong) {
-            throw new RequestReader.InvalidRequest("name", "is refused: " + wrong.getMessage());
+            throw Declined.invalid("name", "is refused: " + wrong.getMessage());
         }
     }
 
     private static int number(Request request, String name, int usual, int most) {
         long number = request.longParameter(name, usual);
         if (number < 1 || number > most) {
-            throw new RequestReader.InvalidRequest(name, "must be 1 to " + most + ", is " + number);
+            throw Declined.invalid(name, "must be 1 to " + most + ", is " + number);
         }
         return (int) number;
     }
@@ -53,8 +53,7 @@ record QueueChoice(int page, int pageSize, Predicate<String> filter, int stepsPe
         long steps = stepsPerChar
                 * all.stream().mapToLong(queue -> queue.name().length()).sum();
         if (steps > MAX_STEPS) {
-            throw new RequestReader.InvalidRequest(
-                    "name", "is too complex for " + all.size() + " queues: use a shorter pattern");
+            throw Declined.invalid("name", "is too complex for " + all.size() + " queues: use a shorter pattern");
         }
         return steps;
     }
@@ -74,7 +73,7 @@ record QueueChoice(int page, int pageSize, Predicate<String> filter, int stepsPe
         }
         int last = Math.max(1, pageCount(matches.size()));
         if (page > last) {
-            throw new RequestReader.InvalidRequest("page", "must be 1 to " + last + ", is " + page);
+            throw Declined.invalid("page", "must be 1 to " + last + ", is " + page);
         }
         return matches.subList((page - 1) * pageSize, Math.min(matches.size(), page * pageSize));
     }

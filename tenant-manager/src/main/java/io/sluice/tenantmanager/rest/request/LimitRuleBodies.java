@@ -78,10 +78,10 @@ public final class LimitRuleBodies {
         Object value = json.getValue("value");
         Amount amount = value == null ? Amount.UNLIMITED : RequestReader.amount(limit, value);
         if (limit.isRate() && (amount.value() == 0 || amount.value() > Bounds.MAX_RATE_PER_SECOND)) {
-            throw new RequestReader.InvalidRequest(
+            throw Declined.invalid(
                     field + ".value", "a rate must be 1 to " + Bounds.MAX_RATE_PER_SECOND + ", is " + amount.value());
         } else if (!limit.isRate() && amount.burst() != 0) {
-            throw new RequestReader.InvalidRequest(field + ".value", limit.label() + " is a quota: give one number");
+            throw Declined.invalid(field + ".value", limit.label() + " is a quota: give one number");
         }
         String until = json.getString("until");
         return new LimitRule(
@@ -98,8 +98,7 @@ public final class LimitRuleBodies {
         try {
             return Math.max(1, OffsetDateTime.parse(text).toInstant().toEpochMilli());
         } catch (DateTimeException | ArithmeticException e) {
-            throw new RequestReader.InvalidRequest(
-                    field, "'" + text + "' is no time: write it as 2030-01-31T18:00:00Z");
+            throw Declined.invalid(field, "'" + text + "' is no time: write it as 2030-01-31T18:00:00Z");
         }
     }
 }

@@ -43,9 +43,6 @@ public final class QueueList {
 
     public void list(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant == null) {
-            return;
-        }
         int limit = request.intParameter("limit", DEFAULT_LIMIT);
         String after = request.parameter("after", "/");
         Predicate<QueuePath> wanted = matcher(request, false);

@@ -12,7 +12,6 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.Collections;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A queue with its tenant and group, as a request's path names it. @param groupAddress may name a partition */
 public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue, String groupAddress) {
@@ -27,18 +26,13 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
                 : tenant.parts(groupAddress, queue.name());
     }
 
-    /** Answers the request itself, and returns null, where one of them does not exist. */
-    public static @Nullable QueuePath find(ControlState state, Request request) {
+    /** @throws Declined if one of them does not exist */
+    public static QueuePath find(ControlState state, Request request) {
         TenantRecord tenant = request.tenant(state);
-        GroupRecord group = tenant == null ? null : group(tenant, request);
-        if (tenant == null || group == null) {
-            return null;
-        }
+        GroupRecord group = request.group(tenant);
         QueueRecord queue = group.queues().get(request.path("queue"));
         if (queue == null) {
-            request.refuse(
-                    Problem.notFound("group '" + group.name() + "' has no queue '" + request.path("queue") + "'"));
-            return null;
+            throw Declined.notFound("group '" + group.name() + "' has no queue '" + request.path("queue") + "'");
         }
         return new QueuePath(tenant, group, queue, request.path("group"));
     }
@@ -52,21 +46,8 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
                 tenant, group, new QueueRecord(id, row.name(), options, Collections.emptySortedMap(), 0, true));
     }
 
-    public static @Nullable GroupRecord group(TenantRecord tenant, Request request) {
-        GroupRecord group = tenant.group(request.path("group"));
-        if (group == null) {
-            request.refuse(
-                    Problem.notFound("tenant '" + tenant.name() + "' has no group '" + request.path("group") + "'"));
-        }
-        return group;
-    }
-
     /** As clients name it. */
     public String address() {
         return groupAddress + "/" + queue.name();
-    }
-
-    public void shardFailed(Request request, Throwable failure) {
-        request.refuse(Problem.of(request.requester().unanswered(group, failure)));
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.request;
 
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.Requester;
 import io.vertx.core.Future;
@@ -9,6 +10,8 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +36,23 @@ public record Request(RoutingContext ctx) {
         return value;
     }
 
-    /** The tenant that the path names; null where there is none and the request was refused for that. */
-    public @Nullable TenantRecord tenant(ControlState state) {
+    /** The tenant that the path names. @throws Declined if there is none */
+    public TenantRecord tenant(ControlState state) {
         String name = path("tenant");
         TenantRecord tenant = state.tenant(name);
         if (tenant == null) {
-            refuse(Problem.notFound("there is no tenant '" + name + "'"));
+            throw Declined.notFound("there is no tenant '" + name + "'");
         }
         return tenant;
+    }
+
+    /** The group that the path names. @throws Declined if there is none */
+    public GroupRecord group(TenantRecord tenant) {
+        GroupRecord group = tenant.group(path("group"));
+        if (group == null) {
+            throw Declined.notFound("tenant '" + tenant.name() + "' has no group '" + path("group") + "'");
+        }
+        return group;
     }
 
     public @Nullable String parameter(String name) {
@@ -62,7 +74,7 @@ public record Request(RoutingContext ctx) {
             return value == null ? otherwise : Long.parseLong(value);
         } catch (NumberFormatException e) {
             // To the schema, 1e3 is a whole number too, and none is too large.
-            throw new RequestReader.InvalidRequest(name, "must be a whole number below 2^63, is " + value);
+            throw Declined.invalid(name, "must be a whole number below 2^63, is " + value);
         }
     }
 
@@ -102,6 +114,11 @@ public record Request(RoutingContext ctx) {
         return ctx.vertx().executeBlocking(task, false);
     }
 
+    /** Runs a handler off the event loop. It may throw {@link Declined}. */
+    public void handle(Consumer<Request> handler) {
+        offLoop(Executors.callable(() -> handler.accept(this))).onFailure(this::fail);
+    }
+
     /** Builds the answer off the event loop. Completes once the client's socket has taken it, or is closed. */
     public Future<Void> answer(int status, Supplier<JsonObject> body) {
         return offLoop(() -> encoded(body.get())).onFailure(ctx::fail).compose(bytes -> answer(status, bytes));
@@ -136,5 +153,19 @@ public record Request(RoutingContext ctx) {
 
     public void refuse(Problem problem) {
         problem.send(ctx);
+    }
+
+    /** Answers that the group's shard did not answer. */
+    public void shardFailed(GroupRecord group, Throwable failure) {
+        refuse(Problem.of(requester().unanswered(group, failure)));
+    }
+
+    /** Answers with the problem of a {@link Declined}; the router handles any other failure. */
+    public void fail(Throwable failure) {
+        if (failure instanceof Declined declined) {
+            refuse(declined.problem);
+        } else {
+            ctx.fail(failure);
+        }
     }
 }

@@ -36,21 +36,6 @@ public final class RequestReader {
         this.material = material;
     }
 
-    /** The request is refused; caught where the request came in. */
-    public static final class InvalidRequest extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        private final transient Problem problem;
-
-        public InvalidRequest(String field, String detail) {
-            super(detail, null, false, false);
-            this.problem = Problem.invalid(field, detail);
-        }
-
-        public Problem problem() {
-            return problem;
-        }
-    }
-
     /** The keys that were made while reading, by name; to be shown for the names that turn out to be new. */
     public Map<String, String> keys() {
         return keys;
@@ -121,7 +106,7 @@ public final class RequestReader {
             return new GroupSpec(name, form == null ? null : GroupForm.ofLabel(form), queues, implied ? null : storage);
         }
         if (storage == GroupStorage.DISK) {
-            throw new InvalidRequest(
+            throw Declined.invalid(
                     field + "storage", "form 'transient' is always in memory: use form 'topic' for storage 'disk'");
         }
         return new GroupSpec(name, GroupForm.TOPIC, queues, GroupStorage.MEMORY);
@@ -167,7 +152,7 @@ public final class RequestReader {
             String permission = array.getString(i);
             String problem = CompiledPermissions.problem(permission);
             if (problem != null) {
-                throw new InvalidRequest(field + "permissions[" + i + "]", problem);
+                throw Declined.invalid(field + "permissions[" + i + "]", problem);
             }
             permissions.add(permission);
         }
@@ -188,7 +173,7 @@ public final class RequestReader {
 
     public static void unique(Set<String> names, String name, String field) {
         if (!names.add(name)) {
-            throw new InvalidRequest(field, "'" + name + "' is named twice: name it once");
+            throw Declined.invalid(field, "'" + name + "' is named twice: name it once");
         }
     }
 }

@@ -11,9 +11,9 @@ import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.cluster.NodeHandlers;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ExpiryChanges;
 import io.sluice.tenantmanager.service.ExpiryReports;
@@ -72,7 +72,7 @@ public final class ExpiryHandlers {
 
     private void get(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null && isPossible(request)) {
+        if (isPossible(request)) {
             answer(request, scopes(request, tenant));
         }
     }
@@ -84,7 +84,7 @@ public final class ExpiryHandlers {
     /** A hold answers with the state after it, and a release with the state before it. */
     private void change(Request request, boolean hold) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant == null || !isPossible(request)) {
+        if (!isPossible(request)) {
             return;
         }
         List<Scope> scopes = scopes(request, tenant);
@@ -104,7 +104,7 @@ public final class ExpiryHandlers {
         String[] names = address.split("/", 2);
         GroupRecord group = tenant.homeGroups().get(names[0]);
         if (group == null || names.length < 2 || names[1].isEmpty()) {
-            throw new RequestReader.InvalidRequest("queue", "must be GROUP/QUEUE, with a group of this tenant");
+            throw Declined.invalid("queue", "must be GROUP/QUEUE, with a group of this tenant");
         }
         String name = MappedNames.queue(names[1]);
         List<QueuePart> parts = tenant.parts(group.name(), name);

@@ -12,10 +12,10 @@ import io.sluice.tenantmanager.control.tenants.TenantContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.cluster.NodeHandlers;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Pages;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ContentCounter;
 import io.sluice.tenantmanager.service.ControlService;
@@ -66,7 +66,7 @@ public final class OffboardingHandlers {
         boolean purge = request.isTrue("purge");
         boolean timed = request.parameter("keepMs") != null;
         if (purge && timed) {
-            throw new RequestReader.InvalidRequest("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
+            throw Declined.invalid("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
         }
         String name = request.path("tenant");
         TenantRecord known = state.tenant(name);
@@ -128,33 +128,29 @@ public final class OffboardingHandlers {
 
     private void undelete(Request request) {
         DeletedTenant deleted = find(request);
-        if (deleted != null) {
-            String name = request.parameter("as", deleted.record().name());
-            expiry.letIn(
-                    request,
-                    deleted.record(),
-                    new OffboardingCommand.UndeleteTenant(name, deleted.record().account()),
-                    done -> Views.tenant(state, Objects.requireNonNullElse(state.tenant(name), deleted.record())));
-        }
+        String name = request.parameter("as", deleted.record().name());
+        expiry.letIn(
+                request,
+                deleted.record(),
+                new OffboardingCommand.UndeleteTenant(name, deleted.record().account()),
+                done -> Views.tenant(state, Objects.requireNonNullElse(state.tenant(name), deleted.record())));
     }
 
     private void purge(Request request) {
         DeletedTenant deleted = find(request);
-        if (deleted != null) {
-            TenantRecord tenant = deleted.record();
-            counter.count(tenant)
-                    .map(contents -> new OffboardingCommand.PurgeTenant(
-                            tenant.name(),
-                            tenant.account(),
-                            deleted.deletedMs(),
-                            PurgeReceipt.REQUESTED,
-                            contents.orElse(null)))
-                    .onSuccess(command -> changes.run(request, command, done -> deleted(tenant.name(), tenant, done)));
-        }
+        TenantRecord tenant = deleted.record();
+        counter.count(tenant)
+                .map(contents -> new OffboardingCommand.PurgeTenant(
+                        tenant.name(),
+                        tenant.account(),
+                        deleted.deletedMs(),
+                        PurgeReceipt.REQUESTED,
+                        contents.orElse(null)))
+                .onSuccess(command -> changes.run(request, command, done -> deleted(tenant.name(), tenant, done)));
     }
 
-    /** The one deleted tenant that the request means; null if the request was refused. */
-    private @Nullable DeletedTenant find(Request request) {
+    /** The one deleted tenant that the request means. @throws Declined if there are none or several */
+    private DeletedTenant find(Request request) {
         String name = request.path("tenant");
         long account = request.longParameter("account", 0);
         List<DeletedTenant> found = state.offboarding().kept().values().stream()
@@ -164,14 +160,13 @@ public final class OffboardingHandlers {
         if (found.size() == 1) {
             return found.get(0);
         }
-        request.refuse(
+        throw new Declined(
                 found.isEmpty()
                         ? Problem.notFound(
                                 "no deleted tenant '" + name + "'" + (account == 0 ? "" : " with account " + account)
                                         + " is kept: see `sluice tenant deleted` and `sluice tenant receipts`")
                         : NodeHandlers.conflict(found.size() + " deleted tenants had the name '" + name
                                 + "': `sluice tenant deleted` lists them; choose one with --account or ?account="));
-        return null;
     }
 
     private static JsonObject view(DeletedTenant deleted) {

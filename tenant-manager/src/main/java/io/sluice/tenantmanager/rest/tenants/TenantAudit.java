@@ -23,9 +23,6 @@ public final class TenantAudit {
 
     public void list(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant == null) {
-            return;
-        }
         boolean operator = request.caller().isOperator();
         List<AuditRecord> records = state.audit().descendingMap().values().stream()
                 // Older ones are about an earlier tenant of this name.

@@ -9,8 +9,8 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.LimitRuleBodies;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -91,7 +91,7 @@ final class TenantDeclarations {
             Key known = before == null ? null : before.keys().get(wanted.getString("name"));
             JsonObject signing = wanted.getJsonObject("signing");
             if (signing != null && (known == null || !signing.equals(key(known).getJsonObject("signing")))) {
-                throw new RequestReader.InvalidRequest(
+                throw Declined.invalid(
                         "keys[" + i + "].signing",
                         known == null
                                 ? "make a new signing key with POST …/keys, or with `sluice apply`"

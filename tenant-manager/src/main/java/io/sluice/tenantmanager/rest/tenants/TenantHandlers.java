@@ -66,18 +66,14 @@ public final class TenantHandlers {
 
     public void get(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            request.answer(200, withEndpoints(Views.tenant(state, tenant)));
-        }
+        request.answer(200, withEndpoints(Views.tenant(state, tenant)));
     }
 
     public void definition(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            JsonObject definition = TenantDeclarations.of(tenant);
-            boolean full = request.isTrue("full") && request.caller().isOperator();
-            request.answer(200, full ? definition.mergeIn(parts(tenant)) : definition);
-        }
+        JsonObject definition = TenantDeclarations.of(tenant);
+        boolean full = request.isTrue("full") && request.caller().isOperator();
+        request.answer(200, full ? definition.mergeIn(parts(tenant)) : definition);
     }
 
     /** What has routes of its own, in the form that they take. */
@@ -127,9 +123,6 @@ public final class TenantHandlers {
     /** The command names no setting and no unchanged key, so it cannot undo what an operator changes meanwhile. */
     public void putDefinition(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant == null) {
-            return;
-        }
         RequestReader reader = new RequestReader(material);
         JsonObject body = request.body();
         TenantDeclarations.checkSigning(tenant, body);
@@ -182,9 +175,6 @@ public final class TenantHandlers {
 
     public void patchLimitRules(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant == null) {
-            return;
-        }
         LimitCommand.PatchRules patch = LimitRuleBodies.patch(
                 tenant.name(), request.body(), request.caller().tenant() != null);
         changes.run(request, patch, this::now);
@@ -201,13 +191,11 @@ public final class TenantHandlers {
 
     public void usage(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            JsonObject answer = new JsonObject()
-                    .put("tenant", tenant.name())
-                    .put("suspended", tenant.suspended())
-                    .put("usage", usage(tenant));
-            heap.ofTenant(tenant.id()).onSuccess(held -> request.answer(200, answer.put("heap", held)));
-        }
+        JsonObject answer = new JsonObject()
+                .put("tenant", tenant.name())
+                .put("suspended", tenant.suspended())
+                .put("usage", usage(tenant));
+        heap.ofTenant(tenant.id()).onSuccess(held -> request.answer(200, answer.put("heap", held)));
     }
 
     private JsonObject usage(TenantRecord tenant) {

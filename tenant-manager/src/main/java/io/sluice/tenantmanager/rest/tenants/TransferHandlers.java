@@ -4,9 +4,9 @@ import io.sluice.protocol.Names;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.Caller;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.transfer.ImportOrder;
 import io.sluice.tenantmanager.transfer.TenantTransfers;
 import io.sluice.tenantmanager.transfer.TransferRefused;
@@ -74,11 +74,11 @@ public final class TransferHandlers {
         String name = request.parameter("as");
         String problem = name == null ? null : Names.problem("tenant name", name);
         if (problem != null) {
-            throw new RequestReader.InvalidRequest("as", problem);
+            throw Declined.invalid("as", problem);
         }
         for (String flag : List.of("dryRun", "holdExpiry")) {
             if (!request.parameter(flag, "false").matches("true|false")) {
-                throw new RequestReader.InvalidRequest(flag, "must be true or false");
+                throw Declined.invalid(flag, "must be true or false");
             }
         }
         boolean dryRun = request.dryRun();
@@ -93,13 +93,11 @@ public final class TransferHandlers {
 
     private void export(Request request) {
         TenantRecord tenant = request.tenant(state);
-        if (tenant != null) {
-            transfers
-                    .export(tenant.name(), request.requester(), summary -> download(request, summary))
-                    .onSuccess(summary ->
-                            onLoop(request, () -> request.ctx().response().end()))
-                    .onFailure(failure -> onLoop(request, () -> failed(request, failure)));
-        }
+        transfers
+                .export(tenant.name(), request.requester(), summary -> download(request, summary))
+                .onSuccess(summary ->
+                        onLoop(request, () -> request.ctx().response().end()))
+                .onFailure(failure -> onLoop(request, () -> failed(request, failure)));
     }
 
     private static OutputStream download(Request request, TransferSummary summary) {
