@@ -75,7 +75,7 @@ final class CommandWire implements LocalCodec.WireForm<CommandBatch> {
                 EMPTY);
     }
 
-    static void requireVersion(byte found, byte known) {
+    static void requireVersion(int found, int known) {
         if (found != known) {
             throw new IllegalArgumentException("bus message of version " + found + ", this node reads " + known);
         }

@@ -3,7 +3,6 @@ package io.sluice.queuegroups.bus;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
 import io.vertx.core.buffer.Buffer;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * subscription}.
  */
 final class DeadLetterWire {
-    private static final int QUEUE_AT = 17;
 
     private DeadLetterWire() {}
 
@@ -23,43 +21,19 @@ final class DeadLetterWire {
         }
         out.appendByte((byte) letter.reason().wire());
         out.appendInt(letter.deliveryCount()).appendInt(letter.failureCount()).appendLong(letter.timestampMs());
-        write(out, letter.queue());
-        write(out, letter.subscription());
+        RecordLayout.writeName(out, letter.queue());
+        RecordLayout.writeName(out, letter.subscription());
     }
 
-    private static void write(Buffer out, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        out.appendShort((short) bytes.length).appendBytes(bytes);
-    }
-
-    static @Nullable DeadLetter read(Buffer in, int at) {
-        int reason = in.getByte(at);
-        return reason == 0
-                ? null
-                : new DeadLetter(
-                        text(in, at + QUEUE_AT),
-                        text(in, at + QUEUE_AT + textBytes(in, at + QUEUE_AT)),
-                        DeadLetterReason.ofWire(reason),
-                        in.getInt(at + 1),
-                        in.getInt(at + 5),
-                        in.getLong(at + 9));
-    }
-
-    /** How many bytes {@link #write} took. */
-    static int bytes(Buffer in, int at) {
-        if (in.getByte(at) == 0) {
-            return 1;
+    static @Nullable DeadLetter read(WireCursor in) {
+        int reason = in.u8();
+        if (reason == 0) {
+            return null;
         }
-        int subscription = QUEUE_AT + textBytes(in, at + QUEUE_AT);
-        return subscription + textBytes(in, at + subscription);
-    }
-
-    private static String text(Buffer in, int at) {
-        return new String(in.getBytes(at + 2, at + textBytes(in, at)), StandardCharsets.UTF_8);
-    }
-
-    /** With its length. */
-    private static int textBytes(Buffer in, int at) {
-        return 2 + (in.getShort(at) & 0xFFFF);
+        int deliveryCount = in.i32();
+        int failureCount = in.i32();
+        long timestampMs = in.i64();
+        return new DeadLetter(
+                in.name(), in.name(), DeadLetterReason.ofWire(reason), deliveryCount, failureCount, timestampMs);
     }
 }

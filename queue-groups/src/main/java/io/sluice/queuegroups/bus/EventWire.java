@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.bus;
 
-import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueBounds;
@@ -22,8 +21,6 @@ import io.sluice.queuegroups.api.ShardEvent.Settled;
 import io.sluice.queuegroups.api.ShardEvent.Subscribed;
 import io.sluice.queuegroups.api.Sharing;
 import io.vertx.core.buffer.Buffer;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -58,21 +55,22 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
     @Override
     public EventBatch read(Buffer source, int position) {
         CommandWire.requireVersion(source.getByte(position), VERSION);
-        Reader in = new Reader(source, position + 1);
-        long origin = in.u64();
+        WireCursor in = new WireCursor(source, position + 1);
+        long origin = in.i64();
         int shard = in.u16();
-        long term = in.u64();
+        long term = in.i64();
         int version = in.i32();
-        Sharing sharing = new Sharing(in.u8() != 0, in.u64());
+        Sharing sharing = new Sharing(in.u8() != 0, in.i64());
         int count = in.i32();
         List<ShardEvent> events = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int length = in.i32();
-            ShardEvent event = readEvent(new Reader(source, in.at), in.at + length);
+            int end = in.position() + length;
+            ShardEvent event = readEvent(in, end);
             if (event != null) {
                 events.add(event);
             }
-            in.at += length;
+            in.skipTo(end);
         }
         return new EventBatch(origin, shard, term, version, sharing, events);
     }
@@ -108,7 +106,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         } else if (event instanceof ProducerLeft e) {
             start(out, 11, e);
         } else if (event instanceof ProducerOwned e) {
-            text(start(out, 12, e), e.keyName());
+            RecordLayout.writeText(start(out, 12, e), e.keyName());
         } else if (event instanceof Received e) {
             start(out, 13, e).appendLong(e.subscriptionId()).appendInt(e.parts().size());
             e.parts()
@@ -131,15 +129,16 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
                     .appendByte((byte) (e.resumed() ? 1 : 0))
                     .appendInt(e.state().size());
             e.state().forEach((name, value) -> {
-                text(out, name);
-                text(out, value);
+                RecordLayout.writeText(out, name);
+                RecordLayout.writeText(out, value);
             });
         } else if (event instanceof ShardEvent.Declared e) {
             byte[] options = e.spec().options().toBytes();
             start(out, 16, e).appendByte((byte) (e.created() ? 1 : 0)).appendByte((byte) (e.local() ? 1 : 0));
             out.appendLong(e.messages()).appendInt(e.consumers());
             out.appendByte((byte) e.spec().flags()).appendLong(e.spec().idleMs());
-            text(out.appendInt(options.length).appendBytes(options), e.spec().note());
+            RecordLayout.writeText(
+                    out.appendInt(options.length).appendBytes(options), e.spec().note());
         } else {
             writeRouting(out, event);
         }
@@ -157,49 +156,49 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         }
     }
 
-    private static @Nullable ShardEvent readEvent(Reader in, int end) {
+    private static @Nullable ShardEvent readEvent(WireCursor in, int end) {
         int kind = in.u8();
-        long sender = in.u64();
+        long sender = in.i64();
         return switch (kind) {
-            case 1 -> new Confirmed(sender, in.u64(), in.u64(), in.at + Long.BYTES <= end ? in.u64() : 0);
+            case 1 -> new Confirmed(sender, in.i64(), in.i64(), in.position() + Long.BYTES <= end ? in.i64() : 0);
             case 2 ->
                 new Delivered(
                         sender,
                         in.i32(),
-                        in.u64(),
-                        in.u64(),
+                        in.i64(),
+                        in.i64(),
                         in.i32(),
                         in.i32(),
-                        in.u64(),
-                        in.u64(),
-                        in.u64(),
-                        deadLetter(in),
+                        in.i64(),
+                        in.i64(),
+                        in.i64(),
+                        DeadLetterWire.read(in),
                         in.messages(),
-                        in.at + Long.BYTES <= end ? in.u64() : 0,
-                        in.at + Integer.BYTES <= end ? in.i32() : 0);
-            case 3 -> new Settled(sender, in.i32(), in.u64());
-            case 4 -> new Rejected(sender, in.u64(), in.u64(), ErrorCode.ofWire(in.u8()), in.text());
-            case 5 -> new ProducerOpened(sender, in.i32(), in.u64());
+                        in.position() + Long.BYTES <= end ? in.i64() : 0,
+                        in.position() + Integer.BYTES <= end ? in.i32() : 0);
+            case 3 -> new Settled(sender, in.i32(), in.i64());
+            case 4 -> new Rejected(sender, in.i64(), in.i64(), ErrorCode.ofWire(in.u8()), in.text());
+            case 5 -> new ProducerOpened(sender, in.i32(), in.i64());
             case 6 -> new ProducerFenced(sender, in.i32());
-            case 7 -> new Subscribed(sender, in.i32(), in.u8() != 0, new QueueBounds(in.u64(), in.u64(), in.u64()));
+            case 7 -> new Subscribed(sender, in.i32(), in.u8() != 0, new QueueBounds(in.i64(), in.i64(), in.i64()));
             case 8 -> new ConsumerClosed(sender, in.i32(), ErrorCode.ofWire(in.u8()), in.text());
             case 9 -> failed(sender, in);
-            case 10 -> new ConsumerState(sender, in.i32(), in.u64(), in.u64(), in.i32(), in.u64(), in.u8() != 0);
+            case 10 -> new ConsumerState(sender, in.i32(), in.i64(), in.i64(), in.i32(), in.i64(), in.u8() != 0);
             case 11 -> new ProducerLeft(sender);
             case 12 -> new ProducerOwned(sender, in.text());
             case 13 -> received(sender, in);
             case 14 -> settled(sender, in);
-            case 15 -> new ShardEvent.Claimed(sender, in.u64(), in.u8() != 0, state(in));
-            case 16 -> new ShardEvent.Declared(sender, in.u8() != 0, in.u8() != 0, in.u64(), in.i32(), spec(in));
+            case 15 -> new ShardEvent.Claimed(sender, in.i64(), in.u8() != 0, state(in));
+            case 16 -> new ShardEvent.Declared(sender, in.u8() != 0, in.u8() != 0, in.i64(), in.i32(), spec(in));
             case 30 -> new ShardEvent.RoutingApplied(sender);
-            case 31 -> new ShardEvent.Returned(sender, in.u64(), in.i32(), in.i32());
+            case 31 -> new ShardEvent.Returned(sender, in.i64(), in.i32(), in.i32());
             case 32 -> new ShardEvent.RoutingUnchanged(sender);
-            case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.u64());
+            case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.i64());
             default -> null;
         };
     }
 
-    private static Map<String, String> state(Reader in) {
+    private static Map<String, String> state(WireCursor in) {
         Map<String, String> state = new TreeMap<>();
         for (int left = in.i32(); left > 0; left--) {
             state.put(in.text(), in.text());
@@ -207,32 +206,26 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         return state;
     }
 
-    private static LocalQueueSpec spec(Reader in) {
-        return LocalQueueSpec.of(in.u8(), in.u64(), in.bytes(in.i32()), in.text());
+    private static LocalQueueSpec spec(WireCursor in) {
+        return LocalQueueSpec.of(in.u8(), in.i64(), in.bytes().getBytes(), in.text());
     }
 
-    private static ShardEvent received(long sender, Reader in) {
-        long subscriptionId = in.u64();
+    private static ShardEvent received(long sender, WireCursor in) {
+        long subscriptionId = in.i64();
         int count = in.i32();
         List<Received.Part> parts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            parts.add(new Received.Part(in.u64(), in.i32(), in.u64(), in.u64()));
+            parts.add(new Received.Part(in.i64(), in.i32(), in.i64(), in.i64()));
         }
         return new Received(sender, subscriptionId, parts);
     }
 
-    private static ShardEvent settled(long sender, Reader in) {
+    private static ShardEvent settled(long sender, WireCursor in) {
         int acked = in.i32();
-        return new ReceiptsSettled(sender, BitSet.valueOf(in.bytes(in.i32())), acked);
+        return new ReceiptsSettled(sender, BitSet.valueOf(in.bytes().getBytes()), acked);
     }
 
-    private static @Nullable DeadLetter deadLetter(Reader in) {
-        DeadLetter read = DeadLetterWire.read(in.source, in.at);
-        in.at += DeadLetterWire.bytes(in.source, in.at);
-        return read;
-    }
-
-    private static @Nullable ShardEvent failed(long sender, Reader in) {
+    private static @Nullable ShardEvent failed(long sender, WireCursor in) {
         CommandType type = CommandType.find(in.u8());
         return type == null ? null : new Failed(sender, type, ErrorCode.ofWire(in.u8()), in.text());
     }
@@ -266,56 +259,6 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
     }
 
     private static void refusal(Buffer out, ErrorCode code, String message) {
-        text(out.appendByte((byte) code.wire()), message);
-    }
-
-    private static void text(Buffer out, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        out.appendInt(bytes.length).appendBytes(bytes);
-    }
-
-    /** Reads one field after the other. */
-    private static final class Reader {
-        private final Buffer source;
-        private int at;
-
-        Reader(Buffer source, int at) {
-            this.source = source;
-            this.at = at;
-        }
-
-        int u8() {
-            return source.getByte(at++) & 0xFF;
-        }
-
-        int u16() {
-            at += 2;
-            return source.getShort(at - 2) & 0xFFFF;
-        }
-
-        int i32() {
-            at += 4;
-            return source.getInt(at - 4);
-        }
-
-        long u64() {
-            at += 8;
-            return source.getLong(at - 8);
-        }
-
-        byte[] bytes(int length) {
-            at += length;
-            return source.getBytes(at - length, at);
-        }
-
-        ByteBuffer messages() {
-            int length = i32();
-            at += length;
-            return WireBytes.take(source, at - length, length);
-        }
-
-        String text() {
-            return new String(bytes(i32()), StandardCharsets.UTF_8);
-        }
+        RecordLayout.writeText(out.appendByte((byte) code.wire()), message);
     }
 }

@@ -32,12 +32,12 @@ final class QueueReportsWire implements LocalCodec.WireForm<QueueReports> {
         CommandWire.requireVersion(source.getByte(position), VERSION);
         Map<Long, Report> reports = new HashMap<>();
         WireCursor in = new WireCursor(source, position + 1);
-        for (int left = in.readInt(); left > 0; left--) {
-            long queueId = in.readLong();
-            double inPerSecond = in.readDouble();
-            double outPerSecond = in.readDouble();
-            boolean stopped = in.readByte() == 1;
-            reports.put(queueId, new Report(stats.read(in.readBytes(), 0), inPerSecond, outPerSecond, stopped));
+        for (int left = in.i32(); left > 0; left--) {
+            long queueId = in.i64();
+            double inPerSecond = in.f64();
+            double outPerSecond = in.f64();
+            boolean stopped = in.u8() == 1;
+            reports.put(queueId, new Report(stats.read(in.bytes(), 0), inPerSecond, outPerSecond, stopped));
         }
         return new QueueReports(reports);
     }

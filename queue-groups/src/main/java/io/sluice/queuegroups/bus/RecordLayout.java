@@ -7,6 +7,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -79,15 +80,21 @@ final class RecordLayout<T> implements LocalCodec.WireForm<T> {
         }
     }
 
-    /** The counterpart of {@link WireCursor#readBytes}. */
+    /** The counterpart of {@link WireCursor#bytes}. */
     static void writeBytes(Buffer target, Buffer bytes) {
         target.appendInt(bytes.length()).appendBuffer(bytes);
     }
 
-    /** The counterpart of {@link WireCursor#readName}. */
+    /** Writes {@code u32 length} and so many bytes of UTF-8. */
+    static void writeText(Buffer target, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        target.appendInt(bytes.length).appendBytes(bytes);
+    }
+
+    /** The counterpart of {@link WireCursor#name}. */
     static void writeName(Buffer target, String name) {
-        Buffer bytes = Buffer.buffer(name);
-        target.appendUnsignedShort(bytes.length()).appendBuffer(bytes);
+        byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        target.appendUnsignedShort(bytes.length).appendBytes(bytes);
     }
 
     private static Form formOf(Type generic) {
@@ -98,25 +105,23 @@ final class RecordLayout<T> implements LocalCodec.WireForm<T> {
             throw new IllegalArgumentException(generic + " has no layout");
         }
         if (type == long.class || type == Long.class) {
-            return new Form((out, value) -> out.appendLong((Long) value), WireCursor::readLong);
+            return new Form((out, value) -> out.appendLong((Long) value), WireCursor::i64);
         } else if (type == int.class) {
-            return new Form((out, value) -> out.appendInt((Integer) value), WireCursor::readInt);
+            return new Form((out, value) -> out.appendInt((Integer) value), WireCursor::i32);
         } else if (type == boolean.class) {
-            return new Form((out, value) -> out.appendByte((byte) ((Boolean) value ? 1 : 0)), in -> in.readByte() == 1);
+            return new Form((out, value) -> out.appendByte((byte) ((Boolean) value ? 1 : 0)), in -> in.u8() == 1);
         } else if (type == String.class) {
-            return new Form(
-                    (out, value) -> writeBytes(out, Buffer.buffer((String) value)),
-                    in -> in.readBytes().toString());
+            return new Form((out, value) -> writeText(out, (String) value), WireCursor::text);
         } else if (type == ByteBuffer.class) {
             return new Form(
                     (out, value) -> writeContent(out, (ByteBuffer) value),
-                    in -> ByteBuffer.wrap(in.readBytes().getBytes()));
+                    in -> ByteBuffer.wrap(in.bytes().getBytes()));
         } else if (type == DeadLetter.class) {
-            return new Form((out, value) -> DeadLetterWire.write(out, (DeadLetter) value), WireCursor::readDeadLetter);
+            return new Form((out, value) -> DeadLetterWire.write(out, (DeadLetter) value), DeadLetterWire::read);
         } else if (type.isEnum()) {
             Object[] constants = type.getEnumConstants();
             return new Form(
-                    (out, value) -> out.appendByte((byte) ((Enum<?>) value).ordinal()), in -> constants[in.readByte()]);
+                    (out, value) -> out.appendByte((byte) ((Enum<?>) value).ordinal()), in -> constants[in.u8()]);
         } else if (type.isRecord()) {
             return nested(type);
         }
@@ -143,7 +148,7 @@ final class RecordLayout<T> implements LocalCodec.WireForm<T> {
                 },
                 in -> {
                     List<@Nullable Object> list = new ArrayList<>();
-                    for (int left = in.readInt(); left > 0; left--) {
+                    for (int left = in.i32(); left > 0; left--) {
                         list.add(element.reader.apply(in));
                     }
                     return list;

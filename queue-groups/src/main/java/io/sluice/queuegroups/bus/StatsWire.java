@@ -41,24 +41,24 @@ final class StatsWire implements LocalCodec.WireForm<QueueDetails> {
     @Override
     public QueueDetails read(Buffer source, int position) {
         WireCursor in = new WireCursor(source, position);
-        CommandWire.requireVersion(in.readByte(), VERSION);
+        CommandWire.requireVersion(in.u8(), VERSION);
         Head head = HEAD.read(in);
         QueueDetails details = new QueueDetails(head.stats(), head.lanes(), readRedrive(in));
         while (in.hasMore()) {
-            details = details.with(in.readName(), in.readLong());
+            details = details.with(in.name(), in.i64());
         }
         return details;
     }
 
     private static @Nullable RedriveStatus readRedrive(WireCursor in) {
-        int state = in.readByte();
+        int state = in.u8();
         if (state == 0) {
             return null;
         }
-        int perSecond = in.readInt();
-        long startedMs = in.readLong();
-        long moved = in.readLong();
-        long wanted = in.readLong();
-        return new RedriveStatus(in.readName(), perSecond, startedMs, moved, wanted, RedriveState.values()[state - 1]);
+        int perSecond = in.i32();
+        long startedMs = in.i64();
+        long moved = in.i64();
+        long wanted = in.i64();
+        return new RedriveStatus(in.name(), perSecond, startedMs, moved, wanted, RedriveState.values()[state - 1]);
     }
 }

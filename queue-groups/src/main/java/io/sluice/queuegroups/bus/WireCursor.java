@@ -1,8 +1,7 @@
 package io.sluice.queuegroups.bus;
 
-import io.sluice.protocol.DeadLetter;
 import io.vertx.core.buffer.Buffer;
-import org.jspecify.annotations.Nullable;
+import java.nio.ByteBuffer;
 
 /** Reads a bus message from front to back. <em>Confined to:</em> one thread. */
 final class WireCursor {
@@ -14,44 +13,65 @@ final class WireCursor {
         this.position = position;
     }
 
+    int position() {
+        return position;
+    }
+
     boolean hasMore() {
         return position < source.length();
     }
 
-    byte readByte() {
-        return source.getByte(advance(Byte.BYTES));
+    /** Continues at this position. */
+    void skipTo(int next) {
+        position = next;
     }
 
-    int readInt() {
+    int u8() {
+        return source.getByte(advance(Byte.BYTES)) & 0xFF;
+    }
+
+    int u16() {
+        return source.getUnsignedShort(advance(Short.BYTES));
+    }
+
+    int i32() {
         return source.getInt(advance(Integer.BYTES));
     }
 
-    long readLong() {
+    long i64() {
         return source.getLong(advance(Long.BYTES));
     }
 
-    double readDouble() {
+    double f64() {
         return source.getDouble(advance(Double.BYTES));
     }
 
     /** Reads {@code u32 length} and so many bytes, without a copy. */
-    Buffer readBytes() {
-        return slice(readInt());
+    Buffer bytes() {
+        int bytes = i32();
+        int start = advance(bytes);
+        return source.slice(start, start + bytes);
+    }
+
+    /** As {@link #bytes}, for many bytes; see {@link WireBytes#take}. */
+    ByteBuffer messages() {
+        int bytes = i32();
+        return WireBytes.take(source, advance(bytes), bytes);
+    }
+
+    /** Reads {@code u32 length} and so many bytes of UTF-8. */
+    String text() {
+        return utf8(i32());
     }
 
     /** Reads {@code u16 length} and so many bytes of UTF-8. */
-    String readName() {
-        return slice(source.getUnsignedShort(advance(Short.BYTES))).toString();
+    String name() {
+        return utf8(u16());
     }
 
-    @Nullable
-    DeadLetter readDeadLetter() {
-        return DeadLetterWire.read(source, advance(DeadLetterWire.bytes(source, position)));
-    }
-
-    private Buffer slice(int bytes) {
+    private String utf8(int bytes) {
         int start = advance(bytes);
-        return source.slice(start, start + bytes);
+        return source.getString(start, start + bytes);
     }
 
     private int advance(int bytes) {
