@@ -20,7 +20,10 @@ public sealed interface Effect
                 Effect.EndedUnused,
                 Effect.Departed,
                 Effect.LanesWanted {
-    long sender();
+    /** 0 if the effect is for no producer, consumer or request. */
+    default long sender() {
+        return 0;
+    }
 
     /**
      * Messages checked out to a consumer: {@code count} messages of the log entry {@code index} from
@@ -53,40 +56,7 @@ public sealed interface Effect
             @Nullable DeadLetter deadLetter,
             long firstOffset,
             int failureCount)
-            implements Effect {
-        /** Of a queue that is no stream. */
-        public Deliver(
-                long sender,
-                int epoch,
-                long previousTag,
-                long firstTag,
-                int count,
-                int deliveryCount,
-                long queueId,
-                long timestampMs,
-                long index,
-                int firstOrdinal,
-                long settledFrames,
-                long bytes,
-                @Nullable DeadLetter deadLetter) {
-            this(
-                    sender,
-                    epoch,
-                    previousTag,
-                    firstTag,
-                    count,
-                    deliveryCount,
-                    queueId,
-                    timestampMs,
-                    index,
-                    firstOrdinal,
-                    settledFrames,
-                    bytes,
-                    deadLetter,
-                    0,
-                    0);
-        }
-    }
+            implements Effect {}
 
     /**
      * The consumer's settlements up to {@code settledFrames} are applied.
@@ -99,32 +69,17 @@ public sealed interface Effect
     record Redriven(long sender, long messages) implements Effect {}
 
     /** A queue went with so many messages in it: for the node that leads, not for a client. */
-    record QueueDeleted(long tenantId, String queue, long messages) implements Effect {
-        @Override
-        public long sender() {
-            return 0;
-        }
-    }
+    record QueueDeleted(long tenantId, String queue, long messages) implements Effect {}
 
     /**
      * A local queue or a subscription ended for lack of use, with so many messages: for the node that leads.
      *
      * @param subscription empty for a queue, whose messages {@link QueueDeleted} counts
      */
-    record EndedUnused(long tenantId, String queue, String subscription, long messages) implements Effect {
-        @Override
-        public long sender() {
-            return 0;
-        }
-    }
+    record EndedUnused(long tenantId, String queue, String subscription, long messages) implements Effect {}
 
     /** An outbox got its first messages: for the forwarder of the node that leads. */
-    record OutboxOpened(OutboxId id) implements Effect {
-        @Override
-        public long sender() {
-            return 0;
-        }
-    }
+    record OutboxOpened(OutboxId id) implements Effect {}
 
     /** The leader is to read these messages, given by their positions, and to log their lanes. */
     record LanesWanted(
@@ -132,11 +87,6 @@ public sealed interface Effect
             implements Effect {
         /** Messages next to each other in the log entry {@code index}. */
         public record Stored(long index, int firstOrdinal, int count) {}
-
-        @Override
-        public long sender() {
-            return 0;
-        }
     }
 
     /**
@@ -153,10 +103,5 @@ public sealed interface Effect
             int count,
             boolean deadLetter,
             String reason)
-            implements Effect {
-        @Override
-        public long sender() {
-            return 0;
-        }
-    }
+            implements Effect {}
 }

@@ -179,31 +179,16 @@ public sealed interface ShardEvent extends Effect {
      * This node's port noticed a newer leader of the shard: commands without an answer may be lost. Never on the wire;
      * {@code sender} is 0.
      */
-    record LeaderChanged(int shard) implements ShardEvent {
-        @Override
-        public long sender() {
-            return 0;
-        }
-    }
+    record LeaderChanged(int shard) implements ShardEvent {}
 
     /**
      * This node's port hears from the shard again, after a silence so long that the shard may have given up this
      * gateway. Never on the wire; {@code sender} is 0.
      */
-    record ContactRegained(int shard) implements ShardEvent {
-        @Override
-        public long sender() {
-            return 0;
-        }
-    }
+    record ContactRegained(int shard) implements ShardEvent {}
 
     /** The shard's tenants share its log in another way than before. Never on the wire; {@code sender} is 0. */
-    record SharingChanged(int shard, Sharing sharing) implements ShardEvent {
-        @Override
-        public long sender() {
-            return 0;
-        }
-    }
+    record SharingChanged(int shard, Sharing sharing) implements ShardEvent {}
 
     /** The consumer is gone (unsubscribed, queue deleted, group quarantined, grace over). */
     record ConsumerClosed(long sender, int epoch, ErrorCode code, String message) implements ShardEvent {}
@@ -221,12 +206,7 @@ public sealed interface ShardEvent extends Effect {
     /**
      * A memory shard was replaced, and knows no producer or consumer of before. Never on the wire; {@code sender} is 0.
      */
-    record MemoryLost(int shard) implements ShardEvent {
-        @Override
-        public long sender() {
-            return 0;
-        }
-    }
+    record MemoryLost(int shard) implements ShardEvent {}
 
     /** The answer to CHANGE_ROUTING. */
     record RoutingApplied(long sender) implements ShardEvent {}

@@ -43,10 +43,6 @@ final class Gate implements TenantGate {
         this.rules = rules;
     }
 
-    String tenant() {
-        return tenant;
-    }
-
     Buckets buckets() {
         return buckets;
     }

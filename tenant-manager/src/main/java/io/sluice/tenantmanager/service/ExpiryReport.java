@@ -37,12 +37,6 @@ public record ExpiryReport(List<ExpiryPage.Row> rows, boolean complete) {
         rows = List.copyOf(byQueue.values());
     }
 
-    public static ExpiryReport join(List<ExpiryReport> reports) {
-        return new ExpiryReport(
-                reports.stream().flatMap(report -> report.rows.stream()).toList(),
-                reports.stream().allMatch(ExpiryReport::complete));
-    }
-
     public JsonObject toJson() {
         JsonArray queues = new JsonArray();
         rows.stream()

@@ -20,8 +20,6 @@ public record AdoptGroupCommand(long moveId, GroupState state) implements Payloa
     }
 
     public static AdoptGroupCommand read(PayloadReader in) {
-        AdoptGroupCommand command = new AdoptGroupCommand(in.i64(), GroupState.read(in));
-        in.end();
-        return command;
+        return in.whole(new AdoptGroupCommand(in.i64(), GroupState.read(in)));
     }
 }

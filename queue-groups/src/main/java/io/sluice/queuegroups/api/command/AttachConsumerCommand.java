@@ -23,8 +23,6 @@ public record AttachConsumerCommand(long oldOrigin, long oldSender, long lastTag
     }
 
     public static AttachConsumerCommand read(PayloadReader in) {
-        AttachConsumerCommand command = new AttachConsumerCommand(in.i64(), in.i64(), in.i64());
-        in.end();
-        return command;
+        return in.whole(new AttachConsumerCommand(in.i64(), in.i64(), in.i64()));
     }
 }

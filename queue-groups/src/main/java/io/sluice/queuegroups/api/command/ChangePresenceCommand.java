@@ -40,10 +40,8 @@ public record ChangePresenceCommand(
     }
 
     public static ChangePresenceCommand read(PayloadReader in) {
-        ChangePresenceCommand change =
-                new ChangePresenceCommand(in.i64(), in.i64(), in.u8() != 0, in.u8() != 0, in.i64(), readState(in));
-        in.end();
-        return change;
+        return in.whole(
+                new ChangePresenceCommand(in.i64(), in.i64(), in.u8() != 0, in.u8() != 0, in.i64(), readState(in)));
     }
 
     static Map<String, String> readState(PayloadReader in) {

@@ -37,8 +37,6 @@ public record ChangeSubscriptionCommand(long queueId, Change change, String name
         if (change >= CHANGES.length) {
             throw in.malformed("change " + change + " of a subscription");
         }
-        ChangeSubscriptionCommand command = new ChangeSubscriptionCommand(queueId, CHANGES[change], in.string());
-        in.end();
-        return command;
+        return in.whole(new ChangeSubscriptionCommand(queueId, CHANGES[change], in.string()));
     }
 }

@@ -28,16 +28,7 @@ public record DefineGroupCommand(long controlIndex, GroupForm form, String tenan
     }
 
     public static DefineGroupCommand read(PayloadReader in) {
-        DefineGroupCommand command = new DefineGroupCommand(in.i64(), form(in), in.string(), in.string());
-        in.end();
-        return command;
-    }
-
-    private static GroupForm form(PayloadReader in) {
-        try {
-            return GroupForm.ofWire(in.u8());
-        } catch (IllegalArgumentException e) {
-            throw in.malformed(String.valueOf(e.getMessage()));
-        }
+        return in.whole(
+                new DefineGroupCommand(in.i64(), in.parsed(in.u8(), GroupForm::ofWire), in.string(), in.string()));
     }
 }

@@ -31,16 +31,7 @@ public record DefineQueueCommand(
     }
 
     public static DefineQueueCommand read(PayloadReader in) {
-        DefineQueueCommand command = new DefineQueueCommand(in.i64(), in.i64(), in.i64(), in.string(), options(in));
-        in.end();
-        return command;
-    }
-
-    private static QueueOptions options(PayloadReader in) {
-        try {
-            return QueueOptions.ofBytes(in.bytes(in.u16()));
-        } catch (IllegalArgumentException e) {
-            throw in.malformed(String.valueOf(e.getMessage()));
-        }
+        return in.whole(
+                new DefineQueueCommand(in.i64(), in.i64(), in.i64(), in.string(), in.value(QueueOptions::ofBytes)));
     }
 }

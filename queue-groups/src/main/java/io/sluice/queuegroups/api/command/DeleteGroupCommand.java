@@ -19,8 +19,6 @@ public record DeleteGroupCommand(long controlIndex) implements Payload {
     }
 
     public static DeleteGroupCommand read(PayloadReader in) {
-        DeleteGroupCommand command = new DeleteGroupCommand(in.i64());
-        in.end();
-        return command;
+        return in.whole(new DeleteGroupCommand(in.i64()));
     }
 }

@@ -19,8 +19,6 @@ public record DeleteQueueCommand(long controlIndex, long queueId) implements Pay
     }
 
     public static DeleteQueueCommand read(PayloadReader in) {
-        DeleteQueueCommand command = new DeleteQueueCommand(in.i64(), in.i64());
-        in.end();
-        return command;
+        return in.whole(new DeleteQueueCommand(in.i64(), in.i64()));
     }
 }

@@ -52,9 +52,7 @@ public record DetachConsumerCommand(long graceMs, long suspectTag, boolean fails
     }
 
     public static DetachConsumerCommand read(PayloadReader in) {
-        DetachConsumerCommand command = new DetachConsumerCommand(
-                in.i64(), in.i64(), (in.flags() & FAILS_ALL) != 0, (in.flags() & ORDERLY) != 0);
-        in.end();
-        return command;
+        return in.whole(new DetachConsumerCommand(
+                in.i64(), in.i64(), (in.flags() & FAILS_ALL) != 0, (in.flags() & ORDERLY) != 0));
     }
 }

@@ -21,8 +21,6 @@ public record EndPresenceCommand(long presenceId) implements Payload {
     }
 
     public static EndPresenceCommand read(PayloadReader in) {
-        EndPresenceCommand end = new EndPresenceCommand(in.i64());
-        in.end();
-        return end;
+        return in.whole(new EndPresenceCommand(in.i64()));
     }
 }

@@ -25,8 +25,6 @@ public record ExpectLockoutCommand(int withinMs) implements Payload {
     }
 
     public static ExpectLockoutCommand read(PayloadReader in) {
-        ExpectLockoutCommand command = new ExpectLockoutCommand(in.i32());
-        in.end();
-        return command;
+        return in.whole(new ExpectLockoutCommand(in.i32()));
     }
 }

@@ -17,8 +17,6 @@ public record ForgetImportCommand(long moveId) implements Payload {
     }
 
     public static ForgetImportCommand read(PayloadReader in) {
-        ForgetImportCommand command = new ForgetImportCommand(in.i64());
-        in.end();
-        return command;
+        return in.whole(new ForgetImportCommand(in.i64()));
     }
 }

@@ -27,8 +27,6 @@ public record ForgetUsageCommand(long hour, long eventCount) implements Payload 
     }
 
     public static ForgetUsageCommand read(PayloadReader in) {
-        ForgetUsageCommand command = new ForgetUsageCommand(in.i64(), in.i64());
-        in.end();
-        return command;
+        return in.whole(new ForgetUsageCommand(in.i64(), in.i64()));
     }
 }

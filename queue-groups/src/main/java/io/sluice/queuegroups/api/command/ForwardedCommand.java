@@ -31,8 +31,6 @@ public record ForwardedCommand(long queueId, long endPosition) implements Payloa
     }
 
     public static ForwardedCommand read(PayloadReader in) {
-        ForwardedCommand forwarded = new ForwardedCommand(in.i64(), in.i64());
-        in.end();
-        return forwarded;
+        return in.whole(new ForwardedCommand(in.i64(), in.i64()));
     }
 }

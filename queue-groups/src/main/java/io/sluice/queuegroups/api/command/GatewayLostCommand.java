@@ -21,8 +21,6 @@ public record GatewayLostCommand(int node, int boot, long graceMs) implements Pa
     }
 
     public static GatewayLostCommand read(PayloadReader in) {
-        GatewayLostCommand command = new GatewayLostCommand(in.u16(), in.i32(), in.i64());
-        in.end();
-        return command;
+        return in.whole(new GatewayLostCommand(in.u16(), in.i32(), in.i64()));
     }
 }

@@ -26,8 +26,6 @@ public record HoldExpiryCommand(long queueId, boolean held) implements Payload {
     }
 
     public static HoldExpiryCommand read(PayloadReader in) {
-        HoldExpiryCommand command = new HoldExpiryCommand(in.i64(), in.u8() != 0);
-        in.end();
-        return command;
+        return in.whole(new HoldExpiryCommand(in.i64(), in.u8() != 0));
     }
 }

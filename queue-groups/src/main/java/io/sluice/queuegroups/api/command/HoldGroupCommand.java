@@ -47,8 +47,6 @@ public record HoldGroupCommand(long moveId, Step step) implements Payload {
     }
 
     public static HoldGroupCommand read(PayloadReader in) {
-        HoldGroupCommand command = new HoldGroupCommand(in.i64(), Step.read(in));
-        in.end();
-        return command;
+        return in.whole(new HoldGroupCommand(in.i64(), Step.read(in)));
     }
 }

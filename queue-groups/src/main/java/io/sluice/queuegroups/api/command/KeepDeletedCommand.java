@@ -28,8 +28,6 @@ public record KeepDeletedCommand(long controlIndex, long queueId) implements Pay
     }
 
     public static KeepDeletedCommand read(PayloadReader in) {
-        KeepDeletedCommand command = new KeepDeletedCommand(in.i64(), in.i64());
-        in.end();
-        return command;
+        return in.whole(new KeepDeletedCommand(in.i64(), in.i64()));
     }
 }

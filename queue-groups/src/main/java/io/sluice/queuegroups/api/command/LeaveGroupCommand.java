@@ -17,8 +17,6 @@ public record LeaveGroupCommand(long moveId) implements Payload {
     }
 
     public static LeaveGroupCommand read(PayloadReader in) {
-        LeaveGroupCommand command = new LeaveGroupCommand(in.i64());
-        in.end();
-        return command;
+        return in.whole(new LeaveGroupCommand(in.i64()));
     }
 }

@@ -33,8 +33,6 @@ public record OpenProducerCommand(String name, String keyName, String deletedKey
     }
 
     public static OpenProducerCommand read(PayloadReader in) {
-        OpenProducerCommand command = new OpenProducerCommand(in.string(), in.string(), in.string());
-        in.end();
-        return command;
+        return in.whole(new OpenProducerCommand(in.string(), in.string(), in.string()));
     }
 }

@@ -26,8 +26,6 @@ public record OutageCommand(long sinceMs) implements Payload {
     }
 
     public static OutageCommand read(PayloadReader in) {
-        OutageCommand command = new OutageCommand(in.i64());
-        in.end();
-        return command;
+        return in.whole(new OutageCommand(in.i64()));
     }
 }

@@ -92,19 +92,18 @@ public final class PayloadReader {
 
     /** The subscription with the options that follow. */
     SubscriptionSpec options(SubscriptionSpec subscription) {
-        String text = string();
-        try {
-            return subscription.withOptions(text);
-        } catch (IllegalArgumentException e) {
-            throw malformed(String.valueOf(e.getMessage()));
-        }
+        return parsed(string(), subscription::withOptions);
     }
 
     /** A value of {@code u16 length, bytes}. @param parser throws IllegalArgumentException for wrong bytes */
     <T> T value(Function<byte[], T> parser) {
-        byte[] bytes = bytes(u16());
+        return parsed(bytes(u16()), parser);
+    }
+
+    /** Makes a value of a field. @param parser throws IllegalArgumentException for a wrong field */
+    <F, T> T parsed(F field, Function<F, T> parser) {
         try {
-            return parser.apply(bytes);
+            return parser.apply(field);
         } catch (IllegalArgumentException e) {
             throw malformed(String.valueOf(e.getMessage()));
         }
@@ -116,16 +115,17 @@ public final class PayloadReader {
         return buffer.slice(at, end - at);
     }
 
-    /** Where the next field starts in the buffer. */
-    public int position() {
-        return position;
-    }
-
     /** The payload must end here. */
     public void end() {
         if (position != end) {
             throw malformed((end - position) + " bytes too many");
         }
+    }
+
+    /** Returns what was read, if the payload ends here. */
+    <T> T whole(T read) {
+        end();
+        return read;
     }
 
     public MalformedCommandException malformed(String problem) {

@@ -21,8 +21,6 @@ public record PurgeQueueCommand(long controlIndex, long queueId, boolean anew) i
     }
 
     public static PurgeQueueCommand read(PayloadReader in) {
-        PurgeQueueCommand command = new PurgeQueueCommand(in.i64(), in.i64(), in.u8() == 1);
-        in.end();
-        return command;
+        return in.whole(new PurgeQueueCommand(in.i64(), in.i64(), in.u8() == 1));
     }
 }

@@ -20,8 +20,6 @@ public record RaiseVersionCommand(int version) implements Payload {
     }
 
     public static RaiseVersionCommand read(PayloadReader in) {
-        RaiseVersionCommand command = new RaiseVersionCommand(in.i32());
-        in.end();
-        return command;
+        return in.whole(new RaiseVersionCommand(in.i32()));
     }
 }

@@ -26,17 +26,6 @@ public record SeekCommand(long queueId, String name, StartPosition to) implement
     }
 
     public static SeekCommand read(PayloadReader in) {
-        SeekCommand command = new SeekCommand(in.i64(), in.string(), position(in));
-        in.end();
-        return command;
-    }
-
-    private static StartPosition position(PayloadReader in) {
-        String text = in.string();
-        try {
-            return StartPosition.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw in.malformed(String.valueOf(e.getMessage()));
-        }
+        return in.whole(new SeekCommand(in.i64(), in.string(), in.parsed(in.string(), StartPosition::parse)));
     }
 }

@@ -61,13 +61,11 @@ public record SetPrefetchCommand(int prefetchCount, long prefetchBytes, int numb
 
     public static SetPrefetchCommand read(PayloadReader in) {
         boolean numbered = (in.flags() & NUMBERED) != 0;
-        SetPrefetchCommand command = new SetPrefetchCommand(
+        return in.whole(new SetPrefetchCommand(
                 in.count(),
                 in.i64(),
                 numbered ? in.i32() : 0,
                 numbered && in.u8() != 0,
-                (in.flags() & SHARED) == 0 ? Shared.NONE : new Shared(in.i64(), in.count()));
-        in.end();
-        return command;
+                (in.flags() & SHARED) == 0 ? Shared.NONE : new Shared(in.i64(), in.count())));
     }
 }

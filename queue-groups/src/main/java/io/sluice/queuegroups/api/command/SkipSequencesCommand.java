@@ -26,9 +26,7 @@ public record SkipSequencesCommand(int epoch, long firstSequence, long lastSeque
     }
 
     public static SkipSequencesCommand read(PayloadReader in) {
-        SkipSequencesCommand command = new SkipSequencesCommand(in.i32(), in.i64(), in.i64(), code(in), in.string());
-        in.end();
-        return command;
+        return in.whole(new SkipSequencesCommand(in.i32(), in.i64(), in.i64(), code(in), in.string()));
     }
 
     private static ErrorCode code(PayloadReader in) {

@@ -27,8 +27,6 @@ public record StateHashCommand(int form, long index, long hash) implements Paylo
     }
 
     public static StateHashCommand read(PayloadReader in) {
-        StateHashCommand command = new StateHashCommand(in.u16(), in.i64(), in.i64());
-        in.end();
-        return command;
+        return in.whole(new StateHashCommand(in.u16(), in.i64(), in.i64()));
     }
 }

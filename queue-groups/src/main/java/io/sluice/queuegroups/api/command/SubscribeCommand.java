@@ -71,10 +71,8 @@ public record SubscribeCommand(
     }
 
     public static SubscribeCommand read(PayloadReader in) {
-        SubscribeCommand command = new SubscribeCommand(
-                in.i64(), in.count(), in.i64(), readSubscription(in), in.string(), (in.flags() & UNRESUMABLE) == 0);
-        in.end();
-        return command;
+        return in.whole(new SubscribeCommand(
+                in.i64(), in.count(), in.i64(), readSubscription(in), in.string(), (in.flags() & UNRESUMABLE) == 0));
     }
 
     private static SubscriptionSpec readSubscription(PayloadReader in) {

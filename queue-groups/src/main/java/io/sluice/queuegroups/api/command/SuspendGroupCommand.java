@@ -25,8 +25,6 @@ public record SuspendGroupCommand(boolean suspended, boolean stopsExpiry) implem
 
     public static SuspendGroupCommand read(PayloadReader in) {
         int bits = in.u8();
-        SuspendGroupCommand command = new SuspendGroupCommand((bits & 1) != 0, (bits & 2) != 0);
-        in.end();
-        return command;
+        return in.whole(new SuspendGroupCommand((bits & 1) != 0, (bits & 2) != 0));
     }
 }

@@ -30,8 +30,6 @@ public record TruncateCommand(long queueId, long offset) implements Payload {
     }
 
     public static TruncateCommand read(PayloadReader in) {
-        TruncateCommand command = new TruncateCommand(in.i64(), in.i64());
-        in.end();
-        return command;
+        return in.whole(new TruncateCommand(in.i64(), in.i64()));
     }
 }

@@ -1,8 +1,12 @@
 package io.sluice.queuegroups.machine.context;
 
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.store.Ledger;
 
@@ -52,6 +56,15 @@ public record GroupContext(
 
     public void emit(ClientKey to, Effect effect) {
         shard.emit(groupId, to.origin(), effect);
+    }
+
+    /** Tells a client that its command of this type failed. */
+    public void fail(ClientKey to, CommandType type, ErrorCode code, String message) {
+        emit(to, new ShardEvent.Failed(to.sender(), type, code, message));
+    }
+
+    public void fail(CommandReader command, ErrorCode code, String message) {
+        fail(ClientKey.of(command), command.type(), code, message);
     }
 
     /** Tells the leader of messages that went with an unused queue, or with an unused subscription of it. */

@@ -68,11 +68,6 @@ public final class EntryMessages {
         return positions.length;
     }
 
-    /** Position of the message in the entry's buffer. */
-    int position(int ordinal) {
-        return positions[ordinal];
-    }
-
     /**
      * The messages in wire form, one after the other: a read-only view of the entry where they are contiguous there
      * (those of one command are), else a copy.

@@ -33,10 +33,6 @@ public final class ShardEntryWriter {
         return true;
     }
 
-    int commandCount() {
-        return commandCount;
-    }
-
     /** Bytes of the entry so far, its header included. */
     int sizeBytes() {
         return target.position() - startPosition;

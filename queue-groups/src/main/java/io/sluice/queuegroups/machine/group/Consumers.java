@@ -209,8 +209,7 @@ public final class Consumers {
     void askAgain() {
         String held = "the queue group was held for a move; retry";
         for (ClientKey client : consumers.keySet()) {
-            context.emit(
-                    client, new ShardEvent.Failed(client.sender(), CommandType.SETTLE, ErrorCode.UNAVAILABLE, held));
+            context.fail(client, CommandType.SETTLE, ErrorCode.UNAVAILABLE, held);
         }
     }
 

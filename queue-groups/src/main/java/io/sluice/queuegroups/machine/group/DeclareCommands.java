@@ -64,9 +64,9 @@ final class DeclareCommands {
         } else if (queue == null && makes(declare)) {
             make(command, declare, declare.spec().exclusive() ? presences.idOf(presence) : 0);
         } else if (queue == null || isOfNode(command) && !isLocal(queue)) {
-            fail(command, ErrorCode.NOT_FOUND, "there is no queue " + declare.name());
+            context.fail(command, ErrorCode.NOT_FOUND, "there is no queue " + declare.name());
         } else if (lock != null) {
-            fail(command, ErrorCode.CONFLICT, lock);
+            context.fail(command, ErrorCode.CONFLICT, lock);
         } else {
             locals.used(queue.definition().queueId());
             switch (declare.action()) {
@@ -96,13 +96,16 @@ final class DeclareCommands {
         long queueId = LocalQueueIds.of(context.groupId(), declare.name());
         String problem = declare.spec().problem(declare.name());
         if (!declare.manages()) {
-            fail(command, ErrorCode.FORBIDDEN, "the key needs the permission manage to make queue " + declare.name());
+            context.fail(
+                    command,
+                    ErrorCode.FORBIDDEN,
+                    "the key needs the permission manage to make queue " + declare.name());
         } else if (problem != null) {
-            fail(command, ErrorCode.BAD_FRAME, problem);
+            context.fail(command, ErrorCode.BAD_FRAME, problem);
         } else if (declare.spec().exclusive() && ownerId == 0) {
-            fail(command, ErrorCode.FORBIDDEN, PresenceCommands.GONE);
+            context.fail(command, ErrorCode.FORBIDDEN, PresenceCommands.GONE);
         } else if (countedForQuota(command) >= declare.room() || locals.size() >= MAX_LOCAL_QUEUES) {
-            fail(
+            context.fail(
                     command,
                     ErrorCode.QUOTA_EXCEEDED,
                     declare.room() < MAX_LOCAL_QUEUES || locals.size() < MAX_LOCAL_QUEUES
@@ -110,9 +113,9 @@ final class DeclareCommands {
                                     + " local queues: delete queues, or raise the limit"
                             : "a queue group has at most " + MAX_LOCAL_QUEUES + " local queues: delete some");
         } else if (PresenceCommands.lacksMemory(command)) {
-            fail(command, ErrorCode.QUOTA_EXCEEDED, PresenceCommands.NO_MEMORY);
+            context.fail(command, ErrorCode.QUOTA_EXCEEDED, PresenceCommands.NO_MEMORY);
         } else if (queues.find(queueId) != null) {
-            fail(
+            context.fail(
                     command,
                     ErrorCode.ALREADY_EXISTS,
                     "another queue has the hash of " + declare.name() + ": take another name");
@@ -134,7 +137,7 @@ final class DeclareCommands {
 
     private void purge(CommandReader command, Queue queue) {
         if (queue.backlog() == null) {
-            fail(
+            context.fail(
                     command,
                     ErrorCode.FORBIDDEN,
                     "queue " + queue.definition().name() + " is no work queue: purge it through the admin API");
@@ -154,14 +157,17 @@ final class DeclareCommands {
         boolean ifEmpty = (declare.conditions() & DeclareAction.IF_EMPTY) != 0;
         boolean holds = ifEmpty && context.shard().has(FormatFeature.DELETION_HOLDS);
         if (!declare.manages() && locals.ownerOf(queueId) == 0) {
-            fail(command, ErrorCode.FORBIDDEN, "the key needs the permission manage to delete queue " + declare.name());
+            context.fail(
+                    command,
+                    ErrorCode.FORBIDDEN,
+                    "the key needs the permission manage to delete queue " + declare.name());
         } else if ((declare.conditions() & DeclareAction.IF_UNUSED) != 0 && stats.consumers() > 0) {
-            fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is in use");
+            context.fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is in use");
         } else if (ifEmpty && waitingCount(queue, stats) > 0
                 || holds
                         && (queues.outboxes().hasParked(queueId)
                                 || queues.partitions().waitingCount(queue.definition()) > 0)) {
-            fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is not empty");
+            context.fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is not empty");
         } else if (isLocal(queue)) {
             record(command, answer(command, queue, false));
             locals.delete(queueId);
@@ -216,10 +222,6 @@ final class DeclareCommands {
                 ClientKey.of(command),
                 new ShardEvent.Declared(command.sender(), created, isLocal(queue), messages, stats.consumers(), spec));
         return messages;
-    }
-
-    private void fail(CommandReader command, ErrorCode code, String message) {
-        context.emit(ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, message));
     }
 
     void write(StateWriter out) {

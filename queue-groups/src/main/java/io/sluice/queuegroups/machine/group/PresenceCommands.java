@@ -47,17 +47,17 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
     private boolean admits(CommandReader command, ClaimCommand claim) {
         Presence known = presences.find(claim.clientId(), claim.keyName());
         if (known != null && known.client != null && !claim.mode().takesOver()) {
-            fail(
+            context.fail(
                     command,
                     ErrorCode.ALREADY_EXISTS,
                     "another connection has the client id " + claim.clientId() + ": close it, or take another id");
         } else if (known == null && presences.size() >= MAX_COUNT) {
-            fail(
+            context.fail(
                     command,
                     ErrorCode.QUOTA_EXCEEDED,
                     "a queue group has at most " + MAX_COUNT + " presences: delete sessions, or let them expire");
         } else if (known == null && claim.expiryMs() > 0 && lacksMemory(command)) {
-            fail(command, ErrorCode.QUOTA_EXCEEDED, NO_MEMORY);
+            context.fail(command, ErrorCode.QUOTA_EXCEEDED, NO_MEMORY);
         } else {
             return true;
         }
@@ -92,7 +92,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
             presence = null;
         }
         if (presence == null && !change.leave()) {
-            fail(command, ErrorCode.NOT_FOUND, GONE);
+            context.fail(command, ErrorCode.NOT_FOUND, GONE);
         } else if (presence == null || change.serial() <= presence.serial || change(command, presence, change)) {
             context.emit(ClientKey.of(command), new ShardEvent.Settled(command.sender(), 0, change.serial()));
         }
@@ -108,7 +108,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
             presences.set(presence, change.state());
             presence.serial = change.serial();
         } else {
-            fail(command, ErrorCode.TOO_LARGE, problem);
+            context.fail(command, ErrorCode.TOO_LARGE, problem);
         }
         if (change.expiryMs() >= 0 && !presence.clientId.isEmpty()) {
             presence.expiryMs = change.expiryMs();
@@ -128,7 +128,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
         long id = EndPresenceCommand.read(command.payload()).presenceId();
         Presence presence = presences.find(id);
         if (presence == null) {
-            fail(command, ErrorCode.NOT_FOUND, "there is no presence " + id);
+            context.fail(command, ErrorCode.NOT_FOUND, "there is no presence " + id);
         } else {
             presences.dismiss(presence, ErrorCode.NOT_FOUND, "the session was deleted through the admin API");
             presences.end(presence);
@@ -138,9 +138,5 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
 
     private void deleteOrphans() {
         locals.tick(new WorkBudget(context.limits().tickWorkCount()));
-    }
-
-    private void fail(CommandReader command, ErrorCode code, String message) {
-        context.emit(ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, message));
     }
 }

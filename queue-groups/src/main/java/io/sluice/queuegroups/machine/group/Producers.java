@@ -90,7 +90,7 @@ final class Producers implements IdleProducers {
     }
 
     private void refuse(ClientKey client, ErrorCode code, String message) {
-        context.emit(client, new ShardEvent.Failed(client.sender(), CommandType.OPEN_PRODUCER, code, message));
+        context.fail(client, CommandType.OPEN_PRODUCER, code, message);
     }
 
     /** Takes a producer without an owner, whatever the bounds are. Returns false if its name is in use. */
@@ -166,8 +166,7 @@ final class Producers implements IdleProducers {
         for (Producer producer : byName.values()) {
             ClientKey owner = producer.owner();
             if (owner != null) {
-                context.emit(
-                        owner, new ShardEvent.Failed(owner.sender(), CommandType.PUBLISH, ErrorCode.UNAVAILABLE, held));
+                context.fail(owner, CommandType.PUBLISH, ErrorCode.UNAVAILABLE, held);
             }
         }
     }

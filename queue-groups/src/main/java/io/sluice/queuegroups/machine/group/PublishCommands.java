@@ -150,7 +150,7 @@ final class PublishCommands {
         if (producer == null) {
             // Not a reject of these sequences: some may be stored already, under an owner that was given up since.
             String closed = "the producer is not open here: open it";
-            context.emit(client, new ShardEvent.Failed(client.sender(), type, ErrorCode.NOT_FOUND, closed));
+            context.fail(client, type, ErrorCode.NOT_FOUND, closed);
         } else if (!client.equals(producer.owner()) || producer.epoch() != epoch) {
             // No reject either: under the other epoch these sequences may be stored.
             context.emit(client, new ShardEvent.ProducerFenced(client.sender(), producer.epoch()));

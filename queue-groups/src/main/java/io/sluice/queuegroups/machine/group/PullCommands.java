@@ -64,7 +64,7 @@ final class PullCommands {
     }
 
     private void refuse(ClientKey client, ErrorCode code, String why) {
-        context.emit(client, new ShardEvent.Failed(client.sender(), CommandType.RECEIVE, code, why));
+        context.fail(client, CommandType.RECEIVE, code, why);
     }
 
     private void receive(Pulls pulls, ClientKey client, ReceiveCommand.Request request) {

@@ -7,7 +7,6 @@ import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.CountReadsCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
@@ -67,11 +66,7 @@ final class QueueCommands {
         if (named == null) {
             refuse(command, "there is no subscription " + seek.name());
         } else {
-            named.seek(
-                    seek.name(),
-                    seek.to(),
-                    (code, why) -> context.emit(
-                            ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, why)));
+            named.seek(seek.name(), seek.to(), (code, why) -> context.fail(command, code, why));
             queues.turns().touch(seek.queueId());
         }
     }
@@ -245,9 +240,7 @@ final class QueueCommands {
     }
 
     private void refuse(CommandReader command, String why) {
-        context.emit(
-                ClientKey.of(command),
-                new ShardEvent.Failed(command.sender(), command.type(), ErrorCode.NOT_FOUND, why));
+        context.fail(command, ErrorCode.NOT_FOUND, why);
     }
 
     void relocate(CommandReader command, int firstOrdinal, Presences presences) {

@@ -1,12 +1,10 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
-import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.RestoreCountersCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.RestoreProducerCommand;
-import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
@@ -30,7 +28,7 @@ record RestoreCommands(GroupContext context, Queues queues, Producers producers)
         if (queue == null || backlog == null) {
             refuseQueue(command);
         } else if (!backlog.restoration().takes(restore.state())) {
-            refuse(command, ErrorCode.CONFLICT, "returned messages must come before the queue has ready ones");
+            context.fail(command, ErrorCode.CONFLICT, "returned messages must come before the queue has ready ones");
         } else {
             MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
             backlog.restoration().add(restore, scanner.read(area.count(), ANY_FLAGS, queue.definition()));
@@ -53,17 +51,13 @@ record RestoreCommands(GroupContext context, Queues queues, Producers producers)
     int producer(CommandReader command) {
         RestoreProducerCommand restore = RestoreProducerCommand.read(command.payload());
         if (!producers.restore(Producer.restored(restore, context.nowMs()))) {
-            refuse(command, ErrorCode.ALREADY_EXISTS, "producer " + restore.name() + " exists already");
+            context.fail(command, ErrorCode.ALREADY_EXISTS, "producer " + restore.name() + " exists already");
             return 0;
         }
         return restore.epoch();
     }
 
     private void refuseQueue(CommandReader command) {
-        refuse(command, ErrorCode.NOT_FOUND, "there is no such queue of form work");
-    }
-
-    private void refuse(CommandReader command, ErrorCode code, String message) {
-        context.emit(ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, message));
+        context.fail(command, ErrorCode.NOT_FOUND, "there is no such queue of form work");
     }
 }

@@ -89,23 +89,23 @@ final class SubscriberCommands {
     private @Nullable Subscription join(CommandReader command, SubscribeCommand subscribe, @Nullable Subscriber known) {
         Queue queue = queues.find(subscribe.queueId());
         if (queue == null) {
-            fail(command, ErrorCode.NOT_FOUND, RefusalCause.NO_QUEUE.text());
+            context.fail(command, ErrorCode.NOT_FOUND, RefusalCause.NO_QUEUE.text());
             return null;
         }
         if (known != null && known.queueId() != subscribe.queueId()) {
-            fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is subscribed to another queue");
+            context.fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is subscribed to another queue");
             return null;
         }
         return known != null
                 ? consumers.subscription(known)
-                : presences.join(queue, command.origin(), subscribe, (code, why) -> fail(command, code, why));
+                : presences.join(queue, command.origin(), subscribe, (code, why) -> context.fail(command, code, why));
     }
 
     void unsubscribe(CommandReader command) {
         boolean delete = UnsubscribeCommand.read(command.payload()).delete();
         Subscriber subscriber = consumers.get(ClientKey.of(command));
         if (subscriber == null) {
-            fail(command, ErrorCode.NOT_FOUND, "no such consumer");
+            context.fail(command, ErrorCode.NOT_FOUND, "no such consumer");
         } else {
             Subscription subscription = consumers.subscription(subscriber);
             String kept = delete ? abandon(subscriber) : null;
@@ -169,13 +169,13 @@ final class SubscriberCommands {
             return;
         }
         if (subscriber.epoch() != settle.epoch()) {
-            fail(command, ErrorCode.FORBIDDEN, "settlement of an older consumer epoch");
+            context.fail(command, ErrorCode.FORBIDDEN, "settlement of an older consumer epoch");
             return;
         }
         long acked = 0;
         if (firstFrame > subscriber.settledFrames() + 1) {
             String gap = "settlement " + firstFrame + " came where " + (subscriber.settledFrames() + 1) + " is due";
-            fail(command, ErrorCode.OUT_OF_SEQUENCE, gap);
+            context.fail(command, ErrorCode.OUT_OF_SEQUENCE, gap);
         } else if (settle.lastFrame() > subscriber.settledFrames()) {
             subscriber.settled(settle.lastFrame());
             acked = apply(subscriber, settle.settlements());
@@ -228,9 +228,9 @@ final class SubscriberCommands {
             // Said again, because the answer was lost: the older one is this one now.
             consumers.subscription(own).repeatTakeOver(own, lastTag);
         } else if (subscriber == null) {
-            fail(command, ErrorCode.NOT_FOUND, "the consumer is gone: its grace is over; subscribe again");
+            context.fail(command, ErrorCode.NOT_FOUND, "the consumer is gone: its grace is over; subscribe again");
         } else if (!client.equals(older) && own != null) {
-            fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is in use");
+            context.fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is in use");
         } else {
             Subscription subscription = consumers.subscription(subscriber);
             if (subscriber.attached() && !client.equals(older)) {
@@ -245,12 +245,8 @@ final class SubscriberCommands {
     private @Nullable Subscriber find(CommandReader command) {
         Subscriber subscriber = consumers.get(ClientKey.of(command));
         if (subscriber == null) {
-            fail(command, ErrorCode.NOT_FOUND, "no such consumer");
+            context.fail(command, ErrorCode.NOT_FOUND, "no such consumer");
         }
         return subscriber;
-    }
-
-    private void fail(CommandReader command, ErrorCode code, String message) {
-        context.emit(ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, message));
     }
 }

@@ -83,138 +83,34 @@ public record Run(
     }
 
     public Run first(int n) {
-        return n == count
-                ? this
-                : new Run(
-                        position,
-                        index,
-                        ordinal,
-                        n,
-                        bytesOf(n),
-                        expiryMs,
-                        publishedMs,
-                        readyMs,
-                        key,
-                        idleKey,
-                        lane,
-                        priorityLane,
-                        origin,
-                        overheadEach);
+        return n == count ? this : placed(position, index, ordinal, n, bytesOf(n));
     }
 
     /** What remains without the first {@code n}. */
     public Run after(int n) {
-        return new Run(
-                position + n,
-                index,
-                ordinal + n,
-                count - n,
-                bytes - bytesOf(n),
-                expiryMs,
-                publishedMs,
-                readyMs,
-                key,
-                idleKey,
-                lane,
-                priorityLane,
-                origin,
-                overheadEach);
+        return placed(position + n, index, ordinal + n, count - n, bytes - bytesOf(n));
     }
 
     /** Some of the messages. Their bytes do not depend on how the others are divided. */
     public Run part(int from, int n) {
         long partBytes = bytesOf(from + n) - bytesOf(from);
-        return n == count
-                ? this
-                : new Run(
-                        position + from,
-                        index,
-                        ordinal + from,
-                        n,
-                        partBytes,
-                        expiryMs,
-                        publishedMs,
-                        readyMs,
-                        key,
-                        idleKey,
-                        lane,
-                        priorityLane,
-                        origin,
-                        overheadEach);
+        return n == count ? this : placed(position + from, index, ordinal + from, n, partBytes);
     }
 
     public Run at(long newPosition) {
-        return new Run(
-                newPosition,
-                index,
-                ordinal,
-                count,
-                bytes,
-                expiryMs,
-                publishedMs,
-                readyMs,
-                key,
-                idleKey,
-                lane,
-                priorityLane,
-                origin,
-                overheadEach);
+        return placed(newPosition, index, ordinal, count, bytes);
     }
 
     Run sized(long newBytes) {
-        return new Run(
-                position,
-                index,
-                ordinal,
-                count,
-                newBytes,
-                expiryMs,
-                publishedMs,
-                readyMs,
-                key,
-                idleKey,
-                lane,
-                priorityLane,
-                origin,
-                overheadEach);
+        return placed(position, index, ordinal, count, newBytes);
     }
 
     public Run inLane(int newLane) {
-        return newLane == lane
-                ? this
-                : new Run(
-                        position,
-                        index,
-                        ordinal,
-                        count,
-                        bytes,
-                        expiryMs,
-                        publishedMs,
-                        readyMs,
-                        key,
-                        idleKey,
-                        newLane,
-                        priorityLane,
-                        origin,
-                        overheadEach);
+        return newLane == lane ? this : sorted(key, idleKey, newLane, priorityLane);
     }
 
     public Run storedAt(long newIndex, int newOrdinal) {
-        return new Run(
-                position,
-                newIndex,
-                newOrdinal,
-                count,
-                bytes,
-                expiryMs,
-                publishedMs,
-                readyMs,
-                key,
-                idleKey,
-                lane,
-                priorityLane,
-                origin,
-                overheadEach);
+        return placed(position, newIndex, newOrdinal, count, bytes);
     }
 
     public boolean isDeadLetter() {
@@ -222,79 +118,21 @@ public record Run(
     }
 
     public Run from(DeadLetterOrigin newOrigin) {
-        return new Run(
-                position,
-                index,
-                ordinal,
-                count,
-                bytes,
-                expiryMs,
-                publishedMs,
-                readyMs,
-                key,
-                idleKey,
-                lane,
-                priorityLane,
-                newOrigin,
-                overheadEach);
+        return withHistory(publishedMs, readyMs, expiryMs, newOrigin);
     }
 
     public Run publishedAt(long newPublishedMs) {
-        return new Run(
-                position,
-                index,
-                ordinal,
-                count,
-                bytes,
-                expiryMs,
-                newPublishedMs,
-                readyMs,
-                key,
-                idleKey,
-                lane,
-                priorityLane,
-                origin,
-                overheadEach);
+        return withHistory(newPublishedMs, readyMs, expiryMs, origin);
     }
 
     public Run timed(long newReadyMs, long newExpiryMs) {
-        return new Run(
-                position,
-                index,
-                ordinal,
-                count,
-                bytes,
-                newExpiryMs,
-                publishedMs,
-                newReadyMs,
-                key,
-                idleKey,
-                lane,
-                priorityLane,
-                origin,
-                overheadEach);
+        return withHistory(publishedMs, newReadyMs, newExpiryMs, origin);
     }
 
     /** As a queue holds them that orders by key, or does not. */
     public Run ordered(boolean byKey) {
         int hash = key | idleKey;
-        return (byKey ? idleKey : key) == 0
-                ? this
-                : new Run(
-                        position,
-                        index,
-                        ordinal,
-                        count,
-                        bytes,
-                        expiryMs,
-                        publishedMs,
-                        readyMs,
-                        byKey ? hash : 0,
-                        byKey ? 0 : hash,
-                        lane,
-                        priorityLane,
-                        origin,
-                        overheadEach);
+        return (byKey ? idleKey : key) == 0 ? this : sorted(byKey ? hash : 0, byKey ? 0 : hash, lane, priorityLane);
     }
 
     /** Whether a stream did not note their keys. They may differ, and only the log has them. */
@@ -308,49 +146,17 @@ public record Run(
     }
 
     public Run withUnknownKey() {
-        return keyed(UNKNOWN_KEY, Math.min(0, priorityLane));
+        return sorted(UNKNOWN_KEY, 0, lane, Math.min(0, priorityLane));
     }
 
     /** With the key that the leader has read from the log. */
     public Run withKey(int hash) {
-        return keyed(hash, Math.abs(priorityLane));
-    }
-
-    private Run keyed(int newKey, int newPriorityLane) {
-        return new Run(
-                position,
-                index,
-                ordinal,
-                count,
-                bytes,
-                expiryMs,
-                publishedMs,
-                readyMs,
-                newKey,
-                0,
-                lane,
-                newPriorityLane,
-                origin,
-                overheadEach);
+        return sorted(hash, 0, lane, Math.abs(priorityLane));
     }
 
     /** As if it were new: it can become a dead letter again. */
     public Run revived() {
-        return new Run(
-                position,
-                index,
-                ordinal,
-                count,
-                bytes,
-                expiryMs,
-                publishedMs,
-                readyMs,
-                key,
-                idleKey,
-                lane,
-                priorityLane,
-                null,
-                overheadEach);
+        return withHistory(publishedMs, readyMs, expiryMs, null);
     }
 
     /** Whether {@code next} continues this run, so that both can be one. */
@@ -373,12 +179,16 @@ public record Run(
     }
 
     Run join(Run next) {
+        return placed(position, index, ordinal, count + next.count, bytes + next.bytes);
+    }
+
+    private Run placed(long newPosition, long newIndex, int newOrdinal, int newCount, long newBytes) {
         return new Run(
-                position,
-                index,
-                ordinal,
-                count + next.count,
-                bytes + next.bytes,
+                newPosition,
+                newIndex,
+                newOrdinal,
+                newCount,
+                newBytes,
                 expiryMs,
                 publishedMs,
                 readyMs,
@@ -387,6 +197,43 @@ public record Run(
                 lane,
                 priorityLane,
                 origin,
+                overheadEach);
+    }
+
+    private Run sorted(int newKey, int newIdleKey, int newLane, int newPriorityLane) {
+        return new Run(
+                position,
+                index,
+                ordinal,
+                count,
+                bytes,
+                expiryMs,
+                publishedMs,
+                readyMs,
+                newKey,
+                newIdleKey,
+                newLane,
+                newPriorityLane,
+                origin,
+                overheadEach);
+    }
+
+    private Run withHistory(
+            long newPublishedMs, long newReadyMs, long newExpiryMs, @Nullable DeadLetterOrigin newOrigin) {
+        return new Run(
+                position,
+                index,
+                ordinal,
+                count,
+                bytes,
+                newExpiryMs,
+                newPublishedMs,
+                newReadyMs,
+                key,
+                idleKey,
+                lane,
+                priorityLane,
+                newOrigin,
                 overheadEach);
     }
 }

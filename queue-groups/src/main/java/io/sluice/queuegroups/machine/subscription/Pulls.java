@@ -4,7 +4,6 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.CommandType;
-import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Received;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.machine.context.ClientKey;
@@ -270,7 +269,7 @@ public final class Pulls {
     }
 
     private void refuse(ClientKey client, ErrorCode code, String why) {
-        context.emit(client, new ShardEvent.Failed(client.sender(), CommandType.RECEIVE, code, why));
+        context.fail(client, CommandType.RECEIVE, code, why);
     }
 
     /** Answers those with nothing whose wait ended by that time. */

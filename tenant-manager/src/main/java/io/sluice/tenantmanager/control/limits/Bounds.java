@@ -14,7 +14,6 @@ public final class Bounds {
     /** Each change of their tenant decrypts their secrets. */
     public static final int SIGNING_KEYS_PER_TENANT = FEW_KEYS_PER_TENANT + EXPIRING_KEYS_PER_TENANT;
 
-    public static final int PERMISSIONS_PER_KEY = 64;
     public static final int GROUPS_PER_TENANT = 1_000;
     public static final int QUEUES_PER_TENANT = 10_000;
     public static final int LABELS_PER_QUEUE = 100;

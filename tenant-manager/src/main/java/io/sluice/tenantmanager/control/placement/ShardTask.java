@@ -56,30 +56,19 @@ public record ShardTask(
 
     /** The same, to be done by another shard. */
     public ShardTask inShard(int other) {
-        return new ShardTask(
-                id,
-                kind,
-                other,
-                tenantId,
-                tenant,
-                groupId,
-                group,
-                form,
-                controlIndex,
-                queueId,
-                queue,
-                options,
-                deadLetterQueueId,
-                sinceMs,
-                toShard);
+        return with(id, kind, other, toShard);
     }
 
     /** What follows from it when a move ended. */
     public ShardTask then(long newId, Kind newKind, int inShard) {
+        return with(newId, newKind, inShard, 0);
+    }
+
+    private ShardTask with(long newId, Kind newKind, int newShard, int newToShard) {
         return new ShardTask(
                 newId,
                 newKind,
-                inShard,
+                newShard,
                 tenantId,
                 tenant,
                 groupId,
@@ -91,7 +80,7 @@ public record ShardTask(
                 options,
                 deadLetterQueueId,
                 sinceMs,
-                0);
+                newToShard);
     }
 
     /** What it is about, for people. */
