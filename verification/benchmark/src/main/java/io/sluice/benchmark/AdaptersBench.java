@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +21,6 @@ import picocli.CommandLine.Option;
         })
 final class AdaptersBench implements Callable<Integer> {
     private static final List<String> PORTS = List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0");
-    private static final List<String> FIGURES = List.of("PerfTest", "MQTT", "Kafka produced", "Kafka consumed");
 
     @Mixin
     private Options options;
@@ -34,6 +35,11 @@ final class AdaptersBench implements Callable<Integer> {
     private int warmupRuns;
 
     private record Side(String url, MqttSocket.Broker mqtt, KafkaLoad kafka) {}
+
+    private interface Load {
+        /** Messages a second, by the name of the figure. */
+        Map<String, Double> rates(Side side) throws Exception;
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -50,14 +56,12 @@ final class AdaptersBench implements Callable<Integer> {
             for (int run = -warmupRuns; run < options.runs(); run++) {
                 Medians counted = run < 0 ? new Medians("warm-up") : medians;
                 counted.beginRun();
-                int first = run & 1;
-                double[][] rates = new double[2][];
-                rates[first] = rates(sides.get(first));
-                rates[1 - first] = rates(sides.get(1 - first));
-                add(counted, rates[0], rates[1]);
+                for (Load load : loads()) {
+                    compare(load, sides, run & 1, counted);
+                }
             }
         }
-        Report.print(medians, "the builds take turns, in reverse order in every second run");
+        Report.print(medians, "a run gives each load to one build, twice to the other, and to the first again");
         return 0;
     }
 
@@ -66,19 +70,30 @@ final class AdaptersBench implements Callable<Integer> {
         return Server.start(node.withFlags(LocalNodeSpec.freePorts()).withFlags(PORTS));
     }
 
-    private double[] rates(Side side) throws Exception {
+    private List<Load> loads() {
         int seconds = options.seconds();
-        double perfTest = RabbitBench.rate(RabbitBench.load(jars.resolve("perf-test"), options, side.url, 0, seconds));
-        double mqtt = MqttLoad.run(side.mqtt, 4, 1_000, seconds);
-        KafkaLoad.Alone kafka = side.kafka.alone(seconds);
-        return new double[] {perfTest, mqtt, kafka.producedPerSecond(), kafka.consumedPerSecond()};
+        Path perfTest = jars.resolve("perf-test");
+        return List.of(
+                side -> Map.of("PerfTest", RabbitBench.rate(RabbitBench.load(perfTest, options, side.url, 0, seconds))),
+                side -> Map.of("MQTT", MqttLoad.run(side.mqtt, 4, 1_000, seconds)),
+                side -> {
+                    KafkaLoad.Alone kafka = side.kafka.alone(seconds);
+                    return Map.of(
+                            "Kafka produced", kafka.producedPerSecond(), "Kafka consumed", kafka.consumedPerSecond());
+                });
     }
 
-    private static void add(Medians medians, double[] own, double[] other) {
-        for (int i = 0; i < own.length; i++) {
-            medians.add(FIGURES.get(i), own[i], Medians::rate);
-            medians.add(FIGURES.get(i) + " ÷ before", own[i] / other[i], Medians::plain);
-            Report.progress(FIGURES.get(i) + ": " + Medians.rate(own[i]) + " and " + Medians.rate(other[i]));
+    /** What ran just before changes a rate. In this order, neither build is always the earlier one. */
+    private static void compare(Load load, List<Side> sides, int first, Medians medians) throws Exception {
+        Map<String, double[]> means = new TreeMap<>();
+        for (int side : new int[] {first, 1 - first, 1 - first, first}) {
+            load.rates(sides.get(side))
+                    .forEach((figure, rate) -> means.computeIfAbsent(figure, none -> new double[2])[side] += rate / 2);
         }
+        means.forEach((figure, mean) -> {
+            medians.add(figure, mean[0], Medians::rate);
+            medians.add(figure + " ÷ before", mean[0] / mean[1], Medians::plain);
+            Report.progress(figure + ": " + Medians.rate(mean[0]) + " and " + Medians.rate(mean[1]));
+        });
     }
 }
