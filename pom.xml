@@ -229,9 +229,10 @@
     <test.heap>512m</test.heap>
     <!-- A test's JVM lives for seconds: the optimising compiler takes more CPU time than it saves. Huge pages
          exist on Linux only. Vert.x encrypts each TLS key for a store in memory, with 10,000 rounds by default.
-         Verifying the byte code that javac has just written only slows the start. -->
+         Verifying the byte code that javac has just written only slows the start. Without the optimising compiler
+         the code cache has 48 MB, and a JVM that runs many test classes would compile the same methods again. -->
     <test.jvm.brief>
-      -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+      -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m -XX:-UseCodeCacheFlushing
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
       -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Dkeystore.pkcs12.keyPbeIterationCount=1
