@@ -30,11 +30,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Timeout(300)
 class ManualIT {
+    private static final String README = "../README.md";
     private static final String QUEUES = "concepts/queues.md";
     private static final String USES_QUEUES_TENANT = "(?s).*tenant\\s+of\\s+\\[Queues].*";
 
     @RegisterExtension
-    static final EmbeddedNodes sluice = new EmbeddedNodes(1);
+    static final EmbeddedNodes sluice = new EmbeddedNodes(1, "--mqtt-port", "0", "--kafka-port", "0");
 
     private static WarmCommands commands;
     private static int tenantCount;
@@ -64,7 +65,7 @@ class ManualIT {
     }
 
     static List<String> pages() throws IOException {
-        List<String> pages = new ArrayList<>();
+        List<String> pages = new ArrayList<>(List.of(README, "../examples/README.md"));
         try (Stream<Path> files = Files.walk(DOCS)) {
             for (Path file : files.sorted().toList()) {
                 String name = DOCS.relativize(file).toString();
@@ -83,8 +84,17 @@ class ManualIT {
     void aPageWorksInANewTenant(String name) throws Exception {
         String page = page(name);
         try (ManualReader reader = newReader()) {
-            reader.follow(page.matches(USES_QUEUES_TENANT) ? page(QUEUES).split("\n## ", -1)[0] + page : page);
+            if (page.matches(USES_QUEUES_TENANT)) {
+                reader.follow(introduction(QUEUES));
+            } else if (name.startsWith("operations/") && !page.contains("./sluice tenant put acme")) {
+                reader.follow(introduction(README));
+            }
+            reader.follow(page);
         }
+    }
+
+    private static String introduction(String name) throws IOException {
+        return page(name).split("\n## ", -1)[0];
     }
 
     @Test
@@ -114,6 +124,13 @@ class ManualIT {
     }
 
     private static ManualReader newReader() throws IOException {
-        return ManualReader.beside(commands, sluice.cluster().node(0)).replacing("acme", "acme" + ++tenantCount);
+        LocalNode node = sluice.cluster().node(0);
+        return ManualReader.beside(commands, node)
+                .replacing("acme", "acme" + ++tenantCount)
+                .replacing("@127.0.0.1\n", "@" + node.tcp() + "\n")
+                .replacing("127.0.0.1:9092", node.address("kafka"))
+                .replacing("-h 127.0.0.1", "-h " + node.address("mqtt").replace(":", " -p "))
+                .replacing("10000 > names.txt", "10 > names.txt")
+                .replacing("/backups/sluice", "backups");
     }
 }

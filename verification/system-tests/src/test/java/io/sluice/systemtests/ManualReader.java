@@ -1,6 +1,7 @@
 package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sluice.local.LocalNode;
 import java.io.BufferedReader;
@@ -40,6 +41,7 @@ final class ManualReader implements AutoCloseable {
     private static final Pattern REPORT = Pattern.compile("\\./sluice (node status|events \\w+)");
     private static final String ANY = "…";
     private static final int WAIT_S = 90;
+    private static final int NOT_FOUND = 127;
 
     private final Map<String, String> replacements = new LinkedHashMap<>();
     private final Map<String, String> secrets = new HashMap<>();
@@ -58,7 +60,8 @@ final class ManualReader implements AutoCloseable {
                 .directory(folder.toFile())
                 .redirectErrorStream(true);
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("SLUICE_"));
+        environment.keySet().removeIf(name -> name.startsWith("SLUICE_") || name.startsWith("AWS_"));
+        environment.put("AWS_EC2_METADATA_DISABLED", "true");
         environment.put("SLUICE_CONTEXTS", folder.resolve("contexts.json").toString());
         environment.put("NODE_HTTP", http);
         environment.put("NODE_TCP", tcp);
@@ -95,7 +98,7 @@ final class ManualReader implements AutoCloseable {
         String text = replaced(markdown, replacements);
         assertThat(text).containsPattern(EXAMPLE);
         for (Matcher example = EXAMPLE.matcher(text); example.find(); ) {
-            String[] commands = example.group(1).strip().split("\n(?! )", -1);
+            String[] commands = example.group(1).stripIndent().strip().split("\n(?! )", -1);
             for (int i = 0; i < commands.length; i++) {
                 check(commands[i], i == commands.length - 1 ? example.group(2) : null);
             }
@@ -113,6 +116,7 @@ final class ManualReader implements AutoCloseable {
     private void check(String command, String shown) throws Exception {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         Cli.Ended ended = run(command);
+        assumeTrue(ended.exitCode() != NOT_FOUND, "not tested: install the program, as .ci/run does: " + ended.err());
         while (REPORT.matcher(command).matches() && !isAsShown(ended, shown) && System.nanoTime() < deadlineNs) {
             Thread.sleep(500);
             ended = run(command);
