@@ -65,6 +65,21 @@ class PublishCommandIT {
         node.awaitEmpty("slow", "orders/created");
     }
 
+    /** Into a file it repeats the same cause only every 30 s, and this run ends before that. */
+    @Test
+    void namesANewLimitAtOnce() throws Exception {
+        Cli cli = onboard("raised", new JsonObject().put("publish.messagesPerSecond", 2));
+        Process command = cli.start("exec " + Cli.command("publish orders/created < " + lines(150)));
+        Eventually.holds(
+                () -> cli.errors().contains("held back by publish.messagesPerSecond = 2, "),
+                () -> "nothing says what holds it back");
+
+        node.local().admin("PATCH", "/v1/tenants/raised", "{\"limits\":{\"publish.messagesPerSecond\":25}}");
+
+        assertThat(command.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(cli.errors()).contains("held back by publish.messagesPerSecond = 25, ", "published 150");
+    }
+
     @Test
     void reportsARefusalAtOnce() throws Exception {
         JsonObject limits =
