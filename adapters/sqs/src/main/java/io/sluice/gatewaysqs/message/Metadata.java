@@ -1,5 +1,8 @@
 package io.sluice.gatewaysqs.message;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,55 +51,29 @@ record Metadata(
     /** Null for what is not in this layout: any client can publish an origin section. */
     static @Nullable Metadata decode(byte[] bytes) {
         try {
-            return new Reader(bytes).read();
+            return read(Unpooled.wrappedBuffer(bytes));
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             return null;
         }
     }
 
-    private static final class Reader {
-        private final Buffer in;
-        private int at;
-
-        Reader(byte[] bytes) {
-            this.in = Buffer.buffer(bytes);
+    private static Metadata read(ByteBuf in) {
+        UUID id = new UUID(in.readLong(), in.readLong());
+        long sequence = in.readLong();
+        String sender = text(in);
+        String traceHeader = text(in);
+        String deduplicationId = text(in);
+        List<Typed> attributes = new ArrayList<>();
+        for (int left = in.readUnsignedShort(); left > 0; left--) {
+            String name = text(in);
+            String type = text(in);
+            boolean inHeader = in.readByte() == 1;
+            attributes.add(new Typed(name, type, inHeader ? null : ByteBufUtil.getBytes(in.readSlice(in.readInt()))));
         }
+        return new Metadata(id, sequence, sender, traceHeader, deduplicationId, attributes);
+    }
 
-        Metadata read() {
-            UUID id = new UUID(number(), number());
-            long sequence = number();
-            String sender = text();
-            String traceHeader = text();
-            String deduplicationId = text();
-            int count = length(2);
-            List<Typed> attributes = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                String name = text();
-                String type = text();
-                boolean inHeader = bytes(1)[0] == 1;
-                attributes.add(new Typed(name, type, inHeader ? null : bytes(length(4))));
-            }
-            return new Metadata(id, sequence, sender, traceHeader, deduplicationId, attributes);
-        }
-
-        private long number() {
-            at += Long.BYTES;
-            return in.getLong(at - Long.BYTES);
-        }
-
-        private int length(int size) {
-            at += size;
-            return size == 2 ? in.getUnsignedShort(at - size) : in.getInt(at - size);
-        }
-
-        private String text() {
-            return new String(bytes(length(2)), StandardCharsets.UTF_8);
-        }
-
-        private byte[] bytes(int length) {
-            byte[] bytes = in.getBytes(at, Math.addExact(at, length));
-            at += length;
-            return bytes;
-        }
+    private static String text(ByteBuf in) {
+        return in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
     }
 }

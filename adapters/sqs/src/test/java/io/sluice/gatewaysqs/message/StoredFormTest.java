@@ -110,6 +110,19 @@ final class StoredFormTest {
     }
 
     @Test
+    void metadataWithTheLargestLengthAreIgnored() {
+        byte[] bad = StoredForm.toMessage(message(new Attribute("b", "Binary", new byte[3])), "", 0)
+                .origin()
+                .metadata();
+        ByteBuffer.wrap(bad).putInt(bad.length - 3 - Integer.BYTES, Integer.MAX_VALUE);
+
+        SqsMessage read = read(Message.of("text").withOrigin(new OriginSection(OriginSection.SQS, bad)));
+
+        assertThat(read.body()).isEqualTo(bytes("text"));
+        assertThat(read.attributes()).isEmpty();
+    }
+
+    @Test
     void readsAMessageAnywhereInABuffer() {
         ByteBuffer message = MessageWriter.toBuffer(Message.of("text"));
         ByteBuffer larger = ByteBuffer.allocate(100 + message.remaining()).position(100);
