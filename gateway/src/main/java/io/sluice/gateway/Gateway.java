@@ -34,12 +34,14 @@ import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.sluice.tenantmanager.spi.NodeTraces;
+import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.KeyCertOptions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,8 +167,11 @@ public final class Gateway {
 
     /** New connections get this certificate; those that are open stay. Only where TLS is on. */
     public Future<?> useCertificate(KeyCertOptions certificate) {
-        return Future.all(
-                loops.stream().map(loop -> loop.useCertificate(certificate)).toList());
+        return onAllLoops(loop -> loop.useCertificate(certificate));
+    }
+
+    private CompositeFuture onAllLoops(Function<GatewayLoop, Future<?>> task) {
+        return Future.all(loops.stream().map(task).toList());
     }
 
     /** Memory for what tenants send over HTTP, out of that of all clients. */
@@ -233,22 +238,14 @@ public final class Gateway {
      */
     public Future<Void> drain(long waitMs) {
         Dismissal reason = new Dismissal(ErrorCode.UNAVAILABLE, "the node shuts down", parts.endpoints.all());
-        List<Future<?>> draining = new ArrayList<>();
-        loops.forEach(loop -> draining.add(loop.drain(reason, waitMs + CLOSE_MS)));
-        return Future.all(draining)
+        return onAllLoops(loop -> loop.drain(reason, waitMs + CLOSE_MS))
                 .compose(all -> untilEmpty(waitMs))
-                .compose(nothing -> {
-                    List<Future<?>> dismissed = new ArrayList<>();
-                    loops.forEach(loop -> dismissed.add(loop.dismiss(reason)));
-                    return Future.all(dismissed);
-                })
+                .compose(nothing -> onAllLoops(loop -> loop.dismiss(reason)))
                 .compose(all -> untilEmpty(CLOSE_MS));
     }
 
     private Future<Void> untilEmpty(long waitMs) {
-        List<Future<Integer>> counts = new ArrayList<>();
-        loops.forEach(loop -> counts.add(loop.connectionCount()));
-        return Future.all(counts).compose(all -> {
+        return onAllLoops(GatewayLoop::connectionCount).compose(all -> {
             int left = all.<Integer>list().stream().mapToInt(Integer::intValue).sum();
             return left == 0 || waitMs <= 0
                     ? Future.succeededFuture()

@@ -2,21 +2,16 @@ package io.sluice.gatewayamqp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.FrameInput;
-import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
-import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.AdapterClient;
-import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.WiredClient;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.gatewayamqp.wire.AmqpWriter;
 import io.sluice.gatewayamqp.wire.TypeCodec;
@@ -34,11 +29,14 @@ import org.apache.qpid.protonj2.types.transport.Performative;
 import org.jspecify.annotations.Nullable;
 
 /** One client from its protocol header to the end of its socket. Between open and close it has a {@link Container}. */
-final class AmqpConnection implements AdapterClient, FrameInput.Framing {
+final class AmqpConnection extends WiredClient {
     static final int IDLE_TIMEOUT_MS = 30_000;
 
     private static final int MOST_OPEN_BYTES = 2 << 20;
     private static final int LEAST_HEARTBEAT_MS = 50;
+    private static final LinkTraits TRAITS = LinkTraits.of(
+                    AmqpProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY, Trait.COMMITS_ANONYMOUSLY)
+            .withHeap(3_000, 500, 0);
 
     /** RabbitMQ's clients need a version and a node. From 4.1 on they would use filters that are refused here. */
     private static final Map<Symbol, Object> PROPERTIES = Map.of(
@@ -54,14 +52,9 @@ final class AmqpConnection implements AdapterClient, FrameInput.Framing {
     }
 
     final AmqpProtocol node;
-    final Wire wire;
-    final ClientConnection core;
-    final FrameInput input;
     final TypeCodec codec = TypeCodec.amqp();
     final AmqpWriter writer;
-    final AdapterSession gateway;
 
-    private final FrameOutput output;
     private final SaslLogin sasl;
     private final Timers timers;
     private final AtomicReference<@Nullable AmqpWriter> beating = new AtomicReference<>();
@@ -73,25 +66,19 @@ final class AmqpConnection implements AdapterClient, FrameInput.Framing {
     private boolean protonC;
 
     AmqpConnection(AmqpProtocol node, LoopServices services, Wire wire, LinkMeters meters) {
+        super(services, wire, meters, TRAITS);
         this.node = node;
-        this.wire = wire;
-        this.output = services.output(wire, meters);
         this.timers = services.timers();
         this.writer = new AmqpWriter(output, codec);
         this.sasl = new SaslLogin(writer);
-        this.gateway = new AdapterSession(services, this);
-        this.core = gateway.core;
-        this.input = services.input(wire, core, meters, this);
     }
 
-    void start() {
-        wire.open(core, input);
-        wire.outflow().whenWritable(() -> {
-            if (container != null) {
-                container.writable();
-            }
-            core.writable();
-        });
+    @Override
+    protected void writable() {
+        if (container != null) {
+            container.writable();
+        }
+        super.writable();
     }
 
     @Override
@@ -261,17 +248,6 @@ final class AmqpConnection implements AdapterClient, FrameInput.Framing {
     @Override
     public long gatheredBytes() {
         return container == null ? 0 : container.gatheredBytes;
-    }
-
-    @Override
-    public Peer peer() {
-        return wire;
-    }
-
-    @Override
-    public LinkTraits traits() {
-        return LinkTraits.of(node.name(), Trait.CLOSES_WHEN_SENT_AWAY, Trait.COMMITS_ANONYMOUSLY)
-                .withHeap(3_000, 500, 0);
     }
 
     void publish(String group, HeldPublish publish) {

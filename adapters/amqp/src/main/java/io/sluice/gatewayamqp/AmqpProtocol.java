@@ -17,9 +17,11 @@ import java.util.function.LongSupplier;
  */
 public record AmqpProtocol(List<Endpoint> endpoints, Directory directory, QueueAdmin admin, LongSupplier nowMs)
         implements GatewayProtocol {
+    static final String NAME = "amqp";
+
     @Override
     public String name() {
-        return "amqp";
+        return NAME;
     }
 
     @Override

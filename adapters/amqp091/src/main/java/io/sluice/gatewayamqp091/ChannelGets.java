@@ -38,18 +38,8 @@ final class ChannelGets {
     private boolean extending;
     private boolean foundLast;
 
-    /** An unacked message. */
-    private static final class Got {
-        final byte[] receipt;
-
-        /** Its outcome if the client does not settle it. */
-        final TagOutcome ifReturned;
-
-        Got(byte[] receipt, TagOutcome ifReturned) {
-            this.receipt = receipt;
-            this.ifReturned = ifReturned;
-        }
-    }
+    /** An unacked message. @param ifReturned its outcome if the client does not settle it */
+    private record Got(byte[] receipt, TagOutcome ifReturned) {}
 
     ChannelGets(RabbitChannel channel) {
         this.channel = channel;

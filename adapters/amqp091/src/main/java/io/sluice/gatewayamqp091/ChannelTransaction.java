@@ -110,11 +110,7 @@ final class ChannelTransaction implements AdapterPublisher.Outcome {
 
     @Override
     public void answered(@Nullable Refusal refusal) {
-        if (refusal == null) {
-            stored.complete();
-        } else {
-            stored.fail(refusal);
-        }
+        stored.complete(null, refusal);
     }
 
     @Override

@@ -1,19 +1,14 @@
 package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
-import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.FrameInput;
-import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
-import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.AdapterClient;
-import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.WiredClient;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.FrameLayout;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -31,18 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One client from its protocol header to the end of its socket. It serves channel 0, and the session the others. */
-final class RabbitConnection implements AdapterClient, FrameInput.Framing {
+final class RabbitConnection extends WiredClient {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitConnection.class);
+    private static final LinkTraits TRAITS = LinkTraits.of(RabbitProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
+            .withHeap(2_500, 700, 0)
+            .withUsualPrefetch(ChannelConsumers.FIRST_PREFETCH_COUNT);
 
     final RabbitProtocol node;
     final LoopServices services;
-    final Wire wire;
-    final ClientConnection core;
-    final FrameInput input;
     final RabbitWriter writer;
     final RabbitHandshake handshake;
-    final AdapterSession gateway;
-    private final FrameOutput output;
     private boolean greeted;
     /** The next step of the handshake, if it is the client's. */
     private MethodId expected = MethodId.CONNECTION_START_OK;
@@ -53,25 +46,19 @@ final class RabbitConnection implements AdapterClient, FrameInput.Framing {
     private boolean leaving;
 
     RabbitConnection(RabbitProtocol node, LoopServices services, Wire wire, LinkMeters meters) {
+        super(services, wire, meters, TRAITS);
         this.node = node;
         this.services = services;
-        this.wire = wire;
-        this.output = services.output(wire, meters);
         this.writer = new RabbitWriter(output);
         this.handshake = new RabbitHandshake(writer);
-        this.gateway = new AdapterSession(services, this);
-        this.core = gateway.core;
-        this.input = services.input(wire, core, meters, this);
     }
 
-    void start() {
-        wire.open(core, input);
-        wire.outflow().whenWritable(() -> {
-            if (session != null) {
-                session.writable();
-            }
-            core.writable();
-        });
+    @Override
+    protected void writable() {
+        if (session != null) {
+            session.writable();
+        }
+        super.writable();
     }
 
     @Override
@@ -220,18 +207,6 @@ final class RabbitConnection implements AdapterClient, FrameInput.Framing {
     @Override
     public long gatheredBytes() {
         return session == null ? 0 : session.contents.gatheredBytes();
-    }
-
-    @Override
-    public Peer peer() {
-        return wire;
-    }
-
-    @Override
-    public LinkTraits traits() {
-        return LinkTraits.of(node.name(), Trait.CLOSES_WHEN_SENT_AWAY)
-                .withHeap(2_500, 700, 0)
-                .withUsualPrefetch(ChannelConsumers.FIRST_PREFETCH_COUNT);
     }
 
     @Override

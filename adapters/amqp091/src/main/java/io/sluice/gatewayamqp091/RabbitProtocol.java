@@ -17,9 +17,11 @@ import java.util.function.LongSupplier;
  */
 public record RabbitProtocol(List<Endpoint> endpoints, Directory directory, QueueAdmin admin, LongSupplier nowMs)
         implements GatewayProtocol {
+    static final String NAME = "amqp091";
+
     @Override
     public String name() {
-        return "amqp091";
+        return NAME;
     }
 
     @Override

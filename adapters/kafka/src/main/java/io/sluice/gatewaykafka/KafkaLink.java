@@ -5,16 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.Backlog;
-import io.sluice.gateway.spi.FrameInput;
-import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.WiredClient;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
@@ -38,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One connection: cuts its bytes into requests, and gives each to its handler. <em>Confined to:</em> its loop. */
-final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing, AnswerLine.Listener {
+final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaLink.class);
 
     /** What {@code gateway.maxFrameBytes} has beyond the largest publish. */
@@ -50,6 +48,10 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     /** A consumer takes a step of its login only when its application polls. */
     private static final int LOGIN_STEPS = 6;
+
+    private static final LinkTraits TRAITS = LinkTraits.of(KafkaProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
+            .withHeap(800, 0, 0)
+            .withLoginSteps(LOGIN_STEPS);
 
     /**
      * Time in a handler counts as bytes in the tenant's turn. The bound spares requests that meet a cold or busy node.
@@ -70,10 +72,6 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     private static final long DRAIN_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final KafkaLoop loop;
-    private final Wire wire;
-    private final FrameOutput output;
-    private final AdapterSession gateway;
-    private final FrameInput input;
     private final AnswerLine line;
     private final Backlog.Share share;
     private final KafkaLogin login = new KafkaLogin(this);
@@ -92,21 +90,16 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     private boolean gone;
 
     KafkaLink(KafkaLoop loop, Wire wire) {
+        super(loop.services, wire, loop.meters, TRAITS);
         this.loop = loop;
-        this.wire = wire;
-        this.output = loop.services.output(wire, loop.meters);
-        this.gateway = new AdapterSession(loop.services, this);
-        this.input = loop.services.input(wire, gateway.core, loop.meters, this);
         this.line = new AnswerLine(output, this);
         this.share = loop.services.backlog().share(wire.memory());
     }
 
-    void open() {
-        wire.open(gateway.core, input);
-        wire.outflow().whenWritable(() -> {
-            gateway.core.writable();
-            unblock();
-        });
+    @Override
+    protected void writable() {
+        super.writable();
+        unblock();
     }
 
     @Override
@@ -294,16 +287,11 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
         }
     }
 
-    @Override
-    public void publisherFull(boolean full) {
-        pause(full);
-    }
-
     /** A client that waits for a rebalance or a rate is not idle. The wait of a Fetch is its own choice. */
     @Override
     public void heartbeatDue() {
         if (line.awaited() != null && line.awaited() != KafkaApi.FETCH) {
-            gateway.core.received(0);
+            core.received(0);
         }
     }
 
@@ -330,7 +318,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     private void closeSoon() {
         stop();
         if (gone) {
-            gateway.core.closed();
+            core.closed();
         } else {
             gateway.linger(output::close);
         }
@@ -389,13 +377,6 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     }
 
     @Override
-    public LinkTraits traits() {
-        return LinkTraits.of(KafkaProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
-                .withHeap(800, 0, 0)
-                .withLoginSteps(LOGIN_STEPS);
-    }
-
-    @Override
     public KafkaNode node() {
         return loop.node;
     }
@@ -417,7 +398,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     @Override
     public Principal principal() {
-        return Objects.requireNonNull(gateway.core.principal());
+        return Objects.requireNonNull(core.principal());
     }
 
     @Override

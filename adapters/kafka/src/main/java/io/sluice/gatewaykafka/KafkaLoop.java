@@ -36,7 +36,7 @@ final class KafkaLoop implements LoopProtocol {
 
     @Override
     public void accept(Wire wire) {
-        new KafkaLink(this, wire).open();
+        new KafkaLink(this, wire).start();
     }
 
     /** @param tenant empty for a client that has shown no valid key */

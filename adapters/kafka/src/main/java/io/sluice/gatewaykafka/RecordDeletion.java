@@ -34,8 +34,7 @@ final class RecordDeletion implements KafkaHandler {
     public Future<KafkaAnswer> handle(KafkaRequest request) {
         KafkaClient client = request.client();
         KafkaReader in = request.body();
-        TopicLookup lookup = new TopicLookup(
-                client.tenant(), client.group(), client.principal().permissions());
+        TopicLookup lookup = client.topics();
         List<Topic> topics = in.array(() -> {
             String name = in.string();
             return new Topic(name, in.array(() -> check(lookup, name, in.int32(), in.int64())));

@@ -45,7 +45,7 @@ final class DeliverySource {
         int most = outbound.mostPrefetch(this);
         String queue = (filter == null ? TopicRules.QUEUE : filter.queue).toString();
         return context.gateway()
-                .subscribe(queue, spec, Math.min(context.link().connection.firstPrefetch(), most), PREFETCH_BYTES)
+                .subscribe(queue, spec, Math.min(context.link().core.firstPrefetch(), most), PREFETCH_BYTES)
                 .map(opened -> {
                     consumer = opened;
                     opened.listen(run -> outbound.add(this, run), end -> closed(context, end));

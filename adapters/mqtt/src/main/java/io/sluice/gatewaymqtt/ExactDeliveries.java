@@ -73,7 +73,7 @@ final class ExactDeliveries {
                 FormatFeature.SESSION_LINES.isIn(context.link().loop.directory.version())
                         ? MOST_IN_FLIGHT
                         : FEW_IN_FLIGHT;
-        this.heap = context.link().connection.unackedHeap().part(0);
+        this.heap = context.link().core.unackedHeap().part(0);
     }
 
     /** The same for each delivery of a message to a subscription. Sorts by the time of publishing, then by offset. */
@@ -151,11 +151,11 @@ final class ExactDeliveries {
         charge();
         int bytes = packet.readableBytes();
         savingCount++;
-        context.link().peer().holdUnsent(bytes);
+        context.link().wire.holdUnsent(bytes);
         context.save(StoredMqttSession.delivery(packetId, identity), () -> {
             savingCount--;
             context.writer().deliver(packet);
-            context.link().peer().holdUnsent(-bytes);
+            context.link().wire.holdUnsent(-bytes);
             then.run();
         });
     }

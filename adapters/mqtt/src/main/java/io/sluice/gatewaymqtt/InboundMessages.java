@@ -58,8 +58,7 @@ final class InboundMessages {
     InboundMessages(SessionContext context, SessionPublisher publisher) {
         this.context = context;
         this.publisher = publisher;
-        long presence =
-                context.link().loop.hasBarrier() ? context.link().connection.presenceIn(SessionContext.GROUP) : 0;
+        long presence = context.link().loop.hasBarrier() ? context.link().core.presenceIn(SessionContext.GROUP) : 0;
         this.fencedTopics = new Publish.Section(TOPICS.queue(), 0, 0, null, presence);
     }
 
@@ -109,7 +108,7 @@ final class InboundMessages {
         if (unreleased.get(packetId) != waits) {
             int bitsBefore = unreleased.size();
             unreleased.set(packetId, waits);
-            context.link().connection.heap().add((unreleased.size() - bitsBefore) / Byte.SIZE);
+            context.link().core.heap().add((unreleased.size() - bitsBefore) / Byte.SIZE);
             unreleasedCount += waits ? 1 : -1;
         }
     }
@@ -150,7 +149,7 @@ final class InboundMessages {
             topic = aliases.getOrDefault(alias, "");
         } else if (alias > 0) {
             String kept = MqttAccess.isValid(topic) ? topic : "";
-            context.link().connection.heap().add(aliasBytes(kept) - aliasBytes(aliases.put(alias, kept)));
+            context.link().core.heap().add(aliasBytes(kept) - aliasBytes(aliases.put(alias, kept)));
         }
         PacketRefused.unless(!topic.isEmpty(), "a PUBLISH needs a topic, or an alias that was set on this connection");
         return topic;
@@ -187,7 +186,7 @@ final class InboundMessages {
 
     private void store(String topic, MqttPublishMessage packet, Incoming incoming) {
         QueueAddress queue = MqttAccess.queueOf(topic);
-        int mostBytes = context.link().connection.maxMessageBytes();
+        int mostBytes = context.link().core.maxMessageBytes();
         ByteBuffer message = context.link()
                 .loop
                 .messages

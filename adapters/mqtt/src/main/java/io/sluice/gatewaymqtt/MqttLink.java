@@ -5,18 +5,13 @@ import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.FrameInput;
-import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Operations.Presence;
-import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.AdapterClient;
-import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.WiredClient;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
@@ -31,7 +26,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of a client: logs it in, claims its session, and passes packets on to that. */
-final class MqttLink implements AdapterClient, FrameInput.Framing {
+final class MqttLink extends WiredClient {
     /** A small limit of messages must leave room for other packets. */
     private static final int LEAST_PACKET_BYTES = 4096;
 
@@ -39,12 +34,6 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
     private static final int DRAIN_MS = 30_000;
 
     final MqttLoop loop;
-    final ClientConnection connection;
-    final FrameInput input;
-    final AdapterSession gateway;
-    private final Wire wire;
-    private final LinkMeters meters;
-    private final FrameOutput output;
     private PacketCodec codec;
     private PacketWriter writer;
     private @Nullable ConnectRequest request;
@@ -61,27 +50,16 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
     private boolean hungUp;
 
     MqttLink(MqttLoop loop, Wire wire, LinkMeters meters) {
+        super(loop.services, wire, meters, traits(meters.link()));
         this.loop = loop;
-        this.wire = wire;
-        this.meters = meters;
-        this.output = loop.services.output(wire, meters);
         this.codec = loop.v3;
         this.writer = new PacketWriter(output, codec, MqttProperties.NO_PROPERTIES);
-        this.gateway = new AdapterSession(loop.services, this);
-        this.connection = gateway.core;
-        this.input = loop.services.input(wire, connection, meters, this);
         // A bad network must not count as failures of messages.
-        connection.leaving();
+        core.leaving();
     }
 
-    @Override
-    public Peer peer() {
-        return wire;
-    }
-
-    @Override
-    public LinkTraits traits() {
-        return LinkTraits.of(meters.link(), Trait.CLOSES_WHEN_SENT_AWAY, Trait.CHECKS_TOPICS)
+    private static LinkTraits traits(String link) {
+        return LinkTraits.of(link, Trait.CLOSES_WHEN_SENT_AWAY, Trait.CHECKS_TOPICS)
                 .withHeap(1_200, 450, 0)
                 .withUsualPrefetch(SessionFilters.USUAL_PREFETCH);
     }
@@ -160,8 +138,8 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
         ConnectRequest asked = Objects.requireNonNull(request);
         shown = null;
         wire.readToEnd();
-        connection.heap().add(asked.sizeBytes());
-        MqttAccess access = new MqttAccess(Objects.requireNonNull(connection.principal()), asked.clientId());
+        core.heap().add(asked.sizeBytes());
+        MqttAccess access = new MqttAccess(Objects.requireNonNull(core.principal()), asked.clientId());
         String problem = access.problem(asked);
         if (problem != null) {
             fail(ReasonCode.NOT_AUTHORIZED, problem);
@@ -182,7 +160,7 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
     }
 
     private void accept(ConnectRequest asked, boolean sessionPresent) {
-        maxPacketBytes = Math.max(LEAST_PACKET_BYTES, connection.maxMessageBytes() - MqttMessages.OVERHEAD_BYTES);
+        maxPacketBytes = Math.max(LEAST_PACKET_BYTES, core.maxMessageBytes() - MqttMessages.OVERHEAD_BYTES);
         MqttProperties properties = new MqttProperties();
         PacketProperties.set(properties, MqttProperties.RECEIVE_MAXIMUM, InboundMessages.RECEIVE_MAXIMUM);
         PacketProperties.set(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, InboundMessages.MOST_ALIASES);
@@ -260,7 +238,7 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
         if (code == ReasonCode.BAD_LOGIN && !accepted) {
             return;
         }
-        Principal who = connection.principal();
+        Principal who = core.principal();
         String tenant =
                 who != null ? who.tenant() : shown != null && loop.directory.tenantOf(shown) != 0 ? shown.tenant() : "";
         loop.refusals.report(
@@ -336,7 +314,7 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
     }
 
     private void leave() {
-        connection.closed();
+        core.closed();
         if (claim != null) {
             claim.release();
         }

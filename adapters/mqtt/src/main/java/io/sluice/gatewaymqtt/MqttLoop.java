@@ -45,8 +45,7 @@ final class MqttLoop implements LoopProtocol {
 
     @Override
     public void accept(Wire wire) {
-        MqttLink link = new MqttLink(this, wire, wire.subprotocol().isEmpty() ? tcpMeters : webSocketMeters);
-        wire.open(link.connection, link.input);
+        new MqttLink(this, wire, wire.subprotocol().isEmpty() ? tcpMeters : webSocketMeters).start();
     }
 
     boolean hasBarrier() {

@@ -32,7 +32,7 @@ final class MqttSession {
         this.publisher = new SessionPublisher(context);
         this.inbound = new InboundMessages(context, publisher);
         this.exact = new ExactDeliveries(context, publisher);
-        FilterTable table = new FilterTable(context.link().connection.heap());
+        FilterTable table = new FilterTable(context.link().core.heap());
         RemovedFilters removed = new RemovedFilters(context);
         this.outbound = new OutboundMessages(context, exact, table, removed);
         this.filters = new SessionFilters(context, outbound, table, removed);

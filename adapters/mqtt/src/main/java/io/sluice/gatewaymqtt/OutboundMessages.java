@@ -76,7 +76,7 @@ final class OutboundMessages {
         this.filters = filters;
         this.context = context;
         this.exact = exact;
-        this.waiting = new DeliveryBuffer<>(context.link().peer());
+        this.waiting = new DeliveryBuffer<>(context.link().wire);
         this.window = Math.min(MOST_IN_FLIGHT, context.request().receiveMaximum());
     }
 
@@ -110,7 +110,7 @@ final class OutboundMessages {
     void acknowledged(int packetId) {
         Sent sent = inFlight.remove(packetId);
         if (sent != null) {
-            context.link().connection.unackedHeap().add(-SENT_BYTES);
+            context.link().core.unackedHeap().add(-SENT_BYTES);
             sent.source.ack(sent.tag);
             pump();
         }
@@ -140,7 +140,7 @@ final class OutboundMessages {
         if (sentCopies == 0 && (MessageFormat.flags(next.messages(), next.at()) & MessageFormat.COMPRESSED_LZ4) == 0) {
             return true;
         }
-        boolean writable = context.link().peer().writable();
+        boolean writable = context.link().wire.writable();
         if (!writable && !resting) {
             resting = true;
             context.gateway().after(FULL_PAUSE_MS, () -> {
@@ -169,7 +169,7 @@ final class OutboundMessages {
             // The gateway has charged the first copy as it is stored.
             long grownBytes =
                     PlainBodies.grownBytes(next.messages(), next.at()) + (sentCopies == 0 ? 0L : next.sizeBytes());
-            Reservation room = Reservation.forOutput(context.link().peer(), grownBytes, pump);
+            Reservation room = Reservation.forOutput(context.link().wire, grownBytes, pump);
             if (room == null) {
                 return false;
             }
@@ -248,7 +248,7 @@ final class OutboundMessages {
             room.handOver();
         } else if (qos == 1) {
             inFlight.put(packetId, new Sent(source, tag));
-            context.link().connection.unackedHeap().add(SENT_BYTES);
+            context.link().core.unackedHeap().add(SENT_BYTES);
             context.writer().deliver(packet);
             room.sent();
         } else {

@@ -43,7 +43,7 @@ final class RemovedFilters {
 
     private FilterTable table() {
         if (table == null) {
-            table = new FilterTable(context.link().connection.heap());
+            table = new FilterTable(context.link().core.heap());
         }
         return table;
     }

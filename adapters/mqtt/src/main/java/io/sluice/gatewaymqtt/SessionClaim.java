@@ -82,14 +82,11 @@ final class SessionClaim {
     Future<Presence> claim() {
         return turn.compose(due -> awaitBacklog())
                 .compose(due -> ask(!link.loop.hasBarrier()))
-                .recover(cause -> {
-                    if (cause instanceof Refusal refusal && refusal.code == ErrorCode.ALREADY_EXISTS) {
-                        return Future.<Void>future(waited -> link.gateway.after(GRACE_MS, waited::complete))
+                .recover(Refusal.on(
+                        ErrorCode.ALREADY_EXISTS,
+                        () -> Future.<Void>future(waited -> link.gateway.after(GRACE_MS, waited::complete))
                                 .compose(waited -> awaitBacklog())
-                                .compose(due -> takeOver());
-                    }
-                    return Future.failedFuture(cause);
-                });
+                                .compose(due -> takeOver())));
     }
 
     private Future<Presence> takeOver() {

@@ -30,7 +30,7 @@ final class SessionPublisher {
     SessionPublisher(SessionContext context) {
         this.context = context;
         this.publisher = context.gateway().publisher;
-        Principal who = Objects.requireNonNull(context.link().connection.principal());
+        Principal who = Objects.requireNonNull(context.link().core.principal());
         this.fleet = who.tenantId() + "/" + who.keyName();
         context.link().loop.countClients(fleet, 1);
     }
@@ -41,7 +41,7 @@ final class SessionPublisher {
         boolean transaction = publish.transaction() != null;
         if (!watching && !transaction && link.loop.isFleet(fleet)) {
             shared = link.loop.services.sharedSender(
-                    context.request().credential(), link.peer(), link.traits(), publisher);
+                    context.request().credential(), link.wire, link.gateway.traits, publisher);
         }
         used = true;
         watch();

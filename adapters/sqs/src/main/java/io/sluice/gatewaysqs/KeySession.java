@@ -33,13 +33,14 @@ final class KeySession implements AdapterClient {
     /** Long polls that may wait, above all. */
     private static final int MAX_WAITING = 20_000;
 
+    private static final LinkTraits TRAITS =
+            LinkTraits.of("sqs", Trait.INTERNAL, Trait.VISIBILITY_TIMEOUTS).withHeap(1_500, 0, 2_500);
     private static final Fault UNAVAILABLE = unavailable("its session ended");
 
     private static final Fault TOO_MANY =
             new Fault(Code.REQUEST_THROTTLED, "This key has " + MAX_WAITING + " requests that are not answered yet.");
 
     private final LoopServices services;
-    private final Peer peer;
     private final AdapterSession gateway;
     /** Requests and publishes without an answer. */
     private final Set<Waiter> waiting = new HashSet<>();
@@ -58,8 +59,7 @@ final class KeySession implements AdapterClient {
 
     KeySession(LoopServices services, String remoteHost) {
         this.services = services;
-        this.peer = services.peer(remoteHost);
-        this.gateway = new AdapterSession(services, this);
+        this.gateway = new AdapterSession(services, services.peer(remoteHost), TRAITS, this);
         this.usedNs = services.timers().nowNs();
     }
 
@@ -132,14 +132,8 @@ final class KeySession implements AdapterClient {
         closeWhenDone();
     }
 
-    @Override
-    public Peer peer() {
-        return peer;
-    }
-
-    @Override
-    public LinkTraits traits() {
-        return LinkTraits.of("sqs", Trait.INTERNAL, Trait.VISIBILITY_TIMEOUTS).withHeap(1_500, 0, 2_500);
+    Peer peer() {
+        return gateway.peer;
     }
 
     @Override
@@ -193,10 +187,5 @@ final class KeySession implements AdapterClient {
             answerAll(over);
             gateway.core.closed();
         }
-    }
-
-    @Override
-    public void abort() {
-        close();
     }
 }

@@ -41,7 +41,7 @@ final class SignedRequest implements RequestReceiver {
 
     @Override
     public void read(Buffer part) {
-        loop.meters().bytesIn().add(part.length());
+        loop.meters.bytesIn().add(part.length());
         hash.update(part.getBytes());
     }
 
@@ -49,8 +49,8 @@ final class SignedRequest implements RequestReceiver {
     public void end(Buffer body) {
         Credential.Signature credential = new Credential.Signature(
                 head.accessKeyId(), head.scope(), head.stringToSign(hash.digest()), head.signature());
-        AuthResult result = loop.directory().authenticate(credential);
-        KnownKey key = loop.directory().signingKey(head.accessKeyId());
+        AuthResult result = loop.directory.authenticate(credential);
+        KnownKey key = loop.directory.signingKey(head.accessKeyId());
         if (result instanceof AuthResult.Refused refused) {
             reply.refuse(fault(refused));
         } else if (result instanceof AuthResult.Granted granted && key != null) {
@@ -69,7 +69,7 @@ final class SignedRequest implements RequestReceiver {
 
     private void serve(Credential.Signature credential, AuthResult.Granted granted, KnownKey key, Buffer body) {
         Principal principal = granted.principal();
-        if (!loop.services().proven(request, principal.tenantId())) {
+        if (!loop.services.proven(request, principal.tenantId())) {
             reply.refuseUnread(
                     new Fault(Code.REQUEST_THROTTLED, "The node has no room for another connection of this tenant."));
             return;
@@ -79,7 +79,7 @@ final class SignedRequest implements RequestReceiver {
             reply.refuse(read.fault());
             return;
         }
-        TenantView tenant = loop.directory().tenant(principal.tenantId());
+        TenantView tenant = loop.directory.tenant(principal.tenantId());
         if (tenant == null) {
             reply.refuse(new Fault(Code.ACCESS_DENIED, "The tenant was deleted."));
             return;
@@ -106,8 +106,8 @@ final class SignedRequest implements RequestReceiver {
     }
 
     private String base() {
-        if (!loop.publicUrl().isEmpty()) {
-            return loop.publicUrl();
+        if (!loop.publicUrl.isEmpty()) {
+            return loop.publicUrl;
         }
         boolean secure = request.isSSL() || "https".equals(request.getHeader("X-Forwarded-Proto"));
         return (secure ? "https://" : "http://") + request.getHeader("Host");

@@ -26,15 +26,15 @@ final class SqsLoop implements LoopProtocol {
     private static final int IDLE_MS = 60_000;
     private static final int CHECK_MS = 10_000;
 
-    private final LoopServices services;
-    private final Directory directory;
+    final LoopServices services;
+    final Directory directory;
+    final LinkMeters meters;
+    final String publicUrl;
     private final LongSupplier nowMs;
-    private final LinkMeters meters;
     private final Sending sending;
     private final QueueActions queues;
     private final QueueSetup setup;
     private final MoveTasks moves;
-    private final String publicUrl;
     /** By the id of the secret: when one of the two of a rotated key ends, only its own requests do. */
     private final Map<Long, KeySession> sessions = new HashMap<>();
 
@@ -93,22 +93,6 @@ final class SqsLoop implements LoopProtocol {
         return result instanceof AuthResult.Refused refused && refused.code().retryable()
                 ? Fault.of(refused.code(), refused.message())
                 : new Fault(Code.INVALID_CLIENT_TOKEN_ID, "The security token included in the request is invalid.");
-    }
-
-    String publicUrl() {
-        return publicUrl;
-    }
-
-    Directory directory() {
-        return directory;
-    }
-
-    LoopServices services() {
-        return services;
-    }
-
-    LinkMeters meters() {
-        return meters;
     }
 
     /** The session of the key; the credential was found right. */

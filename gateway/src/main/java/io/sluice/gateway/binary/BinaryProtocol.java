@@ -46,39 +46,27 @@ public final class BinaryProtocol implements GatewayProtocol {
 
     @Override
     public LoopProtocol open(LoopServices services) {
-        return new OnLoop(services);
+        String suffix = other == null ? "" : "-" + other.name();
+        LinkMeters tcp = services.meters("tcp" + suffix);
+        LinkMeters webSocket = services.meters("ws" + suffix);
+        return wire -> accept(wire, services, wire.subprotocol().isEmpty() ? tcp : webSocket);
     }
 
-    private final class OnLoop implements LoopProtocol {
-        private final LoopServices services;
-        private final LinkMeters tcpMeters;
-        private final LinkMeters webSocketMeters;
-
-        OnLoop(LoopServices services) {
-            String suffix = other == null ? "" : "-" + other.name();
-            this.services = services;
-            this.tcpMeters = services.meters("tcp" + suffix);
-            this.webSocketMeters = services.meters("ws" + suffix);
+    private void accept(Wire wire, LoopServices services, LinkMeters meters) {
+        BinaryLink link = new BinaryLink(wire, services.output(wire, meters), meters);
+        Dialect dialect = other == null ? null : other.dialects().apply(link::send);
+        if (dialect != null) {
+            link.speak(dialect);
         }
-
-        @Override
-        public void accept(Wire wire) {
-            LinkMeters meters = wire.subprotocol().isEmpty() ? tcpMeters : webSocketMeters;
-            BinaryLink link = new BinaryLink(wire, services.output(wire, meters), meters);
-            Dialect dialect = other == null ? null : other.dialects().apply(link::send);
-            if (dialect != null) {
-                link.speak(dialect);
-            }
-            ClientConnection connection = services.connect(link);
-            FrameReader reader = new FrameReader(
-                    connection,
-                    new FrameRequests(connection, link)::accept,
-                    meters,
-                    wire,
-                    services.backlog().share(wire.memory()),
-                    dialect);
-            link.whenConnected(reader::maxFrameBytes);
-            wire.open(connection, reader);
-        }
+        ClientConnection connection = services.connect(link);
+        FrameReader reader = new FrameReader(
+                connection,
+                new FrameRequests(connection, link)::accept,
+                meters,
+                wire,
+                services.backlog().share(wire.memory()),
+                dialect);
+        link.whenConnected(reader::maxFrameBytes);
+        wire.open(connection, reader);
     }
 }

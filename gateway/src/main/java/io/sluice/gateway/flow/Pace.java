@@ -85,12 +85,7 @@ public final class Pace {
     /** As {@link #await}, but calls {@code waiter} now if there is no pause and no other one waits. */
     public void turn(Runnable waiter) {
         waiting.add(waiter);
-        if (!paused()) {
-            release();
-        }
-        if (!waiting.isEmpty()) {
-            arm();
-        }
+        release();
     }
 
     /** For a waiter that was called and must wait again, before all others. */
@@ -114,9 +109,6 @@ public final class Pace {
         generation++;
         armed = false;
         release();
-        if (!waiting.isEmpty()) {
-            arm();
-        }
     }
 
     private void arm() {
@@ -133,9 +125,6 @@ public final class Pace {
         }
         armed = false;
         release();
-        if (!waiting.isEmpty()) {
-            arm();
-        }
     }
 
     /** One by one, since each that goes on may cause the next pause; who waits again waits behind the others. */
@@ -147,6 +136,9 @@ public final class Pace {
             if (waiting.isEmpty() || waiting.first() != waiter) {
                 wentOn();
             }
+        }
+        if (!waiting.isEmpty()) {
+            arm();
         }
     }
 

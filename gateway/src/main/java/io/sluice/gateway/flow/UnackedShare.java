@@ -54,12 +54,11 @@ public final class UnackedShare {
         return unlimited && count >= ASSURED_COUNT && most != Long.MAX_VALUE ? most / SPARED_PART : 0;
     }
 
-    /** Returns how many of these tags may be sent. A consumer that holds nothing gets one, so that none starves. */
-    public int take(long firstTag, int wantedCount) {
-        return take(firstTag, wantedCount, false);
-    }
-
-    /** @param holdsOthers whether its client has messages of other partitions, so that it cannot starve */
+    /**
+     * Returns how many of these tags may be sent. A consumer that holds nothing gets one, so that none starves.
+     *
+     * @param holdsOthers whether its client has messages of other partitions, so that it cannot starve
+     */
     public int take(long firstTag, int wantedCount, boolean holdsOthers) {
         // What exceeds the prefetch, the shard has taken back without a settlement.
         while (count > 0 && count + wantedCount > peakPrefetch) {

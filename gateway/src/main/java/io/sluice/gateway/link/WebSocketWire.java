@@ -3,18 +3,15 @@ package io.sluice.gateway.link;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.sluice.config.SluiceConfig.GatewaySettings;
-import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.Inflow;
-import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.vertxaccess.VertxSockets;
@@ -29,7 +26,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A WebSocket; what is written in one call is one binary message. */
-public final class WebSocketWire implements Wire {
+public final class WebSocketWire extends ChannelWire {
     private static final short NORMAL = 1000;
     private static final short POLICY_VIOLATION = 1008;
     private static final int MAX_REASON_BYTES = 123;
@@ -42,17 +39,12 @@ public final class WebSocketWire implements Wire {
     private static final int OWN_BYTES = 10_400;
 
     private final ServerWebSocket socket;
-    private final AcceptedSocket accepted;
     private final Endpoint.WebSocket endpoint;
-    private final ConnectionMemory memory;
     private final int maxBytes;
     /** For what Netty gathers of a message; the other one is for what the protocol holds. */
     private final Inflow messages;
 
-    private final Inflow inflow;
-    private final Outflow outflow;
     private @Nullable BytesBeforeLogin beforeLogin;
-    private int stopCount;
 
     public WebSocketWire(
             ServerWebSocket socket,
@@ -60,23 +52,11 @@ public final class WebSocketWire implements Wire {
             ConnectionMemory memory,
             LongSupplier nowNs,
             GatewaySettings settings) {
+        super(VertxSockets.handlerContext(socket), memory, nowNs, settings);
         this.socket = socket;
         this.endpoint = endpoint;
-        this.memory = memory;
         this.maxBytes = settings.maxFrameBytes();
-        this.accepted = AcceptedSocket.of(VertxSockets.handlerContext(socket).channel());
-        accepted.connected();
         this.messages = new ChargedInflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
-        this.inflow = new ChargedInflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
-        this.outflow = new ChargedOutflow(memory.unsent(), this::abort);
-    }
-
-    private ChannelHandlerContext context() {
-        return VertxSockets.handlerContext(socket);
-    }
-
-    private Channel channel() {
-        return context().channel();
     }
 
     @Override
@@ -86,20 +66,20 @@ public final class WebSocketWire implements Wire {
 
     @Override
     public void open(ClientConnection connection, WireReceiver receiver) {
-        ChannelPipeline pipeline = channel().pipeline();
+        ChannelPipeline pipeline = channel.pipeline();
         outflow.whenWritable(connection::writable);
         beforeLogin = BytesBeforeLogin.guard(pipeline, () -> {
             read(false);
             connection.broken(Wire.TOO_MUCH_BEFORE_LOGIN);
         });
         WebSocketInflow.start(pipeline, messages, connection);
-        PingAnswers.start(context(), outflow, () -> connection.received(0));
+        PingAnswers.start(context, outflow, () -> connection.received(0));
         if (endpoint.text()) {
-            ReadSizes.bound(channel(), () -> TEXT_READ_BYTES);
+            ReadSizes.bound(channel, () -> TEXT_READ_BYTES);
             outflow.flushBy(gatherWrites(pipeline));
             readText(connection, receiver);
         } else {
-            ReadSizes.bound(channel(), () -> Math.min(BINARY_READ_BYTES, messages.mostReadBytes()));
+            ReadSizes.bound(channel, () -> Math.min(BINARY_READ_BYTES, messages.mostReadBytes()));
             socket.frameHandler(frame -> readBinary(frame, connection, receiver));
         }
         socket.pongHandler(pong -> connection.received(0));
@@ -152,40 +132,14 @@ public final class WebSocketWire implements Wire {
      */
     private void leave(ClientConnection connection) {
         connection.leaving();
-        ChannelHandlerContext vertx = context();
-        var unused = vertx.writeAndFlush(new CloseWebSocketFrame(NORMAL, "")).addListener(sent -> {
-            var unusedToo = vertx.close();
+        var unused = context.writeAndFlush(new CloseWebSocketFrame(NORMAL, "")).addListener(sent -> {
+            var unusedToo = context.close();
         });
-    }
-
-    @Override
-    public ConnectionMemory memory() {
-        return memory;
-    }
-
-    @Override
-    public Inflow inflow() {
-        return inflow;
-    }
-
-    @Override
-    public Outflow outflow() {
-        return outflow;
-    }
-
-    @Override
-    public long outputProgress() {
-        return outflow.deliveredBytes() + Channels.writeProgress(channel());
     }
 
     @Override
     public List<X509Certificate> certificates() {
         return ClientCertificates.of(socket.sslSession(), socket.headers());
-    }
-
-    @Override
-    public String remoteHost() {
-        return accepted.host();
     }
 
     @Override
@@ -240,17 +194,6 @@ public final class WebSocketWire implements Wire {
         };
     }
 
-    @Override
-    public void read(boolean on) {
-        stopCount += on ? -1 : 1;
-        channel().config().setAutoRead(stopCount == 0);
-    }
-
-    @Override
-    public boolean isRead() {
-        return stopCount == 0;
-    }
-
     /** The reason stands in the close frame, as far as there is room. */
     @Override
     public void close(String reason) {
@@ -268,10 +211,5 @@ public final class WebSocketWire implements Wire {
             end--;
         }
         return reason.substring(0, end);
-    }
-
-    @Override
-    public void abort() {
-        Channels.abort(channel());
     }
 }

@@ -192,10 +192,7 @@ public final class GatewayLoop extends VerticleBase {
 
     /** Any thread. */
     public void changed(TenantChange change) {
-        run(own -> {
-            own.changed(change);
-            return true;
-        });
+        run(own -> own.changed(change));
     }
 
     /**
@@ -204,42 +201,39 @@ public final class GatewayLoop extends VerticleBase {
      * @param mostMs after which connections that are left are closed
      */
     public Future<Void> drain(Dismissal reason, long mostMs) {
-        return run(own -> {
-                    own.drain(reason);
-                    return true;
-                })
-                .map(announced -> {
-                    // These complete when the last connection is closed, which is not waited for here.
-                    tcp.forEach(each -> each.server.shutdown(mostMs, TimeUnit.MILLISECONDS));
-                    if (http != null) {
-                        http.shutdown(mostMs, TimeUnit.MILLISECONDS);
-                    }
-                    return null;
-                });
+        return run(own -> own.drain(reason)).map(announced -> {
+            // These complete when the last connection is closed, which is not waited for here.
+            tcp.forEach(each -> each.server.shutdown(mostMs, TimeUnit.MILLISECONDS));
+            if (http != null) {
+                http.shutdown(mostMs, TimeUnit.MILLISECONDS);
+            }
+            return null;
+        });
     }
 
     /** Any thread. */
     public void divert(Consumer<ClientDiversion> change) {
-        run(own -> {
-            change.accept(own.diversion());
-            return true;
-        });
+        run(own -> change.accept(own.diversion()));
     }
 
     /** Connections of this loop; any thread. */
     public Future<Integer> connectionCount() {
-        return run(Loop::connectionCount);
+        return ask(Loop::connectionCount);
     }
 
     /** Ends all sessions; any thread. */
-    public Future<Boolean> dismiss(Dismissal reason) {
-        return run(own -> {
-            own.stop(reason);
+    public Future<?> dismiss(Dismissal reason) {
+        return run(own -> own.stop(reason));
+    }
+
+    private Future<?> run(Consumer<Loop> task) {
+        return ask(own -> {
+            task.accept(own);
             return true;
         });
     }
 
-    private <T> Future<T> run(Function<Loop, T> task) {
+    private <T> Future<T> ask(Function<Loop, T> task) {
         Loop own = loop;
         if (own == null) {
             return Future.failedFuture("the gateway loop has not started");

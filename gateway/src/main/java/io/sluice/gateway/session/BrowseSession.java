@@ -69,6 +69,7 @@ final class BrowseSession {
                 true);
         Promise<Page> answer = Promise.promise();
         scope.loop
+                .node
                 .router()
                 .peek(queue.shard(), peek)
                 .onComplete(result -> scope.loop.execute(() -> {

@@ -12,6 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /** What a client knows by one consumer handle. <em>Confined to:</em> the connection's event loop. */
 interface ClientConsumer extends ConsumerControl {
+    enum State {
+        OPENING,
+        ACTIVE,
+        /** Told the shard that it leaves; waits for the answer. */
+        LEAVING,
+        CLOSED
+    }
+
     /** Deliveries as their shard knows them. */
     record Span(ConsumerSession session, long firstTag, long lastTag) {}
 

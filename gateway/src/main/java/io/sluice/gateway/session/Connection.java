@@ -56,12 +56,14 @@ final class Connection implements ClientConnection {
     private final ClientLink link;
     private final Handshake handshake;
     private final ClientLiveness liveness;
+    /** They hold nothing of a closed connection, however many strangers come and go. */
+    private final OwnTimers timers;
+
     private final long openedNs;
     private State state = State.GREETING;
     private long greetingBytes;
     private boolean gone;
     private boolean leaving;
-    private @Nullable Later later;
     private String clientName = "";
     private Handshake.@Nullable Opened opened;
     private @Nullable Session session;
@@ -70,6 +72,7 @@ final class Connection implements ClientConnection {
         this.loop = loop;
         this.link = link;
         this.handshake = new Handshake(loop);
+        this.timers = new OwnTimers(loop.timers());
         this.openedNs = loop.timers().nowNs();
         this.liveness = new ClientLiveness(link, openedNs);
     }
@@ -154,7 +157,7 @@ final class Connection implements ClientConnection {
         session = new Session(scope, granted.earlierOrigin());
         state = State.OPEN;
         clientName = shortened(login.clientName());
-        loop.clients().add(granted.welcome().session(), tenantId, loop, this);
+        loop.node.clients().add(granted.welcome().session(), tenantId, loop, this);
         link.loggedIn(granted.welcome());
         if (granted.earlier() != null) {
             granted.earlier().displace().run();
@@ -167,15 +170,16 @@ final class Connection implements ClientConnection {
     private void refuse(Refusal refusal) {
         long delayMs = 0;
         if (refusal.code == ErrorCode.UNAUTHENTICATED) {
-            loop.meters().loginFailed();
-            delayMs = loop.failedLogins()
+            loop.node.meters().loginFailed();
+            delayMs = loop.node
+                    .failedLogins()
                     .delayMs(link.peer().remoteHost(), loop.timers().nowNs());
         }
         if (delayMs == 0) {
             fail(refusal);
         } else {
             state = State.ENDED;
-            later(delayMs, () -> {
+            timers.after(delayMs, () -> {
                 link.refused(refusal);
                 closeSoon();
             });
@@ -189,7 +193,7 @@ final class Connection implements ClientConnection {
 
     @Override
     public void overloaded() {
-        loop.meters().stalledConnections.add(1);
+        loop.node.meters().stalledConnections.add(1);
         fail(Refusal.of(
                 ErrorCode.THROTTLED,
                 "the node is short of memory, and this tenant's clients hold a large part of it; send less at once"));
@@ -201,7 +205,7 @@ final class Connection implements ClientConnection {
             return;
         }
         if (refusal.code == ErrorCode.BAD_FRAME) {
-            loop.meters().badFrames.add(1);
+            loop.node.meters().badFrames.add(1);
         }
         // No protocol tells a time to retry with the end of a connection.
         link.refused(Refusal.of(refusal.code, refusal.reason));
@@ -256,33 +260,7 @@ final class Connection implements ClientConnection {
      * are read and dropped for a moment.
      */
     private void closeSoon() {
-        later(LINGER_MS, link::close);
-    }
-
-    private void later(long delayMs, Runnable task) {
-        Later planned = new Later(task);
-        later = planned;
-        loop.timers().after(delayMs, planned);
-    }
-
-    /** What a timer holds of a connection: nothing once the socket is closed, however many strangers come and go. */
-    private static final class Later implements Runnable {
-        private @Nullable Runnable task;
-
-        Later(Runnable task) {
-            this.task = task;
-        }
-
-        void cancel() {
-            task = null;
-        }
-
-        @Override
-        public void run() {
-            if (task != null) {
-                task.run();
-            }
-        }
+        timers.after(LINGER_MS, link::close);
     }
 
     /** Tells the client to go; it has time to. */
@@ -372,7 +350,8 @@ final class Connection implements ClientConnection {
 
     @Override
     public int firstPrefetch() {
-        return ConsumerPrefetch.first(link, Objects.requireNonNull(opened).flow());
+        long quota = Objects.requireNonNull(opened).flow().gate.maxUnacked();
+        return (int) Math.max(1, Math.min(link.traits().usualPrefetch(), quota));
     }
 
     @Override
@@ -433,9 +412,7 @@ final class Connection implements ClientConnection {
             return;
         }
         gone = true;
-        if (later != null) {
-            later.cancel();
-        }
+        timers.cancel();
         if (opened != null) {
             opened.heap().close();
         }
@@ -466,12 +443,12 @@ final class Connection implements ClientConnection {
             session.end(graceMs, crashed);
         } finally {
             session = null;
-            loop.clients().remove(ending.welcome().session());
-            loop.tokens().drop(ending.ticket());
+            loop.node.clients().remove(ending.welcome().session());
+            loop.node.tokens().drop(ending.ticket());
             if (!link.traits().has(Trait.INTERNAL)) {
                 ending.flow().gate.disconnected();
             }
-            loop.tenants().leave(ending.principal().tenantId(), this);
+            loop.tenants.leave(ending.principal().tenantId(), this);
         }
     }
 
@@ -507,7 +484,8 @@ final class Connection implements ClientConnection {
     }
 
     private void giveUp(String reason) {
-        loop.meters()
+        loop.node
+                .meters()
                 .gaveUp(
                         opened == null ? "" : opened.principal().tenant(),
                         link.peer().remoteHost(),

@@ -1,11 +1,9 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Prefetch;
-import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.flow.UnackedShare;
 import io.sluice.gateway.shards.ConsumerCommands;
 import io.sluice.gateway.shards.RetransmissionTimer;
-import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.gateway.spi.Refusal;
@@ -65,11 +63,6 @@ final class ConsumerPrefetch {
         this.ceilingCount = wanted.count();
         this.current = new Prefetch((int) Math.min(ceilingCount, share.affordable()), wanted.bytes());
         share.prefetches(ceilingCount, false);
-    }
-
-    /** See {@link io.sluice.gateway.spi.ClientConnection#firstPrefetch}. */
-    static int first(ClientLink link, TenantFlow flow) {
-        return (int) Math.max(1, Math.min(link.traits().usualPrefetch(), flow.gate.maxUnacked()));
     }
 
     Prefetch current() {

@@ -18,6 +18,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.RefusalCause;
@@ -45,14 +46,6 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private static final int MOST_OPENS = 4;
 
     private static final String GIVEN_UP = "the shard gave this consumer up; subscribe again";
-
-    private enum State {
-        OPENING,
-        ACTIVE,
-        /** Told the shard that it leaves; waits for the answer. */
-        LEAVING,
-        CLOSED
-    }
 
     private final SessionScope scope;
     private final HeapCharge heap;
@@ -108,9 +101,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     /** @param graced whether it stays for the grace if this gateway is lost */
     Future<Grant> subscribe(SubscriptionSpec subscription, boolean graced) {
         spec = subscription;
-        boolean resumable = graced
-                || !FormatFeature.UNRESUMABLE_CONSUMERS.isIn(
-                        scope.loop.directory().version());
+        boolean resumable = graced || !scope.allows(FormatFeature.UNRESUMABLE_CONSUMERS);
         commands.subscribe(prefetch.current(), subscription, scope.principal.keyName(), resumable);
         return opened.future();
     }
@@ -242,7 +233,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     @Override
     public long sharePrefetch(long id, int count) {
         long sharedId = id == 0 ? sender : id;
-        if (FormatFeature.SHARED_PREFETCH.isIn(scope.loop.directory().version())) {
+        if (scope.allows(FormatFeature.SHARED_PREFETCH)) {
             prefetch.shareWithOthers(new SetPrefetchCommand.Shared(sharedId, count));
         }
         return sharedId;
@@ -250,7 +241,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     @Override
     public void failUnsettledAtEnd(LongSupplier lastTag) {
-        if (FormatFeature.SUSPECT_TRIALS.isIn(scope.loop.directory().version())) {
+        if (scope.allows(FormatFeature.SUSPECT_TRIALS)) {
             lastFailingTag = lastTag;
         }
     }
@@ -364,7 +355,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state == State.ACTIVE && missing.applied(settled.epoch(), settles.appliedFrames())) {
             timer.requested();
         }
-        if (handle != 0 && (handles == null || scope.wantsSettled)) {
+        if (handle != 0 && (handles == null || scope.wants(Features.SETTLED))) {
             deliveries.listener().settled(handle, settles.appliedFrames());
         }
         flush();

@@ -28,14 +28,12 @@ import org.jspecify.annotations.Nullable;
 /** Checks the declarations of one session, and brings them to their shards. <em>Confined to:</em> its event loop. */
 final class DeclareSession {
     private final SessionScope scope;
-    private final PresenceSession presences;
     private final OpenRequests requests;
 
     record Declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {}
 
-    DeclareSession(SessionScope scope, PresenceSession presences) {
+    DeclareSession(SessionScope scope) {
         this.scope = scope;
-        this.presences = presences;
         this.requests = new OpenRequests(scope);
     }
 
@@ -45,7 +43,7 @@ final class DeclareSession {
         if (queue == null) {
             throw Refusal.of(ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(declare.queue())));
         }
-        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        TenantView tenant = scope.tenant();
         GroupView group = tenant == null ? null : tenant.group(queue.group());
         boolean whole = Partitions.numberIn(queue.group()) == Partitions.ALL;
         String problem = declare.spec().problem(queue.queue());
@@ -73,7 +71,7 @@ final class DeclareSession {
         int room = mayMake ? room(tenant) : 0;
         return requests.open(sizeBytes(declare), done -> {
             Runnable send = () -> send(declare, group, queue, room, event -> answer(declare, event, done));
-            Future<?> present = makesExclusive(declare) ? presences.require(group) : Future.succeededFuture();
+            Future<?> present = makesExclusive(declare) ? scope.presences.require(group) : Future.succeededFuture();
             present.onComplete(held -> requests.paced(send), done::fail);
         });
     }
@@ -112,7 +110,7 @@ final class DeclareSession {
                 name,
                 declare.conditions(),
                 manages && deniedAnew(declare) == null,
-                presences.senderIn(group.name()),
+                scope.presences.senderIn(group.name()),
                 room,
                 declare.spec());
         Route route = scope.shards.routes().find(scope.principal.tenantId(), group.groupId());

@@ -292,7 +292,7 @@ final class Deliveries {
      * pause.
      */
     private int atOnce(Delivered run) {
-        TenantView view = scope.loop.directory().tenant(scope.principal.tenantId());
+        TenantView view = scope.tenant();
         if (view == null) {
             return run.count();
         }

@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.Durability;
+import io.sluice.protocol.frame.Features;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ final class DurabilityNotices {
 
     /** The client is about to use the group. */
     void tell(GroupView group) {
-        if (scope.wantsDurability) {
+        if (scope.wants(Features.DURABILITY)) {
             Durability now = of(group.shard());
             if (told.put(group.name(), now) != now) {
                 scope.link.durability(group.name(), now);
@@ -29,7 +30,7 @@ final class DurabilityNotices {
 
     /** Runs in the same turn as the change of routes, so the client hears of it before the next confirm. */
     void tenantChanged() {
-        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        TenantView tenant = scope.tenant();
         for (String name : List.copyOf(told.keySet())) {
             GroupView group = tenant == null ? null : tenant.groups().get(name);
             if (group == null) {

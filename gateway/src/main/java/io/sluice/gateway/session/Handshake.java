@@ -79,8 +79,8 @@ final class Handshake {
             throw Refusal.of(no);
         }
         if (!link.peer().login(principal.tenantId(), loop.weight(principal.tenantId()))) {
-            loop.admission().gate(principal.tenantId()).disconnected();
-            loop.meters().refusedConnections.add(1);
+            loop.node.admission().gate(principal.tenantId()).disconnected();
+            loop.node.meters().refusedConnections.add(1);
             throw Refusal.of(
                     ErrorCode.QUOTA_EXCEEDED,
                     "the node has no room for another session of this tenant, which may have as many as are"
@@ -88,16 +88,16 @@ final class Handshake {
                             + " (gateway.maxConnections is " + loop.settings().maxConnections()
                             + "): close unused connections, or try another node");
         }
-        TenantFlow flow = loop.tenants().join(principal, connection);
+        TenantFlow flow = loop.tenants.join(principal, connection);
         byte[] shown = link.traits().has(Trait.RESUMABLE) ? login.resumeToken() : new byte[0];
-        Ticket ticket = loop.tokens().issue(loop.shards().origin(), principal, () -> loop.execute(connection::lost));
+        Ticket ticket = loop.node.tokens().issue(loop.shards.origin(), principal, () -> loop.execute(connection::lost));
         Opened opened = new Opened(
                 granted,
                 new ConsumerIds(granted.keySeed()),
                 flow,
-                new SessionHeap(loop.admission().heap(), principal.tenantId(), link),
+                new SessionHeap(loop.node.admission().heap(), principal.tenantId(), link),
                 ticket,
-                loop.tokens().find(shown, principal),
+                loop.node.tokens().find(shown, principal),
                 ResumeTokens.origin(shown),
                 welcome(login, ticket));
         opened.heap().clients.add(granted.heapBytes());
@@ -112,7 +112,7 @@ final class Handshake {
         AuthResult auth = loop.directory()
                 .authenticate(new Credential.Key(current.principal().tenant(), secret));
         if (auth instanceof AuthResult.Refused no) {
-            loop.meters().loginFailed();
+            loop.node.meters().loginFailed();
             return new Verdict.Refused(no.code(), "", no.message(), 0);
         }
         AuthResult.Granted granted = (AuthResult.Granted) auth;
@@ -141,15 +141,16 @@ final class Handshake {
 
     private Verdict admit(long tenantId, ClientLink link, long loginBytes) {
         if (link.traits().has(Trait.INTERNAL)) {
-            return loop.admission().gate(tenantId).enter();
+            return loop.node.admission().gate(tenantId).enter();
         }
         String full = link.traits().has(Trait.ONLY_SETTLES)
                 ? null
-                : loop.admission()
+                : loop.node
+                        .admission()
                         .heap()
                         .refusal(tenantId, HeapUse.CLIENTS, SessionHeap.connectionBytes(link) + loginBytes);
         return full == null
-                ? loop.admission().gate(tenantId).connect()
+                ? loop.node.admission().gate(tenantId).connect()
                 : new Verdict.Refused(ErrorCode.QUOTA_EXCEEDED, "", full, 0);
     }
 
@@ -157,13 +158,13 @@ final class Handshake {
         int maxFrameBytes = loop.settings().maxFrameBytes();
         return new Welcome(
                 login.features() & Features.inVersion(loop.directory().version()),
-                loop.node(),
-                loop.clients().newId(loop.tokens().randomBytes(4)),
+                loop.node.node(),
+                loop.node.clients().newId(loop.node.tokens().randomBytes(4)),
                 ticket.token(),
                 maxFrameBytes,
                 maxFrameBytes - FRAME_OVERHEAD_BYTES,
                 heartbeatMs(login.silenceMs()),
-                loop.endpoints().all());
+                loop.node.endpoints().all());
     }
 
     private static int heartbeatMs(int silenceMs) {

@@ -1,6 +1,5 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
@@ -13,54 +12,25 @@ import java.util.function.Supplier;
 /**
  * A client that has no socket of its own: those of its HTTP requests are counted by themselves. <em>Confined to:</em>
  * one event loop.
+ *
+ * @param admits whether the node has room for a session of that tenant
  */
-final class HttpPeer implements Peer {
-    private final String remoteHost;
-    private final ConnectionMemory memory;
-    private final Inflow inflow;
-    private final LongPredicate admits;
-    private final LongSupplier progress;
-    private final Supplier<List<X509Certificate>> certificates;
-
-    HttpPeer(
-            String remoteHost,
-            ConnectionMemory memory,
-            LongSupplier nowNs,
-            LongPredicate admits,
-            Supplier<List<X509Certificate>> certificates,
-            LongSupplier progress) {
-        this.progress = progress;
-        this.certificates = certificates;
-        this.admits = admits;
-        this.remoteHost = remoteHost;
-        this.memory = memory;
-        // Nothing can be stopped: what a request may send has a bound of its own.
-        this.inflow = new ChargedInflow(memory, on -> {}, nowNs, 0);
-    }
-
+record HttpPeer(
+        String remoteHost,
+        ConnectionMemory memory,
+        Inflow inflow,
+        LongPredicate admits,
+        Supplier<List<X509Certificate>> chain,
+        LongSupplier progress)
+        implements Peer {
     @Override
     public List<X509Certificate> certificates() {
-        return certificates.get();
-    }
-
-    @Override
-    public String remoteHost() {
-        return remoteHost;
+        return chain.get();
     }
 
     @Override
     public boolean login(long tenantId, int weight) {
         return admits.test(tenantId);
-    }
-
-    @Override
-    public ConnectionMemory memory() {
-        return memory;
-    }
-
-    @Override
-    public Inflow inflow() {
-        return inflow;
     }
 
     @Override

@@ -1,12 +1,11 @@
 package io.sluice.gateway.session;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
-import io.sluice.gateway.api.FailedLogins;
 import io.sluice.gateway.api.HttpIntake;
-import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gateway.held.HeldProducers;
 import io.sluice.gateway.held.SharedProducers;
 import io.sluice.gateway.link.AcceptedSocket;
+import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.link.ClientCertificates;
 import io.sluice.gateway.link.GatheredOutput;
 import io.sluice.gateway.link.PacedInput;
@@ -25,6 +24,7 @@ import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.FrameInput;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LoopServices;
@@ -32,21 +32,16 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.gateway.turn.TurnBacklog;
 import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.HeavyTenants;
-import io.sluice.queuegroups.api.ShardRouter;
-import io.sluice.tenantmanager.api.Admission;
-import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.http.HttpServerRequest;
@@ -72,16 +67,16 @@ public final class Loop implements LoopServices {
     final Map<PulledPartitions.Key, PulledPartitions> pulledPartitions = new HashMap<>();
 
     final ReadUsage readUsage;
-    private final NodeServices node;
+    final NodeServices node;
+    final ShardLink shards;
+    final PullReceives pulls;
+    final ReceiptSettles receipts;
+    final TenantSessions tenants;
     private final Timers timers;
     private final Executor executor;
     private final Turn turn;
     private final Backlog backlog;
-    private final ShardLink shards;
-    private final PullReceives pulls;
-    private final ReceiptSettles receipts;
     private final HeavyTenants heavy;
-    private final TenantSessions tenants;
     private final MessageValidator narrowValidator;
     private final MessageValidator wideValidator;
     private final MemoryWaiters memoryWaiters;
@@ -149,18 +144,25 @@ public final class Loop implements LoopServices {
 
     @Override
     public Peer peer(String remoteHost) {
-        return new HttpPeer(remoteHost, openMemory(), timers::nowNs, tenantId -> true, List::of, () -> 0);
+        ConnectionMemory memory = openMemory();
+        return new HttpPeer(remoteHost, memory, httpInflow(memory), tenantId -> true, List::of, () -> 0);
     }
 
     @Override
     public Peer peer(HttpServerRequest request) {
+        ConnectionMemory memory = openMemory();
         return new HttpPeer(
                 request.remoteAddress().hostAddress(),
-                openMemory(),
-                timers::nowNs,
+                memory,
+                httpInflow(memory),
                 tenantId -> proven(request, tenantId),
                 () -> ClientCertificates.of(request.sslSession(), request.headers()),
                 () -> outputProgress(request));
+    }
+
+    /** Nothing can be stopped: what a request may send has a bound of its own. */
+    private Inflow httpInflow(ConnectionMemory memory) {
+        return new ChargedInflow(memory, on -> {}, timers::nowNs, 0);
     }
 
     @Override
@@ -176,7 +178,7 @@ public final class Loop implements LoopServices {
     @Override
     public boolean proven(HttpServerRequest request, long tenantId) {
         AcceptedSocket socket = AcceptedSocket.of(request);
-        if (!socket.chargeHttp(admission().heap(), tenantId)) {
+        if (!socket.chargeHttp(node.admission().heap(), tenantId)) {
             // The request is still served, since it may be an ack.
             request.response().putHeader("Connection", "close");
             request.connection().shutdown(AcceptedSocket.REQUEST_MS, TimeUnit.MILLISECONDS);
@@ -242,7 +244,7 @@ public final class Loop implements LoopServices {
 
     @Override
     public void reportRefusal(String tenant, String subject, String text) {
-        meters().refused(tenant, subject, text);
+        node.meters().refused(tenant, subject, text);
     }
 
     @Override
@@ -287,25 +289,9 @@ public final class Loop implements LoopServices {
         return timers;
     }
 
-    ShardLink shards() {
-        return shards;
-    }
-
-    ShardRouter router() {
-        return node.router();
-    }
-
-    PullReceives pulls() {
-        return pulls;
-    }
-
-    ReceiptSettles receipts() {
-        return receipts;
-    }
-
     @Override
     public boolean isReceiptOf(long tenantId, long queueId, byte[] receipt) {
-        Receipts.Place place = new Receipts(keys(), tenantId).open(receipt);
+        Receipts.Place place = new Receipts(node.keys(), tenantId).open(receipt);
         if (place == null || place.queueId() == queueId) {
             return place != null;
         }
@@ -320,24 +306,12 @@ public final class Loop implements LoopServices {
         return whole != null && whole.queueId() == queueId;
     }
 
-    ClusterKeys keys() {
-        return node.keys();
-    }
-
-    TenantSessions tenants() {
-        return tenants;
-    }
-
     MessageValidator validator() {
         return MessageBounds.inVersion(directory().version()) == MessageBounds.WIDE ? wideValidator : narrowValidator;
     }
 
     public GatewaySettings settings() {
         return node.settings();
-    }
-
-    RoutingDoor routing() {
-        return node.routing();
     }
 
     Directory directory() {
@@ -352,37 +326,5 @@ public final class Loop implements LoopServices {
 
     boolean isHeavy(long tenantId) {
         return heavy.isHeavy(tenantId);
-    }
-
-    Admission admission() {
-        return node.admission();
-    }
-
-    FailedLogins failedLogins() {
-        return node.failedLogins();
-    }
-
-    ResumeTokens tokens() {
-        return node.tokens();
-    }
-
-    MessageTracer tracer() {
-        return node.tracer();
-    }
-
-    ClientList clients() {
-        return node.clients();
-    }
-
-    GatewayMeters meters() {
-        return node.meters();
-    }
-
-    String node() {
-        return node.node();
-    }
-
-    NodeEndpoints endpoints() {
-        return node.endpoints();
     }
 }

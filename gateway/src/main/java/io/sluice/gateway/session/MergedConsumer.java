@@ -11,6 +11,7 @@ import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -37,13 +38,6 @@ final class MergedConsumer implements ClientConsumer {
     private static final int BARRIER_TIMEOUT_MS = 5_000;
     /** A search for followers costs one scattered ack for so many open stretches. */
     private static final int STRETCHES_PER_ACK = 16;
-
-    private enum State {
-        OPENING,
-        ACTIVE,
-        LEAVING,
-        CLOSED
-    }
 
     private final SessionScope scope;
     private final Handles<ClientConsumer> handles;
@@ -268,7 +262,7 @@ final class MergedConsumer implements ClientConsumer {
     private void tellApplied() {
         if (frames.appliedCount() > toldFrames && state != State.CLOSED) {
             toldFrames = frames.appliedCount();
-            if (scope.wantsSettled) {
+            if (scope.wants(Features.SETTLED)) {
                 scope.link.settled(handle, toldFrames);
             }
             retryBarred();

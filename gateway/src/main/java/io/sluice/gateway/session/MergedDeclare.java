@@ -51,9 +51,7 @@ final class MergedDeclare {
                 ? new DeclareCommand(DeclareAction.INSPECT, wanted.name(), 0, false, 0, 0, LocalQueueSpec.NONE)
                 : wanted;
         Timers timers = scope.loop.timers();
-        List<Route> all = queue.parts().stream()
-                .map(part -> part.route(scope.shards, scope.principal.tenantId()))
-                .toList();
+        List<Route> all = queue.parts().stream().map(part -> scope.route(part)).toList();
         List<Route> present = all.stream()
                 .filter(route -> !route.silence.lasts(timers.nowNs()))
                 .toList();

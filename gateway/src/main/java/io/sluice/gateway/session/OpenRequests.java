@@ -21,7 +21,11 @@ final class OpenRequests {
         this.scope = scope;
     }
 
-    /** Charges a request to the connection's memory until it has its answer. @param request gets what takes that */
+    /**
+     * Charges a request to the connection's memory until it has its answer.
+     *
+     * @param request starts the work, and completes the given promise with the answer
+     */
     <T> Future<T> open(long bytes, Consumer<Promise<T>> request) {
         if (count >= MAX_COUNT) {
             String message = MAX_COUNT + " requests of this connection are open; wait for their answers";

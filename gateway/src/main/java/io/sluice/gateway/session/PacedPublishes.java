@@ -1,8 +1,8 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.RuleDemand;
+import io.sluice.gateway.shards.HeldMessages;
 import io.sluice.gateway.spi.Batch;
-import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.frame.Publish;
@@ -100,9 +100,7 @@ final class PacedPublishes {
     /** The batch's buffer belongs to its reader. */
     private void keep(Waiting one) {
         Batch rest = one.rest;
-        ByteBuffer copy = ByteBuffer.allocate(rest.messages().remaining())
-                .put(rest.messages().duplicate())
-                .flip();
+        ByteBuffer copy = HeldMessages.copy(rest.messages());
         one.rest = rest.withMessages(copy);
         one.chargedBytes = copy.remaining()
                 + OVERHEAD_BYTES * (1L + rest.settlements().size())
@@ -173,8 +171,8 @@ final class PacedPublishes {
             int from = Math.max(0, fromIndex - index);
             int to = Math.min(section.count(), toIndex - index);
             if (from < to) {
-                int start = skip(messages, at, from);
-                end = to == section.count() ? at + section.bytes() : skip(messages, start, to - from);
+                int start = Runs.skip(messages, at, from);
+                end = to == section.count() ? at + section.bytes() : Runs.skip(messages, start, to - from);
                 sections.add(section.resized(to - from, end - start));
                 bytes += end - start;
             }
@@ -183,14 +181,6 @@ final class PacedPublishes {
         }
         return new Batch(
                 whole.flags(), whole.firstSequence() + fromIndex, sections, messages.slice(end - bytes, bytes));
-    }
-
-    private static int skip(ByteBuffer messages, int position, int count) {
-        int at = position;
-        for (int i = 0; i < count; i++) {
-            at += MessageFormat.sizeBytes(messages, at);
-        }
-        return at;
     }
 
     private void release(Waiting one) {

@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.protocol.Partitioner;
 import io.sluice.protocol.Partitions;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.GroupPartitions;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
@@ -32,9 +33,9 @@ final class PartitionNotices {
 
     /** The client opens a producer there. It knows of no partitions unless it is told. */
     void tell(String group) {
-        if (scope.wantsPartitions && Partitions.numberIn(group) == Partitions.ALL) {
+        if (scope.wants(Features.PARTITIONS) && Partitions.numberIn(group) == Partitions.ALL) {
             tenantChanged();
-            told = groups.isEmpty() ? tenant() : told;
+            told = groups.isEmpty() ? scope.tenant() : told;
             groups.add(group);
             List<GroupPartitions.Divided> queues = divided(group, told, null);
             if (!queues.isEmpty()) {
@@ -47,7 +48,7 @@ final class PartitionNotices {
     @SuppressWarnings("ReferenceEquality")
     void tenantChanged() {
         TenantView before = told;
-        TenantView now = groups.isEmpty() ? null : tenant();
+        TenantView now = groups.isEmpty() ? null : scope.tenant();
         told = now;
         if (now == before) {
             return;
@@ -58,10 +59,6 @@ final class PartitionNotices {
             }
         }
         groups.removeIf(group -> now == null || now.group(group) == null);
-    }
-
-    private @Nullable TenantView tenant() {
-        return scope.loop.directory().tenant(scope.principal.tenantId());
     }
 
     /** The first sibling has just the queues with partitions, however many others the group has. */

@@ -33,8 +33,8 @@ final class PartitionPull implements PullReceive.Client {
         this.queue = queue;
         this.route = route;
         this.listener = listener;
-        this.request = Objects.requireNonNull(loop.pulls().open(route, wish, this));
-        loop.admission().heap().charge(route.tenantId, HeapUse.CLIENTS, SessionHeap.PARTITION_PULL_BYTES);
+        this.request = Objects.requireNonNull(loop.pulls.open(route, wish, this));
+        loop.node.admission().heap().charge(route.tenantId, HeapUse.CLIENTS, SessionHeap.PARTITION_PULL_BYTES);
         if (wish.waitMs() == 0) {
             expectAnswer();
         }
@@ -78,7 +78,7 @@ final class PartitionPull implements PullReceive.Client {
 
     @Override
     public void ended() {
-        loop.admission().heap().charge(route.tenantId, HeapUse.CLIENTS, -SessionHeap.PARTITION_PULL_BYTES);
+        loop.node.admission().heap().charge(route.tenantId, HeapUse.CLIENTS, -SessionHeap.PARTITION_PULL_BYTES);
         if (owed) {
             route.silence.answered(loop.timers().nowNs());
         }

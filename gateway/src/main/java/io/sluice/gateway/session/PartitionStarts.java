@@ -92,7 +92,7 @@ final class PartitionStarts {
         }
         asked.set(partition);
         QueueRef part = queue.parts().get(partition);
-        SubscriptionSearch.ask(loop, part, part.route(loop.shards(), tenantId).shard(), spec.name())
+        SubscriptionSearch.ask(loop, part, part.route(loop.shards, tenantId).shard(), spec.name())
                 .onComplete(answer -> loop.execute(() -> {
                     // Only partition 0 is asked again after an answer.
                     asked.set(partition, partition > 0 && answer.succeeded());

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record PartitionedQueue(List<QueueRef> parts, QueueOptions options) {
     /** How many partitions the reference stands for. */
     static int count(SessionScope scope, QueueRef queue) {
-        QueueView view = view(scope.loop.directory().tenant(scope.principal.tenantId()), queue);
+        QueueView view = view(scope.tenant(), queue);
         return view == null ? 1 : view.partitions();
     }
 
@@ -32,7 +32,7 @@ record PartitionedQueue(List<QueueRef> parts, QueueOptions options) {
 
     /** Null if the reference stands for one partition. */
     static @Nullable PartitionedQueue of(SessionScope scope, QueueRef queue) {
-        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        TenantView tenant = scope.tenant();
         QueueView home = view(tenant, queue);
         if (tenant == null || home == null || home.partitions() == 1) {
             return null;

@@ -87,9 +87,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
             return;
         }
         merged = source == null ? null : new MergedReceive(scope, source, wished, this);
-        asked = source == null
-                ? scope.loop.pulls().open(queue.route(scope.shards, scope.principal.tenantId()), wished, this)
-                : null;
+        asked = source == null ? scope.loop.pulls.open(scope.route(queue), wished, this) : null;
         if (asked == null && merged == null) {
             refused(Refusal.of(
                     ErrorCode.THROTTLED,
@@ -148,9 +146,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
                 wanted.maxBytes() == 0 ? mostBytes : Math.min(wanted.maxBytes(), mostBytes),
                 Math.min(wanted.waitMs(), Receive.MAX_WAIT_MS),
                 wanted.leaseMs() == 0 ? Receive.DEFAULT_LEASE_MS : Math.min(wanted.leaseMs(), Receive.MAX_LEASE_MS),
-                scope.has(Trait.VISIBILITY_TIMEOUTS)
-                        && FormatFeature.VISIBILITY_TIMEOUTS.isIn(
-                                scope.loop.directory().version()));
+                scope.has(Trait.VISIBILITY_TIMEOUTS) && scope.allows(FormatFeature.VISIBILITY_TIMEOUTS));
     }
 
     void cancel() {
@@ -208,8 +204,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     private List<Item> items(QueueRef from, List<Delivered> runs, ShardEvent.Received answer) {
         List<Item> items = new ArrayList<>();
         // Older nodes refuse a receipt with a note.
-        boolean takesNotes =
-                FormatFeature.RECEIPT_NOTES.isIn(scope.loop.directory().version());
+        boolean takesNotes = scope.allows(FormatFeature.RECEIPT_NOTES);
         Iterator<ShardEvent.Received.Part> next = answer.parts().iterator();
         ShardEvent.Received.Part part = null;
         for (Delivered run : runs) {
@@ -304,7 +299,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         void giveBack() {
             endWait();
             scope.flow.operations.settled(count);
-            Route route = from.route(scope.shards, scope.principal.tenantId());
+            Route route = scope.route(from);
             for (ShardEvent.Received.Part part : event.parts()) {
                 for (int i = 0; i < part.count(); i++) {
                     Settlement release = new Settlement(
@@ -314,7 +309,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
                             part.firstPosition() + i,
                             SettleReceiptsCommand.Action.RELEASE,
                             0);
-                    scope.loop.receipts().settle(route, release, held -> {});
+                    scope.loop.receipts.settle(route, release, held -> {});
                 }
             }
         }

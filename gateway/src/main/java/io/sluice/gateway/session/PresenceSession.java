@@ -169,9 +169,7 @@ final class PresenceSession {
                 will == null ? 0 : will.delayMs(),
                 will == null ? ByteBuffer.allocate(0) : will.message());
         Promise<Presence> outcome = Promise.promise();
-        Held held = new Held(
-                scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard()),
-                outcome);
+        Held held = new Held(scope.route(group), outcome);
         all.add(held);
         held.requests.paced(() -> held.link.claim(command));
         return outcome.future();

@@ -18,9 +18,11 @@ import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Publish;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
+import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Promise;
@@ -112,7 +114,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         this.handles = handles;
         this.request = request;
         this.group = group;
-        this.route = scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard());
+        this.route = scope.route(group);
         this.trace = new ProducerTrace(scope.trace, Partitions.home(group.name()));
         this.partition = Partitions.numberIn(request.group());
         this.target = new PublishTarget(scope, route, trace, heap.part(0));
@@ -131,14 +133,8 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         opens++;
         // Partition 0 shares its group with the plain name, but not its producers.
         String stored = partition == 0 ? Partitions.address(name, 0) : name;
-        scope.shards.send(
-                route.shard(),
-                new OpenProducerCommand(stored, scope.principal.keyName(), deletedKeyName)
-                        .from(
-                                scope.principal.tenantId(),
-                                group.groupId(),
-                                scope.shards.origin().pack(),
-                                sender));
+        Payload open = new OpenProducerCommand(stored, scope.principal.keyName(), deletedKeyName);
+        scope.shards.send(route.shard(), scope.shards.command(route, sender, open));
     }
 
     private void openAgain() {
@@ -164,9 +160,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         } else if (opens < MOST_OPENS) {
             openAgain();
         } else {
-            opened.fail(Refusal.of(ErrorCode.UNAVAILABLE, unreachable()));
-            leave();
-            finish();
+            notOpened(Refusal.of(ErrorCode.UNAVAILABLE, unreachable()));
         }
     }
 
@@ -257,9 +251,8 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
             outOfSequence(publish, count, cost);
         } else if (!withinCredit) {
             long turnMs = Math.max(LEAST_RETRY_MS, scope.flow.publishPace.turnMs());
-            int retryAfterMs = (int) Math.min(Integer.MAX_VALUE, turnMs);
             String message = "the publish credit of handle " + handle + " is used up: wait for PUBLISH_CREDIT";
-            log.skip(count, cost, new Refusal(ErrorCode.THROTTLED, message, retryAfterMs));
+            log.skip(count, cost, new Refusal(ErrorCode.THROTTLED, message, turnMs));
         } else {
             admit(publish, count, bytes);
         }
@@ -312,12 +305,12 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
                 && publish.sections().stream()
                         .allMatch(each -> each.routing() == null
                                 || ExchangeSpec.isDefault(each.routing().exchange()))
-                && FormatFeature.PARTITIONS.isIn(scope.loop.directory().version());
+                && scope.allows(FormatFeature.PARTITIONS);
     }
 
     private void commit(Batch publish, PublishTarget.Checked checked) {
         boolean placed = isPlaced(publish);
-        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        TenantView tenant = scope.tenant();
         DividedResults results = tenant == null || publish.isRouted()
                 ? new DividedResults(checked.sections(), checked.groupIds(), publish.messages())
                 : DividedResults.of(publish, checked, tenant, request.group(), placed);
@@ -382,7 +375,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
                 scope.loop.timers()::nowNs,
                 () -> scope.shards.sharing(route.shard()).servesLight(),
                 scope::isLight);
-        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        TenantView tenant = scope.tenant();
         if (partition != Partitions.ALL && tenant != null) {
             window.divideBy(tenant.mostPartitions(Partitions.home(group.name())));
         }
@@ -405,8 +398,17 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         }
         String message = "producer " + name + " belongs to key " + keyName + "; use another producer name, or have "
                 + keyName + " close it for good";
-        opened.fail(Refusal.of(ErrorCode.FORBIDDEN, message));
-        scope.shards.senders().remove(sender);
+        notOpened(Refusal.of(ErrorCode.FORBIDDEN, message));
+    }
+
+    private void notOpened(Refusal refusal) {
+        opened.fail(refusal);
+        if (refusal.code == ErrorCode.UNAVAILABLE) {
+            // It may have been opened nevertheless.
+            leave();
+        } else {
+            scope.shards.senders().remove(sender);
+        }
         finish();
     }
 
@@ -419,14 +421,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         switch (failed.type()) {
             case OPEN_PRODUCER -> {
                 if (state == State.OPENING) {
-                    opened.fail(Refusal.of(failed));
-                    if (failed.code() == ErrorCode.UNAVAILABLE) {
-                        // It may have been opened nevertheless.
-                        leave();
-                    } else {
-                        scope.shards.senders().remove(sender);
-                    }
-                    finish();
+                    notOpened(Refusal.of(failed));
                 }
             }
             case PUBLISH, SKIP_SEQUENCES -> {
@@ -540,16 +535,8 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
     }
 
     private void leave() {
-        ProducerCloser.takeOver(
-                scope.shards,
-                route,
-                new CloseProducerCommand(forget)
-                        .from(
-                                scope.principal.tenantId(),
-                                group.groupId(),
-                                scope.shards.origin().pack(),
-                                sender),
-                log.handOver());
+        ShardCommand close = scope.shards.command(route, sender, new CloseProducerCommand(forget));
+        ProducerCloser.takeOver(scope.shards, route, close, log.handOver());
     }
 
     private void finish() {

@@ -68,7 +68,7 @@ final class PublishTarget {
         this.directory = scope.loop.directory();
         this.principal = scope.principal;
         this.validator = scope.loop::validator;
-        this.receipts = new Receipts(scope.loop.keys(), principal.tenantId());
+        this.receipts = new Receipts(scope.loop.node.keys(), principal.tenantId());
         this.routes = scope.shards.routes();
         this.route = route;
     }

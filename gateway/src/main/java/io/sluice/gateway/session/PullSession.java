@@ -35,7 +35,7 @@ final class PullSession {
 
     PullSession(SessionScope scope) {
         this.scope = scope;
-        this.receipts = new Receipts(scope.loop.keys(), scope.principal.tenantId());
+        this.receipts = new Receipts(scope.loop.node.keys(), scope.principal.tenantId());
     }
 
     /** @param presence by which the connection may own the queue, or 0 */
@@ -93,7 +93,7 @@ final class PullSession {
     }
 
     Future<List<State>> settle(SettleReceipts.Action action, long delayMs, List<byte[]> sealed) {
-        if (!scope.loop.receipts().reserve(scope.principal.tenantId(), sealed.size())) {
+        if (!scope.loop.receipts.reserve(scope.principal.tenantId(), sealed.size())) {
             String message = "too many settlements of this tenant are under way; wait for their answers";
             throw new Refusal(ErrorCode.THROTTLED, message, RETRY_MS);
         }
@@ -156,7 +156,7 @@ final class PullSession {
             Settlement settlement = new Settlement(
                     place.queueId(), place.subscriptionId(), place.tag(), place.position(), logged, delayMs);
             Runnable traced = scope.trace.settling(place.note(), route.group, queue, action);
-            scope.loop.receipts().settle(route, settlement, held -> {
+            scope.loop.receipts.settle(route, settlement, held -> {
                 failed |= held == null;
                 states[i] = held != null && held ? State.DONE : State.GONE;
                 if (states[i] == State.DONE) {
@@ -170,7 +170,7 @@ final class PullSession {
             if (--open > 0) {
                 return;
             }
-            scope.loop.receipts().release(scope.principal.tenantId(), states.length);
+            scope.loop.receipts.release(scope.principal.tenantId(), states.length);
             if (failed) {
                 result.fail(Refusal.of(ErrorCode.UNAVAILABLE, "a shard does not answer; settle again"));
             } else {

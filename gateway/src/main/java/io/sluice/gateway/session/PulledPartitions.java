@@ -66,9 +66,9 @@ final class PulledPartitions implements PartitionPull.Listener {
         this.tenantId = tenantId;
         this.queue = queue;
         this.key = new Key(queue.home().queueId(), queue.size(), spec);
-        this.heap = new AccountedHeap(loop.admission().heap(), tenantId, HeapUse.CLIENTS);
+        this.heap = new AccountedHeap(loop.node.admission().heap(), tenantId, HeapUse.CLIENTS);
         this.starts = new PartitionStarts(loop, tenantId, queue, spec);
-        this.turn = (int) (loop.tokens().randomNumber() % queue.size());
+        this.turn = (int) (loop.node.tokens().randomNumber() % queue.size());
     }
 
     void join(User user) {
@@ -104,7 +104,7 @@ final class PulledPartitions implements PartitionPull.Listener {
         QueueRef part = queue.parts().get(partition);
 
         return new PartitionPull(
-                loop, part.route(loop.shards(), tenantId), part, wish.at(part.queueId(), waitMs), listener);
+                loop, part.route(loop.shards, tenantId), part, wish.at(part.queueId(), waitMs), listener);
     }
 
     int nextTurn() {
@@ -124,7 +124,7 @@ final class PulledPartitions implements PartitionPull.Listener {
     boolean isSilent(int partition) {
         return queue.parts()
                 .get(partition)
-                .route(loop.shards(), tenantId)
+                .route(loop.shards, tenantId)
                 .silence
                 .lasts(loop.timers().nowNs());
     }

@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.shards.HeldMessages;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.ErrorCode;
@@ -29,7 +30,7 @@ final class ReplySession {
 
     ReplySession(SessionScope scope) {
         this.scope = scope;
-        this.addresses = new ReplyAddresses(scope.loop.keys(), scope.principal.tenantId());
+        this.addresses = new ReplyAddresses(scope.loop.node.keys(), scope.principal.tenantId());
     }
 
     String open() {
@@ -52,7 +53,7 @@ final class ReplySession {
             throw refusal;
         }
         scope.published.add(1);
-        scope.loop.meters().sentReplies.add(1);
+        scope.loop.node.meters().sentReplies.add(1);
         return outcome.future();
     }
 
@@ -72,9 +73,7 @@ final class ReplySession {
             return refusal;
         }
         // A view would keep all that was read with it on the heap.
-        ByteBuffer copy = ByteBuffer.allocate(message.remaining())
-                .put(message.duplicate())
-                .flip();
+        ByteBuffer copy = HeldMessages.copy(message);
         ShardEvent.Delivered event =
                 new ShardEvent.Delivered(asker.sender(), 0, 0, asker.number(), 1, 1, 0, 0, 0, null, copy);
         return scope.shards.reply(
@@ -125,11 +124,14 @@ final class ReplySession {
         Reservation text = isShort ? null : scope.reserveAnswer(scope.textBytes(reply.messages(), 1), null);
         if (text == null) {
             scope.flow.figures.rejected(ErrorCode.QUEUE_FULL).add(1);
-            scope.loop.meters().refused(scope.principal.tenant(), "replies", "A reply was refused: " + NO_ROOM + ".");
+            scope.loop
+                    .node
+                    .meters()
+                    .refused(scope.principal.tenant(), "replies", "A reply was refused: " + NO_ROOM + ".");
             return false;
         }
         scope.delivered.add(1);
-        scope.loop.meters().deliveredReplies.add(1);
+        scope.loop.node.meters().deliveredReplies.add(1);
         scope.link.replied(reply.firstTag(), reply.messages());
         text.sent();
         return true;

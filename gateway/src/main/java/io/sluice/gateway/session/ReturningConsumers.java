@@ -70,7 +70,7 @@ final class ReturningConsumers {
                     queue.address() + " has got partitions, and a subscription without a name cannot keep its place:"
                             + " subscribe again from the time of your last message, or use a durable subscription");
         }
-        return (scope.loop.tokens().randomNumber() & ~(long) HASH_MASK) | hash;
+        return (scope.loop.node.tokens().randomNumber() & ~(long) HASH_MASK) | hash;
     }
 
     /** Whether a subscription from before the queue had partitions would miss messages if it began anew. */

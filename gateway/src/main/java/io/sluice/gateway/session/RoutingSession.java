@@ -32,7 +32,7 @@ final class RoutingSession {
         String problem = change.problem();
         if (change.feature() == FormatFeature.POLICIES) {
             throw Refusal.of(ErrorCode.FORBIDDEN, "a client cannot change policies: use the admin API");
-        } else if (!change.feature().isIn(scope.loop.directory().version())) {
+        } else if (!scope.allows(change.feature())) {
             throw Refusal.of(ErrorCode.CONFLICT, "not all nodes know this type of exchange yet: finish their upgrade");
         } else if (problem != null) {
             throw Refusal.of(ErrorCode.TOO_LARGE, problem);
@@ -41,6 +41,7 @@ final class RoutingSession {
         return requests.open(
                 change.toBytes().length,
                 done -> requests.paced(() -> scope.loop
+                        .node
                         .routing()
                         .change(caller, name, change, onlyRepeats -> send(name, change, group, onlyRepeats))
                         .onSuccess(answer -> done.complete(null, refusalOf(answer)))));
@@ -52,8 +53,7 @@ final class RoutingSession {
             return Future.succeededFuture(
                     RoutingDoor.Answer.refused(ErrorCode.NOT_FOUND, "there is no queue group " + name));
         }
-        Route route =
-                scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard());
+        Route route = scope.route(group);
         Promise<RoutingDoor.Answer> answer = Promise.promise();
         ShardCall.start(
                 scope.shards,

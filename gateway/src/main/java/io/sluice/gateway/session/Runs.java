@@ -23,11 +23,16 @@ final class Runs {
     }
 
     private static int positionOf(Delivered run, int ordinal) {
-        int position = run.messages().position();
-        for (int i = 0; i < ordinal; i++) {
-            position += MessageFormat.sizeBytes(run.messages(), position);
+        return skip(run.messages(), run.messages().position(), ordinal);
+    }
+
+    /** The position behind so many messages. */
+    static int skip(ByteBuffer messages, int position, int count) {
+        int at = position;
+        for (int i = 0; i < count; i++) {
+            at += MessageFormat.sizeBytes(messages, at);
         }
-        return position;
+        return at;
     }
 
     private static Delivered part(Delivered run, long firstTag, int count, ByteBuffer messages) {

@@ -69,7 +69,6 @@ final class Session implements Operations {
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
     private final Handles<ClientConsumer> consumers = new Handles<>(this::nextHandle);
     private final PullSession pulls;
-    private final PresenceSession presences;
     private final DeclareSession declarations;
     private final BrowseSession browsing;
     private final ReplySession replies;
@@ -86,14 +85,13 @@ final class Session implements Operations {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
         this.pulls = new PullSession(scope);
-        this.presences = scope.presences;
-        this.declarations = new DeclareSession(scope, presences);
+        this.declarations = new DeclareSession(scope);
         this.browsing = new BrowseSession(scope);
         this.replies = new ReplySession(scope);
         this.routing = new RoutingSession(scope);
         this.durabilities = new DurabilityNotices(scope);
         this.partitions = new PartitionNotices(scope);
-        this.hints = scope.wantsLeaderHints ? new LeaderHints(scope, producers, consumers) : null;
+        this.hints = scope.wants(Features.LEADER_HINTS) ? new LeaderHints(scope, producers, consumers) : null;
     }
 
     SessionRules rules() {
@@ -185,7 +183,7 @@ final class Session implements Operations {
             throw Refusal.of(ErrorCode.FORBIDDEN, problem);
         }
         Prefetch prefetch = prefetch(prefetchCount, prefetchBytes);
-        SubscriptionSpec spec = presences.resolve(queue, wanted);
+        SubscriptionSpec spec = scope.presences.resolve(queue, wanted);
         long bytes = scope.heap.consumerBytes(address, wanted, divided == null ? 1 : divided.size());
         SessionScope.requireHeap(scope.heap.clients, bytes);
         admitConsumer(prefetch);
@@ -220,7 +218,7 @@ final class Session implements Operations {
         admitConsumer(prefetch);
         long sender = scope.consumerIds.sender(earlierOrigin, queue, consumerId);
         // Not refused for its heap: the client needs it to ack.
-        long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE);
+        long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
         ConsumerSession consumer = new ConsumerSession(scope, consumers, queue, prefetch, bytes);
         consumers.opening(consumer);
         return consumer.takeOver(earlierOrigin, sender, lastTag, repeatedCount);
@@ -324,7 +322,7 @@ final class Session implements Operations {
     @Override
     public Future<Pulled> receive(Object name, Pull pull) {
         QueueRef queue = consumable(pull.queue());
-        long presence = LocalQueueIds.isLocal(queue.queueId()) ? presences.senderIn(queue.group()) : 0;
+        long presence = LocalQueueIds.isLocal(queue.queueId()) ? scope.presences.senderIn(queue.group()) : 0;
         return pulls.receive(name, pull, queue, presence);
     }
 
@@ -352,12 +350,12 @@ final class Session implements Operations {
     @Override
     public Future<Presence> claim(
             String group, String clientId, ClaimMode mode, long expiryMs, Claim.@Nullable Will will) {
-        return presences.claim(new PresenceSession.Wish(group, clientId, mode, expiryMs, will), homeGroup(group));
+        return scope.presences.claim(new PresenceSession.Wish(group, clientId, mode, expiryMs, will), homeGroup(group));
     }
 
     @Override
     public Future<Void> changePresence(String group, PresenceChange change) {
-        return presences.change(group, change);
+        return scope.presences.change(group, change);
     }
 
     @Override
@@ -380,7 +378,7 @@ final class Session implements Operations {
     }
 
     private @Nullable GroupView group(String name) {
-        TenantView view = scope.loop.directory().tenant(scope.principal.tenantId());
+        TenantView view = scope.tenant();
         return view == null ? null : view.group(name);
     }
 
@@ -396,7 +394,7 @@ final class Session implements Operations {
     /** Closes what the memory shard no longer knows. Idle clients would else learn of it only by a failure. */
     void memoryLost(int memoryShard) {
         String reason = "the queue group is in memory, and lost its messages with its leader; open it again";
-        presences.memoryLost(memoryShard, reason);
+        scope.presences.memoryLost(memoryShard, reason);
         for (ProducerSession producer : producers.open()) {
             if (producer.route().shard() == memoryShard) {
                 producer.close(ErrorCode.UNAVAILABLE, reason);
@@ -487,13 +485,13 @@ final class Session implements Operations {
             reads.end();
         }
         declarations.end();
-        presences.end();
+        scope.presences.end();
         replies.end();
         routing.end();
         scope.rules.end();
     }
 
     long presenceIn(String group) {
-        return presences.senderIn(group);
+        return scope.presences.senderIn(group);
     }
 }

@@ -42,13 +42,9 @@ final class SessionHeap {
         return (long) SESSION_BYTES + link.peer().socketBytes() + link.traits().connectionBytes();
     }
 
-    long consumerBytes(String queue, SubscriptionSpec spec) {
-        return textBytes(queue, spec) + CONSUMER_BYTES + protocol.consumerBytes();
-    }
-
     long consumerBytes(String queue, SubscriptionSpec spec, int partitions) {
-        return consumerBytes(queue, spec)
-                + (partitions == 1 ? 0 : partitions * (PARTITION_BYTES + textBytes("", spec)));
+        long divided = partitions == 1 ? 0 : partitions * (PARTITION_BYTES + textBytes("", spec));
+        return textBytes(queue, spec) + CONSUMER_BYTES + protocol.consumerBytes() + divided;
     }
 
     long receiveBytes(String queue, SubscriptionSpec spec) {

@@ -4,6 +4,8 @@ import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.read.ReadScope;
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardLink;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
@@ -16,9 +18,12 @@ import io.sluice.gateway.spi.session.EscapedText;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ClientTrace;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.RefusalCause;
+import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -42,18 +47,15 @@ final class SessionScope {
     final Rate published;
     final Rate delivered;
     final PresenceSession presences = new PresenceSession(this);
-    final boolean wantsSettled;
-    final boolean wantsDurability;
-    final boolean wantsPartitions;
-    final boolean wantsLeaderHints;
 
+    private final long features;
     private int toldPublishEpisode;
     private int toldDeliverEpisode;
     private long tellUnackedNs;
 
     SessionScope(Loop loop, Handshake.Opened opened, ClientLink link, ClientConnection connection) {
         this.loop = loop;
-        this.shards = loop.shards();
+        this.shards = loop.shards;
         this.principal =
                 link.traits().has(Trait.CHECKS_TOPICS) ? opened.principal().withAllTopics() : opened.principal();
         this.flow = opened.flow();
@@ -61,21 +63,42 @@ final class SessionScope {
         this.rules = new SessionRules(flow, principal.keyName(), link::throttled);
         this.link = link;
         this.peer = link.peer();
-        this.trace = loop.tracer().client(principal, link.traits().protocol());
+        this.trace = loop.node.tracer().client(principal, link.traits().protocol());
         this.consumerIds = opened.consumerIds();
         long nowNs = loop.timers().nowNs();
         this.published = new Rate(nowNs);
         this.delivered = new Rate(nowNs);
         this.connection = connection;
         this.tellUnackedNs = nowNs;
-        this.wantsDurability = (opened.welcome().features() & Features.DURABILITY) != 0;
-        this.wantsPartitions = (opened.welcome().features() & Features.PARTITIONS) != 0;
-        this.wantsLeaderHints = (opened.welcome().features() & Features.LEADER_HINTS) != 0;
-        this.wantsSettled = (opened.welcome().features() & Features.SETTLED) != 0;
+        this.features = opened.welcome().features();
     }
 
     boolean has(Trait trait) {
         return heap.protocol.has(trait);
+    }
+
+    /** Whether the client has asked for that one of the {@link Features}, and was granted it. */
+    boolean wants(long feature) {
+        return (features & feature) != 0;
+    }
+
+    /** Whether all nodes know the feature now. */
+    boolean allows(FormatFeature feature) {
+        return feature.isIn(loop.directory().version());
+    }
+
+    /** As this node knows it now; null once it is deleted. */
+    @Nullable
+    TenantView tenant() {
+        return loop.directory().tenant(principal.tenantId());
+    }
+
+    Route route(GroupView group) {
+        return shards.routes().of(principal.tenantId(), group.name(), group.groupId(), group.shard());
+    }
+
+    Route route(QueueRef queue) {
+        return queue.route(shards, principal.tenantId());
     }
 
     /** Refuses a request unless all nodes know that one of the {@link Features}. */
@@ -117,11 +140,11 @@ final class SessionScope {
     ReadScope forReads() {
         return new ReadScope(
                 loop,
-                loop.router(),
+                loop.node.router(),
                 loop.directory(),
                 loop.readUsage,
                 shards.origin().pack(),
-                loop.tokens().randomNumber(),
+                loop.node.tokens().randomNumber(),
                 principal,
                 peer,
                 flow,

@@ -31,7 +31,7 @@ final class SubscriptionSearch {
     }
 
     Future<Optional<SubscriptionPlace>> start(String likelyQueue) {
-        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        TenantView tenant = scope.tenant();
         if (tenant != null) {
             tenant.homeGroups().forEach(group -> addTopics(group, likelyQueue));
         }
@@ -85,6 +85,6 @@ final class SubscriptionSearch {
         // The list begins after a name. No valid name lies between this text and the wanted one.
         int last = name.length() - 1;
         String before = name.substring(0, last) + (char) (name.charAt(last) - 1) + '~';
-        return loop.router().subscriptions(shard, topic.groupId(), topic.queueId(), before, 1);
+        return loop.node.router().subscriptions(shard, topic.groupId(), topic.queueId(), before, 1);
     }
 }

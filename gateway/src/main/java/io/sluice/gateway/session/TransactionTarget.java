@@ -44,7 +44,7 @@ final class TransactionTarget {
     /** Why the transaction cannot be logged, or null. @param groupIds of its sections */
     @Nullable
     Refusal refusal(Batch publish, List<Long> groupIds) {
-        if (!FormatFeature.OUTBOXES.isIn(scope.loop.directory().version())) {
+        if (!scope.allows(FormatFeature.OUTBOXES)) {
             return Refusal.of(
                     ErrorCode.FORBIDDEN, "this transaction needs format version 3: finish the upgrade of all nodes");
         }

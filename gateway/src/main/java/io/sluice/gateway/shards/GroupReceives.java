@@ -117,10 +117,7 @@ final class GroupReceives {
     }
 
     private void send(List<ReceiveCommand.Request> requests) {
-        shards.send(
-                route.shard(),
-                new ReceiveCommand(requests)
-                        .from(route.tenantId, route.groupId, shards.origin().pack(), sender));
+        shards.send(route.shard(), shards.command(route, sender, new ReceiveCommand(requests)));
     }
 
     /** A command was refused as a whole. */

@@ -3,16 +3,17 @@ package io.sluice.gateway.shards;
 import java.nio.ByteBuffer;
 
 /** Keeps messages from holding much more memory than they are charged for. */
-final class HeldMessages {
+public final class HeldMessages {
     private static final int COPY_BELOW_SHARE = 4;
 
     private HeldMessages() {}
 
     /** The messages, copied if they are a small part of what was read at once: a view would keep all of that. */
     static ByteBuffer of(ByteBuffer messages) {
-        if (readBytes(messages) / COPY_BELOW_SHARE <= messages.remaining()) {
-            return messages;
-        }
+        return readBytes(messages) / COPY_BELOW_SHARE <= messages.remaining() ? messages : copy(messages);
+    }
+
+    public static ByteBuffer copy(ByteBuffer messages) {
         return ByteBuffer.allocate(messages.remaining())
                 .put(messages.duplicate())
                 .flip();

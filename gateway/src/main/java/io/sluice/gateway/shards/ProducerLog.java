@@ -10,6 +10,7 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
 import io.sluice.queuegroups.api.command.TransactionParts;
@@ -135,13 +136,9 @@ public final class ProducerLog {
         sendSkip();
         long first = use(publish.sequenceCount());
         ByteBuffer messages = HeldMessages.of(publish.messages());
-        ShardCommand command = new PublishCommand(
-                        opened.epoch, first, publish.atomic(), sections, acks, messages, transaction, publish.stamp())
-                .from(
-                        opened.route.tenantId,
-                        opened.route.groupId,
-                        shards.origin().pack(),
-                        opened.sender);
+        Payload payload = new PublishCommand(
+                opened.epoch, first, publish.atomic(), sections, acks, messages, transaction, publish.stamp());
+        ShardCommand command = shards.command(opened.route, opened.sender, payload);
         command = placed ? command.placed() : command;
         submit(new Unresolved.Entry(
                 first, nextSequence - 1, publish.cost(), 0, publish.mandatory() ? command.mandatory() : command));
@@ -173,13 +170,9 @@ public final class ProducerLog {
         }
         skip = null;
         Refusal refusal = pending.refusal;
-        ShardCommand command = new SkipSequencesCommand(
-                        opened.epoch, pending.first, pending.last, refusal.code, refusal.reason)
-                .from(
-                        opened.route.tenantId,
-                        opened.route.groupId,
-                        shards.origin().pack(),
-                        opened.sender);
+        Payload payload =
+                new SkipSequencesCommand(opened.epoch, pending.first, pending.last, refusal.code, refusal.reason);
+        ShardCommand command = shards.command(opened.route, opened.sender, payload);
         submit(new Unresolved.Entry(pending.first, pending.last, pending.cost, refusal.retryAfterMs, command));
     }
 

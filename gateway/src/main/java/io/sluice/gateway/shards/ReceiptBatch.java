@@ -3,6 +3,7 @@ package io.sluice.gateway.shards;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -19,10 +20,9 @@ final class ReceiptBatch {
     ReceiptBatch(ShardLink shards, Route route, List<ReceiptSettles.Waiting> settlements) {
         this.settlements = settlements;
         long sender = shards.senders().add(this::on);
-        ShardCommand command = new SettleReceiptsCommand(settlements.stream()
-                        .map(ReceiptSettles.Waiting::settlement)
-                        .toList())
-                .from(route.tenantId, route.groupId, shards.origin().pack(), sender);
+        Payload settle = new SettleReceiptsCommand(
+                settlements.stream().map(ReceiptSettles.Waiting::settlement).toList());
+        ShardCommand command = shards.command(route, sender, settle);
         this.request = new RetriedCommand(shards, route, command, MOST_REPEATS, () -> answer(i -> null));
     }
 

@@ -71,10 +71,6 @@ public final class Senders {
         askers.remove(sender);
     }
 
-    boolean has(long sender) {
-        return byNumber.containsKey(sender);
-    }
-
     public int size() {
         return byNumber.size();
     }

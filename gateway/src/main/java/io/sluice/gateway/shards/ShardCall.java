@@ -37,11 +37,7 @@ public final class ShardCall {
 
     private ShardCall(ShardLink shards, Route route, Payload payload, int mostRepeats, Consumer<ShardEvent> answer) {
         this.answer = answer;
-        this.command = payload.from(
-                route.tenantId,
-                route.groupId,
-                shards.origin().pack(),
-                shards.senders().add(this::on));
+        this.command = shards.command(route, shards.senders().add(this::on), payload);
         this.request = new RetriedCommand(shards, route, command, mostRepeats, this::giveUp);
     }
 

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.ShardRouter.ShardPort;
 import io.sluice.queuegroups.api.Sharing;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
+import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.TenantChange;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
@@ -83,6 +84,11 @@ public final class ShardLink {
         }
         ended.accept(senders.offerReply(reply) ? ReplyOutcome.TAKEN : ReplyOutcome.NO_ROOM);
         return true;
+    }
+
+    /** The command of a sender of this loop to a queue group. */
+    public ShardCommand command(Route route, long sender, Payload payload) {
+        return payload.from(route.tenantId, route.groupId, origin().pack(), sender);
     }
 
     public void send(int shard, ShardCommand command) {

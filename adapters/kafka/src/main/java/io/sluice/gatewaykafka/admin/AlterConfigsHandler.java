@@ -76,6 +76,6 @@ final class AlterConfigsHandler implements KafkaHandler {
                 client,
                 TopicLookup.BROKER_CONFIGS,
                 ControlCalls.WAIT_MS,
-                () -> BrokerConfig.alter(TopicChange.lookup(client), change, asked.edits, incremental));
+                () -> BrokerConfig.alter(client.topics(), change, asked.edits, incremental));
     }
 }

@@ -65,7 +65,7 @@ final class DescribeConfigsHandler implements KafkaHandler {
         if (version >= WITH_DOCUMENTATION) {
             in.bool(); // whether to include documentation
         }
-        TopicLookup topics = TopicChange.lookup(request.client());
+        TopicLookup topics = request.client().topics();
         return Future.succeededFuture(out -> out.int32(0).array(asked, each -> {
             List<ShownConfig> configs = new ArrayList<>();
             AdminOutcome outcome = each.owner.isTopic()

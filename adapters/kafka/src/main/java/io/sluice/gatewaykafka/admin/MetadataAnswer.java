@@ -73,7 +73,7 @@ record MetadataAnswer(
         writeCluster(out, brokers);
         Map<Integer, ShardNodes> known = new HashMap<>();
         IntFunction<ShardNodes> shards = shard -> known.computeIfAbsent(shard, absent -> ShardNodes.of(brokers, shard));
-        TopicLookup topics = TopicChange.lookup(client);
+        TopicLookup topics = client.topics();
         if (names == null) {
             out.array(
                     topics.all(TopicAccess.DESCRIBE),

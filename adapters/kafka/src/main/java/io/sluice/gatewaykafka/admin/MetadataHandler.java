@@ -72,7 +72,7 @@ final class MetadataHandler implements KafkaHandler {
     /** @param missing gets the error for each topic that was to be made, in case it is still missing afterwards */
     private Future<Void> prepare(
             KafkaClient client, Set<String> names, boolean mayCreate, Map<String, KafkaError> missing) {
-        TopicLookup topics = TopicChange.lookup(client);
+        TopicLookup topics = client.topics();
         boolean creates = mayCreate && Boolean.parseBoolean(BrokerConfig.AUTO_CREATE.value(topics));
         List<Future<AdminOutcome>> made = new ArrayList<>();
         String problem = null;

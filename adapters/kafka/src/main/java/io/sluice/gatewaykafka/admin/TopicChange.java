@@ -41,11 +41,6 @@ final class TopicChange {
         this.validateOnly = validateOnly;
     }
 
-    static TopicLookup lookup(KafkaClient client) {
-        return new TopicLookup(
-                client.tenant(), client.group(), client.principal().permissions());
-    }
-
     /** Lines the attempts up, unless the name or the permission is wrong. */
     Future<AdminOutcome> run(ControlCalls calls, Supplier<Future<AdminOutcome>> attempt) {
         TopicLookup.Found found = find();
@@ -171,7 +166,7 @@ final class TopicChange {
                 : admin.changeIf(caller(), address(), seen.version(), settings)
                         .andThen(ended -> note(seen.lastingId(), ended.result()));
         return stored.map(verdict -> {
-            QueueView now = lookup(client).queue(address().queue());
+            QueueView now = client.topics().queue(address().queue());
             boolean outdated = now == null || seen == null || now.version() != seen.version();
             AdminOutcome outcome = AdminOutcome.of(verdict);
             return outdated && is(verdict, ErrorCode.ALREADY_EXISTS) ? AdminOutcome.again(outcome.message()) : outcome;
@@ -202,7 +197,7 @@ final class TopicChange {
     }
 
     private TopicLookup.Found find() {
-        return lookup(client).find(name, TopicAccess.MANAGE);
+        return client.topics().find(name, TopicAccess.MANAGE);
     }
 
     private QueueAddress address() {

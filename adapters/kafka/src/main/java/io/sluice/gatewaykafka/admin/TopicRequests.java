@@ -64,7 +64,7 @@ final class TopicRequests {
         TopicChange change = new TopicChange(client, wanted.name, validateOnly);
         return change.run(calls, () -> {
             int named = wanted.assigned.isEmpty() ? wanted.partitions : wanted.assigned.size();
-            int count = named == UNSET ? BrokerConfig.partitions(TopicChange.lookup(client)) : named;
+            int count = named == UNSET ? BrokerConfig.partitions(client.topics()) : named;
             Map<String, String> overrides = new HashMap<>();
             AdminOutcome checked = check(wanted, count);
             checked = checked.isDone() ? ConfigEdit.applyToTopic(wanted.configs, overrides) : checked;

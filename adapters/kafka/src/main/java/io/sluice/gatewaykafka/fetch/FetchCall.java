@@ -56,8 +56,7 @@ public final class FetchCall {
                     .count(0));
         }
         readTopics(in);
-        TopicLookup lookup = new TopicLookup(
-                client.tenant(), client.group(), client.principal().permissions());
+        TopicLookup lookup = client.topics();
         topics.forEach((name, partitions) -> {
             TopicLookup.Found found = lookup.find(name, TopicAccess.CONSUME);
             partitions.values().forEach(partition -> resolve(found, partition));

@@ -86,8 +86,7 @@ public final class ListOffsetsCall {
                 }
             }
         }
-        TopicLookup lookup = new TopicLookup(
-                client.tenant(), client.group(), client.principal().permissions());
+        TopicLookup lookup = client.topics();
         topics.forEach((name, partitions) -> partitions
                 .values()
                 .forEach(partition -> resolve(lookup.find(name, partition.index, TopicAccess.DESCRIBE), partition)));

@@ -91,7 +91,7 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
 
     Future<KafkaAnswer> delete(KafkaRequest request) {
         List<String> ids = request.body().array(request.body()::string);
-        TopicLookup lookup = GroupFields.topics(request.client());
+        TopicLookup lookup = request.client().topics();
         Predicate<String> permitted =
                 queue -> lookup.may(queue, TopicAccess.CONSUME) || lookup.may(queue, TopicAccess.MANAGE);
         return callEach(request.client(), ids, group -> group.delete(permitted).map(KafkaError.NONE), error -> error)

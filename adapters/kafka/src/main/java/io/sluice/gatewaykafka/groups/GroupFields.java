@@ -2,8 +2,6 @@ package io.sluice.gatewaykafka.groups;
 
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
-import io.sluice.gatewaykafka.link.KafkaClient;
-import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaReader;
 import io.sluice.gatewaykafka.wire.KafkaWriter;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
@@ -38,10 +36,5 @@ final class GroupFields {
     /** Writes a throttle time of 0, in the versions that have one. */
     static KafkaWriter throttle(KafkaWriter out, boolean present) {
         return present ? out.int32(0) : out;
-    }
-
-    static TopicLookup topics(KafkaClient client) {
-        return new TopicLookup(
-                client.tenant(), client.group(), client.principal().permissions());
     }
 }

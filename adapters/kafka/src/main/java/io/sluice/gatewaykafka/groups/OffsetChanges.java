@@ -60,7 +60,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
         KafkaReader in = request.body();
         KafkaNode node = request.client().node();
         String name = in.string();
-        TopicLookup.Found found = GroupFields.topics(request.client()).find(name, TopicAccess.CONSUME);
+        TopicLookup.Found found = request.client().topics().find(name, TopicAccess.CONSUME);
         KafkaTopic topic = found.topic();
         long nowMs = node.nowMs().getAsLong();
         return new CheckedTopic(name, in.array(() -> {
@@ -98,7 +98,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
     Future<KafkaAnswer> delete(KafkaRequest request) {
         KafkaReader in = request.body();
         String groupId = in.string();
-        TopicLookup lookup = GroupFields.topics(request.client());
+        TopicLookup lookup = request.client().topics();
         Map<String, List<String>> names = new HashMap<>();
         List<CheckedTopic> topics = new ArrayList<>();
         for (AskedPartitions asked : in.array(() -> AskedPartitions.read(in))) {

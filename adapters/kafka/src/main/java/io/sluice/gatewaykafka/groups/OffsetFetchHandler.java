@@ -51,13 +51,12 @@ record OffsetFetchHandler(GroupCoordinators coordinators) implements KafkaHandle
         return coordinators
                 .call(client, groupId, group -> group.offsets(names))
                 .compose(stored -> answer(client, version, asked, stored))
-                .recover(GroupRefusal.as(
-                        error -> new Answer(version, GroupFields.topics(client), refused, Map.of(), error)));
+                .recover(GroupRefusal.as(error -> new Answer(version, client.topics(), refused, Map.of(), error)));
     }
 
     private static Future<KafkaAnswer> answer(
             KafkaClient client, int version, @Nullable List<AskedPartitions> asked, List<CommittedOffset> stored) {
-        TopicLookup lookup = GroupFields.topics(client);
+        TopicLookup lookup = client.topics();
         Map<String, CommittedOffset> valid = new HashMap<>();
         Map<String, List<Integer>> partitions = new TreeMap<>();
         for (CommittedOffset offset : stored) {

@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.function.Consumer;
@@ -28,6 +29,11 @@ public interface KafkaClient {
 
     /** The queue group whose streams are the client's topics. It need not exist. */
     String group();
+
+    /** The topics of that group as they are now, with the permissions of the client. */
+    default TopicLookup topics() {
+        return new TopicLookup(tenant(), group(), principal().permissions());
+    }
 
     /** The {@code client.id} of the latest request; may be empty. */
     String clientId();

@@ -203,8 +203,7 @@ final class ProducingClient implements AdapterAppender.Listener {
         PriorityQueue<ProduceLane> ready =
                 new PriorityQueue<>(Comparator.comparing(ProduceLane::next, PendingBatch.OLDEST_FIRST));
         busy.stream().filter(ProduceLane::wantsToSend).forEach(ready::add);
-        TopicLookup topics = new TopicLookup(
-                client.tenant(), client.group(), client.principal().permissions());
+        TopicLookup topics = client.topics();
         boolean hasTime = true;
         while (!ready.isEmpty() && hasTime && hasRoom()) {
             ProduceLane lane = ready.remove();

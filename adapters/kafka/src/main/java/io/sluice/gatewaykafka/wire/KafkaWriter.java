@@ -13,10 +13,6 @@ public final class KafkaWriter {
     private final int startIndex;
     private final int maxBytes;
 
-    public KafkaWriter(ByteBuf out) {
-        this(out, false, Integer.MAX_VALUE);
-    }
-
     /**
      * @param flexible see {@link KafkaApi#isFlexible}
      * @param maxBytes no string, array or field of bytes may begin beyond them

@@ -26,15 +26,12 @@ record TextBody(byte[] text, String encoding) {
     }
 
     static TextBody read(ByteBuffer message, int at, Reservation room) {
-        byte[] stored = MessageReader.body(message, at);
-        if ((MessageFormat.flags(message, at) & MessageFormat.COMPRESSED_LZ4) == 0) {
-            return isText(stored)
-                    ? new TextBody(stored, "")
-                    : new TextBody(Base64.getEncoder().encode(stored), "base64");
-        }
-        byte[] plain = PlainBodies.decompress(message, at, MAX_UNCOMPRESSED_BYTES, room);
+        boolean compressed = (MessageFormat.flags(message, at) & MessageFormat.COMPRESSED_LZ4) != 0;
+        byte[] plain = compressed
+                ? PlainBodies.decompress(message, at, MAX_UNCOMPRESSED_BYTES, room)
+                : MessageReader.body(message, at);
         if (plain == null) {
-            return new TextBody(Base64.getEncoder().encode(stored), "lz4,base64");
+            return new TextBody(Base64.getEncoder().encode(MessageReader.body(message, at)), "lz4,base64");
         }
         return isText(plain)
                 ? new TextBody(plain, "")

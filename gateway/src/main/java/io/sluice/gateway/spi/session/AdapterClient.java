@@ -1,16 +1,11 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.LinkTraits;
-import io.sluice.gateway.spi.Peer;
 import io.sluice.protocol.ErrorCode;
 import java.nio.ByteBuffer;
 
 /** An adapter's side of an {@link AdapterSession}. It hears nothing once that has ended. */
 public interface AdapterClient {
-    Peer peer();
-
-    LinkTraits traits();
 
     default void loggedIn() {}
 
@@ -34,5 +29,7 @@ public interface AdapterClient {
 
     default void aborting() {}
 
-    void abort();
+    default void abort() {
+        close();
+    }
 }

@@ -43,7 +43,7 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
     /** Made at the first publish, since many clients only consume. */
     private HeldPublishers producers(HeldPublishers.Bounds bounds) {
         if (producers == null) {
-            producers = session.services.publishers(session.core, session.client.peer(), this, bounds);
+            producers = session.services.publishers(session.core, session.peer, this, bounds);
         }
         return producers;
     }
@@ -51,7 +51,7 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
     /** Waits for credit as long as it takes; see {@link AdapterClient#publisherFull}. */
     public void publish(String group, HeldPublish publish) {
         if (sender == null) {
-            sender = producers(HeldPublishers.Bounds.ofBytes(0)).sender(session.client.peer(), this);
+            sender = producers(HeldPublishers.Bounds.ofBytes(0)).sender(session.peer, this);
         }
         publish(sender, group, publish);
     }

@@ -26,6 +26,8 @@ public final class AdapterSession {
     private static final int LINGER_MS = 300;
     private static final int FINISH_MS = 3_000;
 
+    public final Peer peer;
+    public final LinkTraits traits;
     public final ClientConnection core;
     public final GatewayRequests requests;
     public final AdapterPublisher publisher;
@@ -40,7 +42,9 @@ public final class AdapterSession {
     private boolean ended;
     private boolean sentAway;
 
-    public AdapterSession(LoopServices services, AdapterClient client) {
+    public AdapterSession(LoopServices services, Peer peer, LinkTraits traits, AdapterClient client) {
+        this.peer = peer;
+        this.traits = traits;
         this.services = services;
         this.client = client;
         this.core = services.connect(new Link());
@@ -69,8 +73,7 @@ public final class AdapterSession {
 
     /** Only after the login. */
     public QueueAdmin.Caller caller() {
-        return new QueueAdmin.Caller(
-                Objects.requireNonNull(core.principal()), client.peer().remoteHost());
+        return new QueueAdmin.Caller(Objects.requireNonNull(core.principal()), peer.remoteHost());
     }
 
     /** Call {@link AdapterConsumer#listen} as soon as the future completes: deliveries follow at once. */
@@ -138,12 +141,12 @@ public final class AdapterSession {
     private final class Link implements ClientLink {
         @Override
         public Peer peer() {
-            return client.peer();
+            return peer;
         }
 
         @Override
         public LinkTraits traits() {
-            return client.traits();
+            return traits;
         }
 
         private void tell(Runnable news) {

@@ -66,7 +66,7 @@ public final class AdapterTransaction {
         bound("bytes", heldBytes + bytes, session.maxPublishBytes());
         // Without memory the socket would not be read, and the commit that frees it could never arrive.
         if (session.uncommittedBytes > BatchSender.HELD_BYTES
-                && !session.client.peer().inflow().hasRoomFor(heldBytes + bytes)) {
+                && !session.peer.inflow().hasRoomFor(heldBytes + bytes)) {
             throw refusal("the tenant's clients hold too much of the node's memory");
         }
         charge(bytes);
@@ -75,7 +75,7 @@ public final class AdapterTransaction {
     private void charge(long bytes) {
         heldBytes += bytes;
         session.uncommittedBytes += bytes;
-        session.client.peer().inflow().hold(bytes);
+        session.peer.inflow().hold(bytes);
     }
 
     /** Joins the range with the one before, if they are adjacent. */

@@ -6,7 +6,6 @@ import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Operations.PresenceChange;
-import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
@@ -47,7 +46,6 @@ final class GroupPresence implements AdapterClient {
     private final ConsumerGroupKey key;
     private final LoopServices services;
     private final Runnable whenEnded;
-    private final Peer peer;
     private final AdapterSession gateway;
     private final Promise<Void> claimed = Promise.promise();
     private final TreeMap<String, String> entries = new TreeMap<>();
@@ -73,8 +71,9 @@ final class GroupPresence implements AdapterClient {
         this.key = key;
         this.services = services;
         this.whenEnded = whenEnded;
-        this.peer = services.peer(remoteHost);
-        this.gateway = new AdapterSession(services, this);
+        LinkTraits traits = LinkTraits.of("kafka", Trait.CLOSES_WHEN_SENT_AWAY, Trait.INTERNAL)
+                .withHeap(1_500 + 2 * key.groupId().length(), 0, 0);
+        this.gateway = new AdapterSession(services, services.peer(remoteHost), traits, this);
     }
 
     /** Completes when the copy has all entries. */
@@ -278,11 +277,6 @@ final class GroupPresence implements AdapterClient {
     }
 
     @Override
-    public void abort() {
-        close();
-    }
-
-    @Override
     public void refused(ErrorCode code, String reason) {
         close();
     }
@@ -295,16 +289,5 @@ final class GroupPresence implements AdapterClient {
     @Override
     public void presenceLost(ErrorCode code, String reason) {
         close();
-    }
-
-    @Override
-    public Peer peer() {
-        return peer;
-    }
-
-    @Override
-    public LinkTraits traits() {
-        return LinkTraits.of("kafka", Trait.CLOSES_WHEN_SENT_AWAY, Trait.INTERNAL)
-                .withHeap(1_500 + 2 * key.groupId().length(), 0, 0);
     }
 }

@@ -1,0 +1,37 @@
+package io.sluice.gateway.spi.session;
+
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.FrameInput;
+import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Wire;
+
+/** An {@link AdapterClient} that has a socket, and cuts its bytes into frames. <em>Confined to:</em> its event loop. */
+public abstract class WiredClient implements AdapterClient, FrameInput.Framing {
+    public final Wire wire;
+    public final AdapterSession gateway;
+    public final ClientConnection core;
+    public final FrameInput input;
+    protected final FrameOutput output;
+
+    protected WiredClient(LoopServices services, Wire wire, LinkMeters meters, LinkTraits traits) {
+        this.wire = wire;
+        this.output = services.output(wire, meters);
+        this.gateway = new AdapterSession(services, wire, traits, this);
+        this.core = gateway.core;
+        this.input = services.input(wire, core, meters, this);
+    }
+
+    /** Begins to read. */
+    public final void start() {
+        wire.open(core, input);
+        wire.outflow().whenWritable(this::writable);
+    }
+
+    /** The client takes data again. An adapter that holds output back goes on with it, and calls this too. */
+    protected void writable() {
+        core.writable();
+    }
+}
