@@ -32,10 +32,11 @@ final class CommandWire implements LocalCodec.WireForm<CommandBatch> {
     @Override
     public CommandBatch read(Buffer source, int position) {
         requireVersion(source.getByte(position), VERSION);
-        long origin = source.getLong(position + 1);
-        int count = source.getInt(position + 9);
+        WireCursor in = new WireCursor(source, position + 1);
+        long origin = in.i64();
+        int count = in.count();
         List<ShardCommand> commands = new ArrayList<>(count);
-        int at = position + 13;
+        int at = in.position();
         for (int i = 0; i < count; i++) {
             ShardCommand command = readCommand(source, at);
             if (command == null) {

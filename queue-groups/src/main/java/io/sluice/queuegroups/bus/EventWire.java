@@ -61,7 +61,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         long term = in.i64();
         int version = in.i32();
         Sharing sharing = new Sharing(in.u8() != 0, in.i64());
-        int count = in.i32();
+        int count = in.count();
         List<ShardEvent> events = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int length = in.i32();
@@ -212,7 +212,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
 
     private static ShardEvent received(long sender, WireCursor in) {
         long subscriptionId = in.i64();
-        int count = in.i32();
+        int count = in.count();
         List<Received.Part> parts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             parts.add(new Received.Part(in.i64(), in.i32(), in.i64(), in.i64()));

@@ -38,6 +38,11 @@ final class WireCursor {
         return source.getInt(advance(Integer.BYTES));
     }
 
+    /** Reads the number of the items that follow, each of at least one byte. */
+    int count() {
+        return withinMessage(i32());
+    }
+
     long i64() {
         return source.getLong(advance(Long.BYTES));
     }
@@ -75,7 +80,16 @@ final class WireCursor {
     }
 
     private int advance(int bytes) {
-        position += bytes;
+        position += withinMessage(bytes);
         return position - bytes;
+    }
+
+    /** A damaged length must fail before anything of that size is allocated. */
+    private int withinMessage(int bytes) {
+        int left = source.length() - position;
+        if (bytes < 0 || bytes > left) {
+            throw new IndexOutOfBoundsException("a bus message has " + left + " bytes left, and needs " + bytes);
+        }
+        return bytes;
     }
 }
