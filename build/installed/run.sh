@@ -108,7 +108,10 @@ unset "${!SLUICE_@}"
 mkdir "$SOURCE" "$WORK/application"
 git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$SOURCE"
 cd "$WORK/application"
-install_clients
+(
+  [ -z "$LOCK" ] || renice -n 19 -p "$BASHPID" >/dev/null
+  install_clients
+)
 [ -z "$LOCK" ] || flock "$LOCK" true
 need_jars
 start_node
