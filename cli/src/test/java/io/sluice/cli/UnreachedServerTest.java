@@ -3,6 +3,7 @@ package io.sluice.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
@@ -50,6 +51,15 @@ class UnreachedServerTest {
         String address = serve(new NetServerOptions(), NetSocket::close);
 
         assertThat(listTenants("http://" + address)).contains("closed the connection without an answer");
+    }
+
+    @Test
+    void anAnswerThatBreaksOffIsNotBlamedOnTls() {
+        String address = serve(
+                new NetServerOptions(),
+                socket -> socket.end(Buffer.buffer("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{")));
+
+        assertThat(listTenants("http://" + address)).contains("no answer from").doesNotContain("TLS");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.sluice.client;
 
-import io.netty.channel.ConnectTimeoutException;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Connected;
@@ -127,7 +126,9 @@ final class Dialer {
         if (mistake != null) {
             return mistake;
         }
-        if (root instanceof ConnectException && !(root instanceof ConnectTimeoutException)) {
+        // A timeout of the operating system has the same type.
+        if (root instanceof ConnectException
+                && String.valueOf(root.getMessage()).contains("refused")) {
             return "nothing listens there: is the node running?";
         }
         return root == failure

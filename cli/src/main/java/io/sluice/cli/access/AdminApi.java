@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sluice.cli.terminal.CliException;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -249,7 +248,7 @@ public final class AdminApi {
         } else if (reason.contains("status line")) {
             return server + " does not speak HTTP: this may be the port for clients (7610 unless set otherwise);"
                     + " --server needs the HTTP port (7611)";
-        } else if (reason.contains("received no bytes") || hasCause(failure, EOFException.class)) {
+        } else if (reason.contains("received no bytes") || reason.contains("EOF")) {
             return server + " closed the connection without an answer: if it uses TLS, give the address as https://"
                     + server.getAuthority();
         }

@@ -2,6 +2,8 @@ package io.sluice.cli.terminal;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.function.Supplier;
 
 /**
@@ -13,12 +15,13 @@ import java.util.function.Supplier;
 public final class ProgressLine {
     private static final long TERMINAL_NS = 200_000_000;
     private static final long LOG_NS = 30_000_000_000L;
+    private static final int CAUSE_COUNT = 8;
 
     private final PrintWriter err;
     private final boolean terminal = StandardOutput.kindOf(Path.of("/dev/fd/2")) == StandardOutput.Kind.TERMINAL;
+    private final Deque<String> lastCauses = new ArrayDeque<>();
     private long nextNs = System.nanoTime() + TERMINAL_NS;
     private boolean shown;
-    private String cause = "";
 
     public ProgressLine(PrintWriter err) {
         this.err = err;
@@ -40,10 +43,13 @@ public final class ProgressLine {
         err.flush();
     }
 
-    /** Another cause of the delay is said at the next update. */
-    public void heldUpBy(String newCause) {
-        if (!newCause.equals(cause)) {
-            cause = newCause;
+    /** A new cause of the delay is said at the next update. Causes that take turns are new only once. */
+    public void heldUpBy(String cause) {
+        if (!lastCauses.contains(cause)) {
+            if (lastCauses.size() == CAUSE_COUNT) {
+                lastCauses.removeFirst();
+            }
+            lastCauses.addLast(cause);
             nextNs = System.nanoTime();
         }
     }
