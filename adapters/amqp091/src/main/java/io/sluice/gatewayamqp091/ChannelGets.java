@@ -38,7 +38,7 @@ final class ChannelGets {
     private boolean extending;
     private boolean foundLast;
 
-    /** An unacked message. @param ifReturned its outcome if the client does not settle it */
+    /** An unacked message, with its outcome if the client does not settle it. */
     private record Got(byte[] receipt, TagOutcome ifReturned) {}
 
     ChannelGets(RabbitChannel channel) {

@@ -1,7 +1,7 @@
 package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.sluice.local.LocalNode;
 import java.io.BufferedReader;
@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -39,9 +40,9 @@ final class ManualReader implements AutoCloseable {
     private static final Pattern EXAMPLE = Pattern.compile("```sh\n(.*?)```\n(?:```text\n(.*?)```)?", Pattern.DOTALL);
     private static final Pattern SECRET = Pattern.compile("(slk_|SLQ)[\\w-]+");
     private static final Pattern REPORT = Pattern.compile("\\./sluice (node status|events \\w+)");
+    private static final Pattern NO_TOOL = Pattern.compile(" (aws|curl|kcat|mosquitto_.ub): command not found");
     private static final String ANY = "…";
     private static final int WAIT_S = 90;
-    private static final int NOT_FOUND = 127;
 
     private final Map<String, String> replacements = new LinkedHashMap<>();
     private final Map<String, String> secrets = new HashMap<>();
@@ -61,6 +62,9 @@ final class ManualReader implements AutoCloseable {
                 .redirectErrorStream(true);
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("SLUICE_") || name.startsWith("AWS_"));
+        environment.keySet().removeIf(name -> name.toLowerCase(Locale.ROOT).endsWith("_proxy"));
+        environment.put("AWS_CONFIG_FILE", "/dev/null");
+        environment.put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
         environment.put("AWS_EC2_METADATA_DISABLED", "true");
         environment.put("SLUICE_CONTEXTS", folder.resolve("contexts.json").toString());
         environment.put("NODE_HTTP", http);
@@ -116,7 +120,9 @@ final class ManualReader implements AutoCloseable {
     private void check(String command, String shown) throws Exception {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         Cli.Ended ended = run(command);
-        assumeTrue(ended.exitCode() != NOT_FOUND, "not tested: install the program, as .ci/run does: " + ended.err());
+        assumeFalse(
+                NO_TOOL.matcher(ended.err()).find(),
+                "not tested: install the program, as .ci/run does: " + ended.err());
         while (REPORT.matcher(command).matches() && !isAsShown(ended, shown) && System.nanoTime() < deadlineNs) {
             Thread.sleep(500);
             ended = run(command);

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 
 /** An adapter's side of an {@link AdapterSession}. It hears nothing once that has ended. */
 public interface AdapterClient {
-
     default void loggedIn() {}
 
     /** The login has failed, or the gateway ends the connection now. */

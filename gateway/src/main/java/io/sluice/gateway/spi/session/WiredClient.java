@@ -30,6 +30,10 @@ public abstract class WiredClient implements AdapterClient, FrameInput.Framing {
         wire.outflow().whenWritable(this::writable);
     }
 
+    /** Unlike {@link #close}, it must not wait for the client to read. */
+    @Override
+    public abstract void abort();
+
     /** The client takes data again. An adapter that holds output back goes on with it, and calls this too. */
     protected void writable() {
         core.writable();

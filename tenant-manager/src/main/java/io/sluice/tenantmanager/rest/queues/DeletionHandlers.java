@@ -207,7 +207,7 @@ public final class DeletionHandlers {
         });
     }
 
-    /** The last deletion of that name, and rather one with messages.  @throws Declined if there is none */
+    /** The last deletion of that name, and rather one with messages. @throws Declined if there is none */
     private DeletedItem find(Request request, TenantRecord tenant, String queue) {
         String group = request.path("group");
         long id = request.longParameter("id", 0);
