@@ -141,6 +141,12 @@ class WrongInputIT {
         refused(server.put("/plans/" + name, "{'limits':{}}"), 400, "plan", "1 to 64 of a-z 0-9");
     }
 
+    @Test
+    void doesNotGiveTheRuleOfNamesForAnotherPattern() throws Exception {
+        refused(server.delete("/tenants/acme/connections/1"), 400, "connection", "20 of 0-9 a-f");
+        refused(server.get("/tenants/acme/connections?before=1"), 400, "before", "20 of 0-9 a-f");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "/tenants?limit=0, limit, 0 is less than 1",

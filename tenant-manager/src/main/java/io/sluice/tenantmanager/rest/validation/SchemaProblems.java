@@ -30,6 +30,18 @@ final class SchemaProblems {
     private static final Pattern QUEUE = Pattern.compile("(queue|deadLetterQueue|queues\\[\\d+]\\.name)$");
     private static final String QUEUE_RULE = "must be 1 to 80 of A-Z a-z 0-9 . _ -, not starting with a dot";
     private static final String NAME_RULE = "must be 1 to 64 of a-z 0-9 . _ -, starting with a letter or digit";
+    private static final String CONNECTION_RULE = "must be a connection's id, 20 of 0-9 a-f";
+    private static final String CLAIM_RULE = "must be NAME=VALUE";
+
+    /** For the fields whose pattern is not that of a name. The validator does not say which pattern has failed. */
+    private static final Map<String, String> OTHER_RULES = Map.of(
+            "connection", CONNECTION_RULE,
+            "before", CONNECTION_RULE,
+            "claim", CLAIM_RULE,
+            "revoked", CLAIM_RULE,
+            "host", "must be a host name or an IP address, without a port",
+            "scope", "must be tenant, group:GROUP, queue:GROUP/QUEUE or key:KEY",
+            "reason", "must not have control characters");
 
     /** What stands in the place of a choice of schemas, by the schema that offers the choice. */
     private static final Map<String, String> CHOICES = Map.of(
@@ -57,7 +69,7 @@ final class SchemaProblems {
             return Problem.NOT_JSON;
         }
         if (message.contains("path parameter")) {
-            return named(prefix, nameRule(prefix));
+            return named(prefix, patternRule(prefix));
         }
         return Problem.invalid(prefix, prefix.isEmpty() ? BrokenJson.describe(body) : message);
     }
@@ -126,13 +138,14 @@ final class SchemaProblems {
                 Matcher expected = EXPECTED.matcher(text);
                 yield named(field, "must be of type " + (expected.find() ? expected.group(1) : text));
             }
-            case "pattern" -> named(field, nameRule(field));
+            case "pattern" -> named(field, patternRule(field));
             default -> named(field, "is not allowed: " + text);
         };
     }
 
-    private static String nameRule(String field) {
-        return QUEUE.matcher(field).find() ? QUEUE_RULE : NAME_RULE;
+    private static String patternRule(String field) {
+        String last = field.substring(field.lastIndexOf('.') + 1).replaceFirst("\\[\\d+]$", "");
+        return OTHER_RULES.getOrDefault(last, QUEUE.matcher(field).find() ? QUEUE_RULE : NAME_RULE);
     }
 
     private String remedy(String field, OutputUnit error) {
