@@ -64,6 +64,7 @@ class LauncherTest {
         String options = run(prints, "sh ./sluice jvm-options").strip();
         assertThat(options).contains("+UseShenandoahGC", "+ExitOnOutOfMemoryError");
         assertThat(run(prints, "sh ./sluice up")).contains(options);
+        assertThat(run(prints, "sh ./sluice jvm-options --help")).contains("print the options");
     }
 
     @Test

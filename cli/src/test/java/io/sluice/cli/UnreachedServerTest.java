@@ -54,6 +54,17 @@ class UnreachedServerTest {
     }
 
     @Test
+    void aPortOfAnotherProtocolIsNamedAsACause() {
+        String silent = serve(new NetServerOptions(), NetSocket::close);
+        String amqp = serve(new NetServerOptions(), socket -> socket.end(Buffer.buffer("AMQP\0\0\t\1")));
+
+        assertThat(listTenants("http://" + silent)).contains("another protocol, give the HTTP port");
+        assertThat(listTenants("https://" + silent)).contains("another protocol, give the HTTP port");
+        assertThat(receive("sluice://acme:key@" + silent)).contains("another protocol, give the node's port");
+        assertThat(receive("sluice://acme:key@" + amqp)).contains("this port speaks AMQP: give the node's port");
+    }
+
+    @Test
     void anAnswerThatBreaksOffIsNotBlamedOnTls() {
         String address = serve(
                 new NetServerOptions(),

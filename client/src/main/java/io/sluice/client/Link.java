@@ -58,7 +58,8 @@ final class Link {
         socket.closeHandler(nothing -> end(
                 heard
                         ? "connection closed by the server"
-                        : "the server closed the connection without an answer; if it wants TLS, connect with TLS"));
+                        : "the server closed the connection without an answer; if it wants TLS, connect with TLS"
+                                + WrongPort.OR_OTHER_PROTOCOL));
     }
 
     /**

@@ -7,32 +7,27 @@ import org.jspecify.annotations.Nullable;
 
 /** Recognizes by its first bytes a server that speaks something else, and says what to do about it. */
 final class WrongPort {
-    private static final byte[] HTTP = "HTTP".getBytes(StandardCharsets.US_ASCII);
     private static final String HTTP_IN_HEX = ": 48545450";
     private static final int TLS_ALERT = 0x15;
+    private static final int GREETING_BYTES = 4;
+    private static final String REMEDY = "give the node's port for clients, which is 7610 unless set otherwise";
+    private static final String SPEAKS_HTTP = "this port speaks HTTP: " + REMEDY;
 
-    private static final String SPEAKS_HTTP =
-            "this port speaks HTTP: give the node's port for clients, which is 7610 unless set otherwise";
+    /** The ports for MQTT and Kafka close without a word. */
+    static final String OR_OTHER_PROTOCOL = "; if the port is that of another protocol, " + REMEDY;
 
     private WrongPort() {}
 
     /** What the answer to a plain CONNECT shows, or null. */
     static @Nullable String mistake(ByteBuf answer) {
         int at = answer.readerIndex();
-        if (answer.readableBytes() >= HTTP.length && isHttp(answer, at)) {
-            return SPEAKS_HTTP;
+        String greeting =
+                answer.toString(at, Math.min(GREETING_BYTES, answer.readableBytes()), StandardCharsets.US_ASCII);
+        if (greeting.equals("HTTP") || greeting.equals("AMQP")) {
+            return "this port speaks " + greeting + ": " + REMEDY;
         }
         boolean alert = answer.readableBytes() >= 2 && answer.getByte(at) == TLS_ALERT && answer.getByte(at + 1) == 3;
         return alert ? "this port wants TLS: connect with TLS" : null;
-    }
-
-    private static boolean isHttp(ByteBuf answer, int at) {
-        for (int i = 0; i < HTTP.length; i++) {
-            if (answer.getByte(at + i) != HTTP[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** What a TLS handshake failed for, or null. Only the failure's text has the answer, in hexadecimal. */

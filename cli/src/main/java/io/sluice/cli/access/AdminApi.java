@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** Speaks the admin REST interface; a refusal becomes a {@link CliException} with the problem's detail and field. */
 public final class AdminApi {
     public static final ObjectMapper JSON = new ObjectMapper();
+    private static final String OR_OTHER_PORT =
+            "; if the port is that of another protocol, give the HTTP port (7611 unless set otherwise)";
     private static final int PAGE = 1_000;
     private static final int MOST_THROTTLED_SECONDS = 60;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -240,17 +242,17 @@ public final class AdminApi {
         } else if (failure instanceof ConnectException) {
             return "cannot connect to " + server + " (is a node running there? `./sluice up` starts one)";
         } else if (reason.contains("plaintext connection") || reason.contains("SSL message")) {
-            return server + " does not use TLS: give the address as http://" + server.getAuthority();
+            return server + " does not use TLS: give the address as http://" + server.getAuthority() + OR_OTHER_PORT;
         } else if (hasCause(failure, CertPathBuilderException.class)) {
             return server + " shows a certificate that is not trusted: --tls-trust names that of a private CA";
         } else if (failure instanceof SSLException) {
-            return "no TLS connection to " + server + ": " + reason;
+            return "no TLS connection to " + server + ": " + reason + OR_OTHER_PORT;
         } else if (reason.contains("status line")) {
             return server + " does not speak HTTP: this may be the port for clients (7610 unless set otherwise);"
                     + " --server needs the HTTP port (7611)";
         } else if (reason.contains("received no bytes") || reason.contains("EOF")) {
             return server + " closed the connection without an answer: if it uses TLS, give the address as https://"
-                    + server.getAuthority();
+                    + server.getAuthority() + OR_OTHER_PORT;
         }
         return "no answer from " + server + ": " + reason;
     }
