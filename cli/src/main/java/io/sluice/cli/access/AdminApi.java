@@ -19,6 +19,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
@@ -246,7 +247,8 @@ public final class AdminApi {
         } else if (hasCause(failure, CertPathBuilderException.class)) {
             return server + " shows a certificate that is not trusted: --tls-trust names that of a private CA";
         } else if (failure instanceof SSLException) {
-            return "no TLS connection to " + server + ": " + reason + OR_OTHER_PORT;
+            String hint = hasCause(failure, CertificateException.class) ? "" : OR_OTHER_PORT;
+            return "no TLS connection to " + server + ": " + reason + hint;
         } else if (reason.contains("status line")) {
             return server + " does not speak HTTP: this may be the port for clients (7610 unless set otherwise);"
                     + " --server needs the HTTP port (7611)";

@@ -64,7 +64,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         int count = in.count();
         List<ShardEvent> events = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            int length = in.i32();
+            int length = in.count();
             int end = in.position() + length;
             ShardEvent event = readEvent(in, end);
             if (event != null) {

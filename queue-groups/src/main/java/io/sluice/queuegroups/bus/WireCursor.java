@@ -38,7 +38,7 @@ final class WireCursor {
         return source.getInt(advance(Integer.BYTES));
     }
 
-    /** Reads the number of the items that follow, each of at least one byte. */
+    /** Reads the number of the bytes or items that follow. An item has at least one byte. */
     int count() {
         return withinMessage(i32());
     }

@@ -29,6 +29,15 @@ class WireCursorTest {
         assertRefusesAHugeCount(new EventWire(), new EventBatch(1, 0, 1, 1, new Sharing(false, 0), List.of()));
     }
 
+    @Test
+    void refusesAnEventWithANegativeLength() {
+        Buffer message = Buffer.buffer();
+        new EventWire().write(message, new EventBatch(1, 0, 1, 1, new Sharing(false, 0), List.of()));
+        message.setInt(message.length() - Integer.BYTES, 1).appendInt(-4).appendBytes(new byte[64]);
+
+        assertRefused(() -> new EventWire().read(message, 0));
+    }
+
     private static <T> void assertRefusesAHugeCount(LocalCodec.WireForm<T> wire, T empty) {
         Buffer message = Buffer.buffer();
         wire.write(message, empty);

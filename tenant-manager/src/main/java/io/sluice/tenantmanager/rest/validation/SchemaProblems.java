@@ -40,6 +40,8 @@ final class SchemaProblems {
             "claim", CLAIM_RULE,
             "revoked", CLAIM_RULE,
             "host", "must be a host name or an IP address, without a port",
+            "log", "must be 1 to 64 of a-z 0-9 -",
+            "file", "must be 1 to 200 of A-Z a-z 0-9 / . _ -",
             "scope", "must be tenant, group:GROUP, queue:GROUP/QUEUE or key:KEY",
             "reason", "must not have control characters");
 
