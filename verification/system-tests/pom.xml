@@ -74,6 +74,10 @@
             <logback.configurationFile>logback-in-file.xml</logback.configurationFile>
             <system.tests.log>${project.build.directory}/system-tests-${surefire.forkNumber}.log</system.tests.log>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- A command must not take its server or its TLS from the developer's own context. -->
+            <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+          </environmentVariables>
         </configuration>
         <executions>
           <execution>
