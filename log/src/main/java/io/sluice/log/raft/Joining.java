@@ -6,8 +6,9 @@ import io.sluice.log.raft.MemberMessage.Verdict;
 import io.sluice.log.raft.ReplicaFile.Replica;
 import io.sluice.log.raft.ReplicaFile.Stage;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
-import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -27,7 +28,7 @@ final class Joining implements AutoCloseable {
     private final Vertx vertx;
     private final Replica replica;
     private final ReplicaFile file;
-    private final Collection<String> peers;
+    private final Map<String, SocketAddress> peers;
     private final Watched watched;
     private final BiFunction<String, Question, CompletableFuture<Answer>> ask;
     private final String log;
@@ -56,7 +57,7 @@ final class Joining implements AutoCloseable {
             Vertx vertx,
             String log,
             String self,
-            Collection<String> peers,
+            Map<String, SocketAddress> peers,
             BiFunction<String, Question, CompletableFuture<Answer>> ask) {}
 
     Joining(Parts parts, Replica replica, ReplicaFile file, Watched watched) {
@@ -86,7 +87,7 @@ final class Joining implements AutoCloseable {
             return;
         }
         Question question = new Question(log, self, replica.incarnation(), watched.lastIndex());
-        for (String peer : peers) {
+        for (String peer : peers.keySet()) {
             if (!peer.equals(self)) {
                 var unused = ask.apply(peer, question).thenAccept(answer -> answered(peer, answer));
             }
@@ -103,6 +104,10 @@ final class Joining implements AutoCloseable {
     private synchronized void answered(String peer, Answer answer) {
         if (done) {
             return;
+        }
+        if (answer.verdict() == Verdict.NOT_LEADER && !answer.why().isEmpty()) {
+            // The leader may have been added while this node was away, and does not call a replica that it removed.
+            Peers.parse(answer.why(), peers::putIfAbsent);
         }
         if (joined) {
             if (answer.verdict() == Verdict.REFUSED && ++refusals == REFUSALS_BELIEVED) {

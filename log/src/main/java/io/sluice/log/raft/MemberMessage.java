@@ -49,7 +49,7 @@ final class MemberMessage {
      *
      * @param stage of its own replica
      * @param verdict what became of the wish to join; {@link Verdict#NOT_LEADER} from all but the leader
-     * @param why text for a refusal
+     * @param why text for a refusal; with {@link Verdict#NOT_LEADER}, the leader as {@code id=host:port}, or empty
      * @param members as the leader knows them; empty from others
      */
     record Answer(Stage stage, Verdict verdict, String why, LogConfiguration members) {

@@ -13,6 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * The voters of a node's groups.
@@ -24,16 +25,27 @@ record Peers(String nodeId, Map<String, SocketAddress> addresses) {
     static Peers of(LogNodeOptions options) {
         Map<String, SocketAddress> addresses = new LinkedHashMap<>();
         for (String peer : options.peers()) {
-            String[] parts = peer.split("=|:(?=\\d+$)");
-            if (parts.length != 3) {
-                throw new IllegalArgumentException("cluster.nodes '" + peer + "': expected id=host:port");
-            }
-            addresses.put(parts[0], SocketAddress.inetSocketAddress(Integer.parseInt(parts[2]), parts[1]));
+            parse(peer, addresses::put);
         }
         if (!addresses.isEmpty() && !addresses.containsKey(options.nodeId())) {
             throw new IllegalArgumentException("cluster.nodes does not name this node, " + options.nodeId());
         }
         return new Peers(options.nodeId(), Map.copyOf(addresses));
+    }
+
+    /** @param peer as {@code id=host:port} */
+    static void parse(String peer, BiConsumer<String, SocketAddress> found) {
+        String[] parts = peer.split("=|:(?=\\d+$)");
+        if (parts.length != 3) {
+            throw new IllegalArgumentException("cluster.nodes '" + peer + "': expected id=host:port");
+        }
+        found.accept(parts[0], SocketAddress.inetSocketAddress(Integer.parseInt(parts[2]), parts[1]));
+    }
+
+    /** What {@link #parse} reads; empty if the node has no address. */
+    static String format(String node, Map<String, SocketAddress> addresses) {
+        SocketAddress address = addresses.get(node);
+        return address == null ? "" : node + "=" + address.host() + ":" + address.port();
     }
 
     boolean isAlone() {

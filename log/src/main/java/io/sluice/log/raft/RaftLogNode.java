@@ -202,7 +202,7 @@ public final class RaftLogNode implements LogNode {
                         transport.vertx(),
                         name,
                         options.nodeId(),
-                        transport.addresses().keySet(),
+                        transport.addresses(),
                         (peer, question) -> MemberDesk.ask(calls, peer, question)),
                 replica,
                 file,
@@ -268,10 +268,14 @@ public final class RaftLogNode implements LogNode {
         BackupFiles links = new BackupFiles(folder, store, repairs, backingUp);
         backups.put(name, new RaftBackup(options.clusterName(), log, node, adapter, links));
         disk.watch(log, store);
-        desk.opened(name, new ReplicaAdmission(log.membership(), store::lastIndex));
+        desk.opened(name, new ReplicaAdmission(log.membership(), store::lastIndex, () -> whereIs(log.leader())));
         failure.opened();
         LogMeters.register(meters, log);
         return log;
+    }
+
+    private String whereIs(String node) {
+        return Peers.format(node, transport.addresses());
     }
 
     private static SegmentLogStorage.Owner owner(ReplicaFile file, MachineAdapter machine, Snapshots snapshots) {

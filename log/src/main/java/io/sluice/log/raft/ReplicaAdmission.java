@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +33,16 @@ final class ReplicaAdmission {
 
     private final RaftMembership membership;
     private final LongSupplier lastIndex;
+    private final Supplier<String> leader;
     private final AtomicBoolean stepUnderWay = new AtomicBoolean();
     /** Was seen in its place while no change was under way. */
     private volatile @Nullable LogMember settled;
 
-    ReplicaAdmission(RaftMembership membership, LongSupplier lastIndex) {
+    /** @param leader where it is, for an asker that was away while that node was added */
+    ReplicaAdmission(RaftMembership membership, LongSupplier lastIndex, Supplier<String> leader) {
         this.membership = membership;
         this.lastIndex = lastIndex;
+        this.leader = leader;
     }
 
     Answer answer(Stage own, Question question) {
@@ -49,7 +53,7 @@ final class ReplicaAdmission {
                     ? new Answer(own, Verdict.WAIT, "", now)
                     : admit(own, now, candidate, question.lastIndex());
         } catch (MembershipException notLeader) {
-            return new Answer(own, Verdict.NOT_LEADER, "", UNKNOWN);
+            return new Answer(own, Verdict.NOT_LEADER, leader.get(), UNKNOWN);
         }
     }
 

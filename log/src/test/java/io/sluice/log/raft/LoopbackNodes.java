@@ -36,6 +36,9 @@ final class LoopbackNodes implements AutoCloseable {
     /** Nodes whose machines may not lead. */
     final List<String> stillStarting = new CopyOnWriteArrayList<>();
 
+    /** Nodes that were told of their removal. */
+    final List<String> removed = new CopyOnWriteArrayList<>();
+
     private final Path folder;
     private final LogMembers members;
     private final List<String> peers = new ArrayList<>();
@@ -52,6 +55,11 @@ final class LoopbackNodes implements AutoCloseable {
 
     /** Opens in a thread of its own: a log that is not formed yet waits for its peers. */
     CompletableFuture<ReplicatedLog> start(String id, boolean replace) throws IOException {
+        return start(id, replace, peers.size());
+    }
+
+    /** @param known so many nodes are in its configuration */
+    CompletableFuture<ReplicatedLog> start(String id, boolean replace, int known) throws IOException {
         int port = Integer.parseInt(peers.get(id.charAt(1) - '1').split(":")[1]);
         LogNodeOptions options = LogNodeOptions.of(
                         id,
@@ -60,11 +68,12 @@ final class LoopbackNodes implements AutoCloseable {
                         port,
                         folder.resolve(id),
                         SingleNodeTest.settings(256 << 10))
-                .withPeers(peers)
+                .withPeers(peers.subList(0, known))
                 .withReplace(replace)
                 .withFiles(SlowDisk.forcing(() -> slow.getOrDefault(id, 0L)));
         LogNode node = LogNodes.start(options, new NoMeters(), (name, cause) -> fatal.add(cause));
         nodes.put(id, node);
+        node.onRemoved((log, why) -> removed.add(id));
         ListMachine machine = new ListMachine();
         machine.mayLead = !stillStarting.contains(id);
         machines.put(id, machine);

@@ -101,6 +101,28 @@ final class MembershipTest {
     }
 
     @Test
+    void aRemovedReplicaIsToldSoByALeaderThatWasAddedWhileItWasAway() throws Exception {
+        nodes.stop("n3");
+        nodes.start("n4", false).get(30, SECONDS);
+        for (String id : List.of("n1", "n2")) {
+            nodes.log(id).membership().expect(new LogMembers(List.of("n4"), List.of()));
+        }
+        LoopbackNodes.await("a vote for n4", () -> hasVote("n4"));
+        remove("n3");
+        if (!nodes.leader().equals("n4")) {
+            Elections.outlast(() ->
+                    membership().transferLeadership("n4").toCompletableFuture().get(60, SECONDS));
+        }
+        LoopbackNodes.await("n4 leads", () -> nodes.log("n4").isLeader());
+        List.of("n1", "n2").forEach(id -> nodes.machine(id).mayLead = false);
+
+        nodes.start("n3", false, 3).get(30, SECONDS);
+
+        LoopbackNodes.await("n3 is told", () -> nodes.removed.contains("n3"));
+        assertThat(nodes.removed).containsExactly("n3");
+    }
+
+    @Test
     void letsNobodyInWhoIsNotExpected() throws Exception {
         nodes.start("n4", false).get(30, SECONDS);
         Thread.sleep(3_000);
