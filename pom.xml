@@ -30,6 +30,7 @@
     <module>adapters/sqs</module>
     <module>adapters/amqp091</module>
     <module>adapters/mqtt</module>
+    <module>adapters/eventbus</module>
     <module>adapters/kafka</module>
     <module>adapters/amqp</module>
     <module>adapters/format0</module>
@@ -335,6 +336,11 @@
       <dependency>
         <groupId>io.sluice</groupId>
         <artifactId>sluice-gateway-mqtt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sluice</groupId>
+        <artifactId>sluice-gateway-eventbus</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -70,6 +70,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-eventbus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-gateway-kafka</artifactId>
     </dependency>
     <dependency>
@@ -182,6 +186,7 @@
                     <include>io.sluice:sluice-gateway-sqs</include>
                     <include>io.sluice:sluice-gateway-amqp091</include>
                     <include>io.sluice:sluice-gateway-mqtt</include>
+                    <include>io.sluice:sluice-gateway-eventbus</include>
                     <include>io.sluice:sluice-gateway-kafka</include>
                     <include>io.sluice:sluice-gateway-amqp</include>
                     <include>io.sluice:sluice-format0</include>

@@ -78,6 +78,11 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-eventbus</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-gateway-kafka</artifactId>
       <scope>test</scope>
     </dependency>
@@ -208,6 +213,7 @@
                     <include>io.sluice:sluice-gateway-sqs:*:*:test</include>
                     <include>io.sluice:sluice-gateway-amqp091:*:*:test</include>
                     <include>io.sluice:sluice-gateway-mqtt:*:*:test</include>
+                    <include>io.sluice:sluice-gateway-eventbus:*:*:test</include>
                     <include>io.sluice:sluice-gateway-kafka:*:*:test</include>
                     <include>io.sluice:sluice-gateway-amqp:*:*:test</include>
                     <include>io.sluice:sluice-format0:*:*:test</include>

@@ -8,6 +8,7 @@ import io.sluice.gateway.Gateway;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gatewayamqp.AmqpProtocol;
 import io.sluice.gatewayamqp091.RabbitProtocol;
+import io.sluice.gatewayeventbus.EventBusProtocol;
 import io.sluice.gatewaykafka.KafkaProtocol;
 import io.sluice.gatewaymqtt.MqttProtocol;
 import io.sluice.gatewaysqs.SqsProtocol;
@@ -34,6 +35,7 @@ record Adapters(
         all.add(new MqttProtocol(ports.mqtt(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         all.add(new KafkaProtocol(
                 ports.kafka(), tenants.directory(), tenants.queueAdmin(), cluster.forKafka(config), clock::nowMs));
+        all.add(new EventBusProtocol(tenants.directory()));
         config.format0()
                 .portNumber()
                 .ifPresent(port -> all.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));

@@ -15,6 +15,7 @@ final class GrowthTest {
         "io.sluice.gateway..",
         "io.sluice.gatewayamqp..",
         "io.sluice.gatewayamqp091..",
+        "io.sluice.gatewayeventbus..",
         "io.sluice.gatewaykafka..",
         "io.sluice.gatewaymqtt..",
         "io.sluice.gatewaysqs..",

@@ -113,6 +113,7 @@ final class LayeringTest {
                         "io.sluice.gateway.spi.session",
                         "io.sluice.gatewayamqp..",
                         "io.sluice.gatewayamqp091..",
+                        "io.sluice.gatewayeventbus..",
                         "io.sluice.gatewaymqtt..",
                         "io.sluice.gatewaykafka..",
                         "io.sluice.gatewaysqs..")

@@ -26,8 +26,6 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 final class JsonHttpCall implements JsonClient, RequestReceiver {
 
     private static final String PATH = "/messages/";
-    private static final String BASIC = "Basic ";
     private static final List<String> OPS = List.of("publish", "transaction", "receive", "settle", "request", "reply");
     private static final int DEFAULT_TIMEOUT_MS = 5_000;
     private static final int MOST_REPLIES = 1_000;
@@ -75,7 +72,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     /** Null if it is refused by its head. */
     static @Nullable RequestReceiver accept(HttpServerRequest request, LoopServices services, LinkMeters meters) {
         meters.framesIn().add(1);
-        Credential credential = credential(request.getHeader("Authorization"));
+        Credential credential = Credential.Key.ofBasic(request.getHeader("Authorization"));
         boolean known = request.method().equals(HttpMethod.POST) && OPS.contains(op(request));
         if (!known || credential == null) {
             JsonHttpAnswer refusal = known
@@ -95,20 +92,6 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
 
     private static String op(HttpServerRequest request) {
         return request.path().substring(PATH.length());
-    }
-
-    private static @Nullable Credential credential(@Nullable String header) {
-        if (header == null || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
-            return null;
-        }
-        try {
-            byte[] decoded =
-                    Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
-            String[] pair = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
-            return pair.length == 2 ? new Credential.Key(pair[0], pair[1]) : null;
-        } catch (IllegalArgumentException notBase64) {
-            return null;
-        }
     }
 
     @Override

@@ -65,6 +65,11 @@ public final class WebSocketWire extends ChannelWire {
     }
 
     @Override
+    public String uri() {
+        return socket.query() == null ? socket.path() : socket.path() + "?" + socket.query();
+    }
+
+    @Override
     public void open(ClientConnection connection, WireReceiver receiver) {
         ChannelPipeline pipeline = channel.pipeline();
         outflow.whenWritable(connection::writable);
@@ -88,8 +93,13 @@ public final class WebSocketWire extends ChannelWire {
 
     private void readText(ClientConnection connection, WireReceiver receiver) {
         socket.textMessageHandler(text -> Guard.serve(this, () -> receiver.read(text)));
-        socket.binaryMessageHandler(bytes ->
-                connection.broken("subprotocol " + endpoint.subprotocol() + " takes text messages, got binary"));
+        socket.binaryMessageHandler(bytes -> {
+            if (endpoint.subprotocol().isEmpty()) {
+                Guard.serve(this, () -> receiver.read(VertxSockets.unwrap(bytes)));
+            } else {
+                connection.broken("subprotocol " + endpoint.subprotocol() + " takes text messages, got binary");
+            }
+        });
         socket.frameHandler(frame -> {
             if (frame.isClose()) {
                 leave(connection);

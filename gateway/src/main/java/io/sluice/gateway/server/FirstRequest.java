@@ -114,15 +114,16 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
 
     private void awaitSetup(Channel channel) {
         AcceptedSocket socket = AcceptedSocket.of(channel);
-        Credential.Key key = keyIn(gathered);
+        boolean bridge = BridgeGreeting.begins(gathered);
+        Credential.Key key = bridge ? BridgeGreeting.keyIn(gathered) : keyIn(gathered);
         long tenantId = key == null ? 0 : directory.tenantOf(key);
         socket.awaitsSetup(tenantId);
         if (tenantId == 0) {
             socket.holds(gathered.readableBytes());
         }
-        // A client of MQTT may publish and hang up without waiting for an answer.
-        boolean mayHangUp =
-                gathered.getByte(0) == MqttGreeting.FIRST_BYTE && key != null && (tenantId != 0 || key.isToken());
+        // A client of MQTT or of the event-bus bridge may publish and hang up without waiting for an answer.
+        boolean mayHangUp = bridge
+                || gathered.getByte(0) == MqttGreeting.FIRST_BYTE && key != null && (tenantId != 0 || key.isToken());
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, mayHangUp);
         SetupQueue queue = tenantId == 0 ? strangers : members;
         long owner = tenantId == 0 ? ClientNetwork.of(socket.host()) : tenantId;

@@ -9,7 +9,7 @@ import io.vertx.core.net.NetSocket;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Chooses among the protocols of one port by the first eight bytes of a client, after TLS. */
+/** Chooses among the protocols of one port by the first bytes of a client, eight at most, after TLS. */
 final class HeaderChoice {
     private HeaderChoice() {}
 
@@ -23,6 +23,8 @@ final class HeaderChoice {
             chosen.accept(sharing.get(0).protocol(), Unpooled.EMPTY_BUFFER);
             return;
         }
+        int headerBytes =
+                sharing.stream().mapToInt(Protocols.Tcp::headerBytes).max().orElseThrow();
         // Memory of the garbage collector: a client that leaves early needs no release.
         ByteBuf gathered = Unpooled.buffer(Long.BYTES);
         socket.exceptionHandler(reset -> {});
@@ -32,7 +34,7 @@ final class HeaderChoice {
             } finally {
                 ReferenceCountUtil.release(bytes);
             }
-            if (gathered.readableBytes() >= Long.BYTES) {
+            if (gathered.readableBytes() >= headerBytes) {
                 chosen.accept(protocolOf(gathered.getLong(0), sharing), gathered);
             }
         });

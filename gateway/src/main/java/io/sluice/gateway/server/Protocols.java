@@ -1,5 +1,6 @@
 package io.sluice.gateway.server;
 
+import io.sluice.gateway.binary.BinaryProtocol;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.LoopProtocol;
@@ -11,6 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The protocols of one event loop by their endpoints. <em>Confined to:</em> the loop. */
@@ -23,7 +25,8 @@ final class Protocols {
     private final List<WebSocket> webSockets = new ArrayList<>();
     private final List<Http> http = new ArrayList<>();
 
-    record Tcp(Endpoint.NamedPort endpoint, LoopProtocol protocol) {}
+    /** @param headerBytes of a client that tell whether it is of this protocol */
+    record Tcp(Endpoint.NamedPort endpoint, LoopProtocol protocol, int headerBytes) {}
 
     record WebSocket(Endpoint.WebSocket endpoint, LoopProtocol protocol) {}
 
@@ -40,9 +43,13 @@ final class Protocols {
 
     private void add(String name, Endpoint endpoint, LoopProtocol protocol) {
         if (endpoint instanceof Endpoint.Tcp port) {
-            add(name, new Endpoint.NamedPort(name, port.port(), tls, header -> true), protocol);
+            // As the first of its port, it gets the clients that no other protocol wants.
+            listen(new Tcp(new Endpoint.NamedPort(name, port.port(), tls, header -> false), protocol, 0));
+        } else if (endpoint instanceof Endpoint.BesideBinary beside) {
+            LongPredicate fifth = header -> (header >>> 24 & 0xFF) == beside.fifthByte();
+            listen(new Tcp(new Endpoint.NamedPort(BinaryProtocol.NAME, 0, tls, fifth), protocol, Integer.BYTES + 1));
         } else if (endpoint instanceof Endpoint.NamedPort port) {
-            tcp.computeIfAbsent(port.name(), first -> new ArrayList<>()).add(new Tcp(port, protocol));
+            listen(new Tcp(port, protocol, Long.BYTES));
         } else if (endpoint instanceof Endpoint.Http requests) {
             http.add(new Http(requests, protocol));
         } else if (endpoint instanceof Endpoint.WebSocket socket) {
@@ -53,6 +60,10 @@ final class Protocols {
         }
     }
 
+    private void listen(Tcp port) {
+        tcp.computeIfAbsent(port.endpoint.name(), first -> new ArrayList<>()).add(port);
+    }
+
     /** The protocols of each port. */
     Collection<List<Tcp>> tcp() {
         return tcp.values();
@@ -61,6 +72,7 @@ final class Protocols {
     List<String> subprotocols() {
         return webSockets.stream()
                 .map(known -> known.endpoint.subprotocol())
+                .filter(name -> !name.isEmpty())
                 .distinct()
                 .toList();
     }
@@ -69,7 +81,8 @@ final class Protocols {
     @Nullable
     WebSocket webSocket(String path, @Nullable String subprotocol) {
         for (WebSocket known : webSockets) {
-            if (known.endpoint.serves(path) && known.endpoint.subprotocol().equals(subprotocol)) {
+            if (known.endpoint.serves(path)
+                    && known.endpoint.subprotocol().equals(subprotocol == null ? "" : subprotocol)) {
                 return known;
             }
         }
@@ -81,15 +94,15 @@ final class Protocols {
         boolean pathKnown = false;
         // Netty chooses from the first such header only, and would also speak drafts with another framing.
         String header = handshake.headers().get(SUBPROTOCOL_HEADER);
-        if (header != null && "13".equals(handshake.headers().get(VERSION_HEADER))) {
-            for (String offered : header.split(",", -1)) {
+        if ("13".equals(handshake.headers().get(VERSION_HEADER))) {
+            for (String offered : (header == null ? "" : header).split(",", -1)) {
                 if (webSocket(handshake.path(), offered.trim()) != null) {
                     return 0;
                 }
             }
         }
         for (WebSocket known : webSockets) {
-            pathKnown |= known.endpoint.path().equals(handshake.path());
+            pathKnown |= known.endpoint.hasPath(handshake.path());
         }
         return pathKnown ? 400 : 404;
     }

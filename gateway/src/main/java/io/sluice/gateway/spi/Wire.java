@@ -19,6 +19,11 @@ public interface Wire extends Peer {
     /** The subprotocol of a WebSocket; empty for a socket. */
     String subprotocol();
 
+    /** The path and query that a WebSocket was opened with; empty for a socket. It may hold a secret: never log it. */
+    default String uri() {
+        return "";
+    }
+
     /** Hands over what the client sends from now on. Call it once, before {@link LoopProtocol#accept} returns. */
     void open(ClientConnection connection, WireReceiver receiver);
 

@@ -1,9 +1,12 @@
 package io.sluice.tenantmanager.api;
 
 import io.sluice.protocol.Names;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a client shows to prove who it is. Each kind is a record of its own, which {@link Directory#authenticate}
@@ -19,6 +22,23 @@ public sealed interface Credential {
     record Key(String tenant, String secret) implements Credential {
         /** For client libraries that refuse an empty password. */
         private static final String NO_SECRET = "certificate";
+
+        private static final String BASIC = "Basic ";
+
+        /** Reads the value of a header {@code Authorization: Basic …}; null for any other. */
+        public static @Nullable Key ofBasic(@Nullable String header) {
+            if (header == null || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+                return null;
+            }
+            try {
+                byte[] decoded = Base64.getDecoder()
+                        .decode(header.substring(BASIC.length()).strip());
+                String[] pair = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
+                return pair.length == 2 ? new Key(pair[0], pair[1]) : null;
+            } catch (IllegalArgumentException notBase64) {
+                return null;
+            }
+        }
 
         /**
          * The user that a response of SASL EXTERNAL names: {@code TENANT} or {@code TENANT/APPLICATION}. Empty for

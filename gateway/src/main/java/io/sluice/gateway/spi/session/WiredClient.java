@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.WireReceiver;
 
 /** An {@link AdapterClient} that has a socket, and cuts its bytes into frames. <em>Confined to:</em> its event loop. */
 public abstract class WiredClient implements AdapterClient, FrameInput.Framing {
@@ -26,7 +27,12 @@ public abstract class WiredClient implements AdapterClient, FrameInput.Framing {
 
     /** Begins to read. */
     public final void start() {
-        wire.open(core, input);
+        start(input);
+    }
+
+    /** The same for a client whose messages are not bytes for {@link #input} yet. The receiver passes them on. */
+    protected final void start(WireReceiver receiver) {
+        wire.open(core, receiver);
         wire.outflow().whenWritable(this::writable);
     }
 

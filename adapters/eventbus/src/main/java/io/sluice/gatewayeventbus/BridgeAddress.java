@@ -1,0 +1,31 @@
+package io.sluice.gatewayeventbus;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.TenantView;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the queue of an address. Stateless. */
+final class BridgeAddress {
+    private BridgeAddress() {}
+
+    /** @throws BridgeFailure if no queue can have that address */
+    static QueueAddress queueOf(String address) {
+        String full = address.contains("/") ? address : EventBusProtocol.NAME + "/" + address;
+        String problem = QueueAddress.problem(full);
+        if (problem != null) {
+            throw BridgeFailure.noHandlers(address, "an address is QUEUE or GROUP/QUEUE, and " + problem);
+        }
+        return QueueAddress.of(full);
+    }
+
+    /** A queue that the directory lacks is taken for a work queue. The core knows whether it exists. */
+    static GroupForm formOf(QueueAddress queue, @Nullable TenantView tenant) {
+        GroupView group = tenant == null ? null : tenant.group(queue.group());
+        QueueView view = group == null ? null : group.queues().get(queue.queue());
+        return view == null ? GroupForm.WORK : view.options().get(QueueOption.FORM);
+    }
+}

@@ -1,0 +1,101 @@
+package io.sluice.gatewayeventbus;
+
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.session.AdapterConsumer;
+import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
+import io.sluice.gateway.spi.session.TagOutcome;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Nack;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashSet;
+import java.util.Set;
+
+/** One consumer of a handler, and the messages that the client has not acked. */
+final class HandlerConsumer implements BridgeDeliveries.Recipient {
+    final BridgeHandler handler;
+
+    private final BridgeConnection client;
+    private final AdapterConsumer source;
+    private final Set<String> unackedAddresses = new HashSet<>(0);
+    private final Promise<Void> stopped = Promise.promise();
+    private boolean stopping;
+    private boolean ended;
+
+    HandlerConsumer(BridgeHandler handler, SubscriptionSpec spec, AdapterConsumer source) {
+        this.handler = handler;
+        this.client = handler.client;
+        this.source = source;
+        source.listen(run -> client.parts().deliveries().add(this, run), why -> {
+            ended = true;
+            stopping = true;
+            forgetUnacked();
+            stopped.tryComplete();
+            handler.consumerEnded(this, spec, why);
+        });
+    }
+
+    /** Messages that are not written return when the consumer closes. */
+    @Override
+    public boolean takesMessages() {
+        return !stopping;
+    }
+
+    @Override
+    public void write(Delivery<?> delivery, BridgeMessage message) {
+        OwedReplies owed = client.parts().owed();
+        String replyAddress;
+        if (handler.options.acks()) {
+            replyAddress = owed.addressFor(message, this, delivery.tag());
+            unackedAddresses.add(replyAddress);
+            source.written(delivery, unackedAddresses.size());
+        } else {
+            replyAddress = owed.addressFor(message);
+            source.ackSoon(delivery.tag());
+        }
+        client.out.message(handler.address, replyAddress, message, handler.isForOne(message));
+    }
+
+    /** Completes when the next settlement is in the log. */
+    Future<Void> nextApplied() {
+        return source.nextApplied()
+                .compose(applied -> ended
+                        ? Future.failedFuture(Refusal.of(
+                                ErrorCode.UNAVAILABLE,
+                                "the handler ended first, so the message may be delivered again"))
+                        : Future.succeededFuture());
+    }
+
+    /** @param done false counts a failure, and returns the message after its queue's back-off */
+    void settle(String replyAddress, long tag, boolean done) {
+        unackedAddresses.remove(replyAddress);
+        source.settle(done ? TagOutcome.ACK : TagOutcome.REQUEUE, done ? 0 : Nack.QUEUE_BACKOFF, tag, tag);
+        if (stopping && unackedAddresses.isEmpty()) {
+            close();
+        }
+    }
+
+    /** Completes when it gets no further message. */
+    Future<?> closeWhenSettled(int graceMs) {
+        if (unackedAddresses.isEmpty()) {
+            close();
+        } else {
+            stopping = true;
+            source.stop().onComplete(done -> stopped.tryComplete());
+            client.gateway.after(graceMs, this::close);
+        }
+        return stopped.future();
+    }
+
+    void close() {
+        stopping = true;
+        forgetUnacked();
+        source.close(false);
+    }
+
+    private void forgetUnacked() {
+        unackedAddresses.forEach(client.parts().owed()::forget);
+        unackedAddresses.clear();
+    }
+}

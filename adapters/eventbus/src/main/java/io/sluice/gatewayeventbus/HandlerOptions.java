@@ -1,0 +1,61 @@
+package io.sluice.gatewayeventbus;
+
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Names;
+import io.sluice.protocol.SubscriptionSpec;
+import java.util.List;
+
+/**
+ * The headers of a {@code register}.
+ *
+ * @param acks whether the handler acks by replying
+ * @param timeoutMs for that reply
+ * @param prefetch unacked messages; 0 leaves that to the node
+ * @param subscription durable, of a topic or stream; empty for none
+ */
+record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscription) {
+    static final int MAX_PREFETCH = 1_000;
+
+    /** Few, since the timeout of each message also runs while the handler works on those before it. */
+    private static final int USUAL_ACK_PREFETCH = 16;
+
+    /** Each handler of a topic has a subscription for publishes, and all share this one for sends. */
+    private static final SubscriptionSpec SENDS =
+            new SubscriptionSpec("eventbus-send", "", false).withWhere(BridgeMessage.SEND_HEADER + " IS NOT NULL");
+
+    private static final SubscriptionSpec PUBLISHES =
+            SubscriptionSpec.NONE.withWhere(BridgeMessage.SEND_HEADER + " IS NULL");
+
+    /** @throws Refusal for a value that is not allowed */
+    static HandlerOptions of(BridgeFrame frame) {
+        boolean acks = frame.takeOption("ack");
+        // A handler whose wish were ignored would lose messages.
+        if (frame.headers.keySet().stream().anyMatch("ack"::equalsIgnoreCase)) {
+            throw Refusal.of(ErrorCode.BAD_FRAME, "write the header as ack: reply, in lower case, or leave it out");
+        }
+        String subscription = frame.headers.getOrDefault("subscription", "");
+        String problem = subscription.isEmpty() ? null : Names.problem("subscription", subscription);
+        if (problem != null) {
+            throw Refusal.of(ErrorCode.BAD_FRAME, problem);
+        }
+        return acks
+                ? new HandlerOptions(
+                        true,
+                        frame.takeTimeoutMs(),
+                        frame.takeNumber("prefetch", USUAL_ACK_PREFETCH, MAX_PREFETCH),
+                        subscription)
+                : new HandlerOptions(false, 0, 0, subscription);
+    }
+
+    /** One for each consumer that the handler needs. */
+    List<SubscriptionSpec> subscriptions(GroupForm form) {
+        if (form == GroupForm.WORK) {
+            return List.of(SubscriptionSpec.NONE);
+        } else if (!subscription.isEmpty()) {
+            return List.of(new SubscriptionSpec(subscription, "", true));
+        }
+        return form == GroupForm.TOPIC ? List.of(PUBLISHES, SENDS) : List.of(SubscriptionSpec.NONE);
+    }
+}

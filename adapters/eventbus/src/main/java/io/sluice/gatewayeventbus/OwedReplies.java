@@ -1,0 +1,112 @@
+package io.sluice.gatewayeventbus;
+
+import io.sluice.gateway.spi.Timers;
+import io.sluice.protocol.Interchange;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reply addresses that the client was given. Each can be used once, and only on this connection, so the client can
+ * answer and ack only what it was sent.
+ */
+final class OwedReplies {
+    /** Of requests that need no ack. A handler may never reply, so the oldest address makes room. */
+    static final int MAX_UNANSWERED = 10_000;
+
+    private static final int ADDRESS_BYTES = 330;
+
+    private final BridgeConnection client;
+    private final ExpiringTable<String, Owed> unanswered;
+    private final ExpiringTable<String, Owed> unacked;
+
+    /** Random, since a client may send a reply of its last connection on the next one. */
+    private final String prefix;
+
+    private long lastNumber;
+
+    /** @param consumer null if the message needs no ack */
+    record Owed(
+            @Nullable String replyTo,
+            @Nullable String correlationId,
+            @Nullable HandlerConsumer consumer,
+            long tag) {
+        int bytes() {
+            return ADDRESS_BYTES
+                    + 2
+                            * ((replyTo == null ? 0 : replyTo.length())
+                                    + (correlationId == null ? 0 : correlationId.length()));
+        }
+    }
+
+    OwedReplies(BridgeConnection client) {
+        this.client = client;
+        Timers timers = client.loop.services().timers();
+        this.unanswered = new ExpiringTable<>(timers, client.core.heap(), (address, owed) -> {});
+        this.unacked = new ExpiringTable<>(timers, client.core.unackedHeap(), this::expired);
+        this.prefix = BridgeMessage.REPLY_PREFIX
+                + Long.toUnsignedString(client.loop.random().nextLong(), 36) + ".";
+    }
+
+    /** The reply address of a message that needs no ack; null unless it is a request. */
+    @Nullable
+    String addressFor(BridgeMessage message) {
+        if (message.replyTo() == null) {
+            return null;
+        }
+        Owed owed = owed(message, null, 0);
+        while (unanswered.size() >= MAX_UNANSWERED
+                || unanswered.size() > 0 && !client.core.heap().hasRoomFor(owed.bytes())) {
+            unanswered.removeFirst();
+        }
+        String address = prefix + ++lastNumber;
+        unanswered.put(address, owed, BridgeFrame.MAX_TIMEOUT_MS, owed.bytes());
+        return address;
+    }
+
+    /** The reply address of a message that its reply acks. */
+    String addressFor(BridgeMessage message, HandlerConsumer consumer, long tag) {
+        Owed owed = owed(message, consumer, tag);
+        String address = prefix + ++lastNumber;
+        unacked.put(address, owed, consumer.handler.options.timeoutMs(), owed.bytes());
+        return address;
+    }
+
+    private static Owed owed(BridgeMessage message, @Nullable HandlerConsumer consumer, long tag) {
+        String correlationId =
+                message.replyTo() == null ? null : message.headers().get(Interchange.CORRELATION_ID);
+        return new Owed(message.replyTo(), correlationId, consumer, tag);
+    }
+
+    private void expired(String address, Owed owed) {
+        HandlerConsumer consumer = Objects.requireNonNull(owed.consumer);
+        if (client.isBehind()) {
+            // The reply may wait behind frames that the node holds back.
+            unacked.put(address, owed, Math.max(1_000, consumer.handler.options.timeoutMs()), owed.bytes());
+        } else {
+            consumer.settle(address, owed.tag, false);
+        }
+    }
+
+    /** Uses an address up. @throws BridgeFailure if it is not open */
+    Owed take(String address) {
+        Owed owed = unacked.remove(address);
+        owed = owed == null ? unanswered.remove(address) : owed;
+        if (owed == null) {
+            throw BridgeFailure.noHandlers(
+                    address,
+                    "this reply address was used, has expired, or is of another connection. An unacked message is"
+                            + " delivered again. Reply once, and within the timeout of the handler");
+        }
+        return owed;
+    }
+
+    /** The message has returned to its queue. */
+    void forget(String address) {
+        unacked.remove(address);
+    }
+
+    void clear() {
+        unanswered.clear();
+        unacked.clear();
+    }
+}

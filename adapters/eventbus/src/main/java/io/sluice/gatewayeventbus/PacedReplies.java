@@ -1,0 +1,66 @@
+package io.sluice.gatewayeventbus;
+
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.session.AdapterPublisher;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+
+/** Sends the client's replies in order. Like publishes they wait for the tenant's rates, and are charged meanwhile. */
+final class PacedReplies {
+    private static final int LEAST_RETRY_MS = 20;
+    private static final int REPLY_BYTES = 300;
+
+    private final BridgeConnection client;
+    private final ArrayDeque<Unsent> waiting = new ArrayDeque<>(1);
+    private long waitedMs;
+
+    private record Unsent(String address, ByteBuffer message, AdapterPublisher.Outcome outcome) {
+        int bytes() {
+            return REPLY_BYTES + message.remaining();
+        }
+    }
+
+    PacedReplies(BridgeConnection client) {
+        this.client = client;
+    }
+
+    boolean isWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    void send(String address, ByteBuffer message, AdapterPublisher.Outcome outcome) {
+        Unsent reply = new Unsent(address, message, outcome);
+        waiting.add(reply);
+        client.wire.inflow().hold(reply.bytes());
+        if (waiting.size() == 1) {
+            sendWaiting();
+        }
+    }
+
+    private void sendWaiting() {
+        while (!waiting.isEmpty()) {
+            Unsent next = waiting.element();
+            Future<Void> sent = client.gateway.requests.reply(next.address, next.message);
+            if (sent.cause() instanceof Refusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait()) {
+                long pauseMs = Math.min(BridgeFrame.USUAL_TIMEOUT_MS, Math.max(LEAST_RETRY_MS, refusal.retryAfterMs));
+                waitedMs += pauseMs;
+                client.gateway.after(pauseMs, this::sendWaiting);
+                return;
+            }
+            waitedMs = 0;
+            client.wire.inflow().hold(-waiting.remove().bytes());
+            AdapterPublisher.Outcome outcome = next.outcome;
+            sent.onComplete(done -> outcome.answered((Refusal) done.cause()));
+        }
+    }
+
+    private boolean mayWait() {
+        TenantView tenant = client.core.tenant();
+        return waitedMs < BridgeFrame.USUAL_TIMEOUT_MS
+                && tenant != null
+                && !tenant.limits().rejectOverRate();
+    }
+}
