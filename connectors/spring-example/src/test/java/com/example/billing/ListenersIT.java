@@ -1,5 +1,8 @@
 package com.example.billing;
 
+import static io.sluice.spring.SluiceHeaders.DELIVERY_COUNT;
+import static io.sluice.spring.SluiceHeaders.KEY;
+import static io.sluice.spring.SluiceHeaders.RECEIVED_KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -36,9 +39,12 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 import org.springframework.messaging.handler.annotation.SendTo;
+import org.springframework.messaging.support.MessageBuilder;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -79,7 +85,7 @@ class ListenersIT {
                     @Header(name = "region", defaultValue = "eu") String region,
                     @Header("note") Optional<String> note,
                     @Headers Map<String, String> all,
-                    org.springframework.messaging.Message<String> whole) {
+                    Message<String> whole) {
                 seen.add(List.of(orders, tries, region, note, all.get("content-type"), whole.getPayload()));
             }
         });
@@ -112,6 +118,49 @@ class ListenersIT {
         assertEquals(20, template.request("g/in", new Order(2, null), Integer.class));
         template.convertAndSend("g/in", new Order(3, null));
         assertEquals("30", nextOut());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aResultHasTheKeyOnlyIfItAsksForIt(boolean keepKey) {
+        class Copying {
+            Object copy(Message<String> message, String key, int count) {
+                MessageHeaders headers = message.getHeaders();
+                return MessageBuilder.withPayload(List.of(
+                                key, count, headers.getOrDefault(RECEIVED_KEY, "-"), headers.get(DELIVERY_COUNT)))
+                        .copyHeaders(headers)
+                        .setHeader(KEY, message.getPayload().equals("own") ? 17 : headers.get(KEY))
+                        .build();
+            }
+        }
+        Object keeping = new Copying() {
+            @SluiceListener(value = "g/in", keepKey = true)
+            @SendTo("g/out")
+            public Object take(
+                    Message<String> message,
+                    @Header(name = RECEIVED_KEY, defaultValue = "-") String key,
+                    @Header(DELIVERY_COUNT) int count) {
+                return copy(message, key, count);
+            }
+        };
+        Object plain = new Copying() {
+            @SluiceListener("g/in")
+            @SendTo("g/out")
+            public Object take(Message<String> message, Delivery delivery) {
+                return copy(message, delivery.key().isEmpty() ? "-" : delivery.key(), delivery.deliveryCount());
+            }
+        };
+        SluiceTemplate template = start(keepKey ? keeping : plain);
+        Map<String, String> headers = Map.of("content-type", "application/json", "region", "eu");
+
+        template.send("g/in", template.convert("").withKey("ada").withHeader("region", "eu"));
+        assertEquals(List.of(keepKey ? "ada" : "", headers, "[\"ada\",1,\"ada\",1]"), nextWhole());
+        template.send("g/in", template.convert("own").withKey("bob").withHeader("region", "eu"));
+        assertEquals(List.of("17", headers, "[\"bob\",1,\"bob\",1]"), nextWhole());
+        template.send(
+                "g/in",
+                template.convert("").withHeaders(Map.of("region", "eu", KEY, "forged", RECEIVED_KEY, "forged")));
+        assertEquals(List.of("", headers, "[\"-\",1,\"-\",1]"), nextWhole());
     }
 
     @ParameterizedTest
@@ -200,6 +249,14 @@ class ListenersIT {
         context.registerBean("listener", Object.class, () -> listener);
         context.refresh();
         return context.getBean(SluiceTemplate.class);
+    }
+
+    private List<Object> nextWhole() {
+        var message = context.getBean(SluiceClient.class)
+                .receiver("g/out")
+                .receive(1, 60_000)
+                .get(0);
+        return List.of(message.key(), message.headers(), new String(message.body(), UTF_8));
     }
 
     private String nextOut() {

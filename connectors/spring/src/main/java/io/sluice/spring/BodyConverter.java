@@ -6,6 +6,7 @@ import io.sluice.protocol.Message;
 import java.lang.reflect.Type;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -59,6 +60,9 @@ final class BodyConverter {
         headers.forEach((name, value) -> texts.put(name, String.valueOf(value)));
         texts.remove(MessageHeaders.ID);
         texts.remove(MessageHeaders.TIMESTAMP);
-        return message.withHeaders(texts);
+        texts.keySet().removeAll(SluiceHeaders.ALL);
+        Object given = headers.get(SluiceHeaders.KEY);
+        String key = given instanceof byte[] bytes ? new String(bytes, UTF_8) : Objects.toString(given, message.key());
+        return message.withHeaders(texts).withKey(key);
     }
 }

@@ -4,7 +4,6 @@ import io.sluice.client.Delivery;
 import io.sluice.protocol.Message;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,8 +74,8 @@ final class ListenerArgument {
                     Message.of(delivery.body()).withKey(delivery.key()).withHeaders(delivery.headers());
         } else if (raw == org.springframework.messaging.Message.class) {
             Part body = body(type.getGeneric(0), true);
-            return delivery -> new GenericMessage<>(
-                    Objects.requireNonNull(body.of(delivery)), new HashMap<String, Object>(delivery.headers()));
+            return delivery ->
+                    new GenericMessage<>(Objects.requireNonNull(body.of(delivery)), SluiceHeaders.of(delivery));
         } else if (raw == Optional.class) {
             Part body = body(type.getGeneric(0), false);
             return delivery -> Optional.ofNullable(body.of(delivery));
@@ -112,7 +111,8 @@ final class ListenerArgument {
         boolean required = header.required() && !parameter.isOptional() && type.toClass() != Optional.class;
         TypeDescriptor target = new TypeDescriptor(type, null, parameter.getParameterAnnotations());
         return delivery -> {
-            String text = delivery.headers().getOrDefault(name, otherwise);
+            Map<String, ?> headers = SluiceHeaders.ALL.contains(name) ? SluiceHeaders.of(delivery) : delivery.headers();
+            String text = Objects.toString(headers.get(name), otherwise);
             if (text == null && required) {
                 throw wrong("needs the header " + name + ", which the message lacks: send it, or set required = false");
             }

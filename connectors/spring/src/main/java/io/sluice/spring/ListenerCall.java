@@ -39,6 +39,7 @@ final class ListenerCall implements ListHandler {
     private final BodyConverter bodies;
     private final List<ListenerArgument> arguments = new ArrayList<>();
     private final List<String> sendTo;
+    private final boolean keepKey;
     private final Supplier<SluiceTemplate> template;
     private final @Nullable SluiceErrorHandler errorHandler;
 
@@ -60,6 +61,7 @@ final class ListenerCall implements ListHandler {
                 : Stream.of(queues.value())
                         .map(queue -> QueueAddress.of(placeholders.apply(queue)).toString())
                         .toList();
+        keepKey = listener.settings().keepKey();
         template = SingletonSupplier.of(() -> context.getBean(SluiceTemplate.class));
         String named = placeholders.apply(listener.settings().errorHandler());
         if (named.isEmpty()
@@ -112,7 +114,8 @@ final class ListenerCall implements ListHandler {
                     "The result of {} is dropped, since the message is no request: name a queue with @SendTo",
                     invocable);
         } else {
-            sendTo.forEach(queue -> template.get().send(queue, reply));
+            Message result = keepKey && reply.key().isEmpty() ? reply.withKey(request.key()) : reply;
+            sendTo.forEach(queue -> template.get().send(queue, result));
         }
     }
 }

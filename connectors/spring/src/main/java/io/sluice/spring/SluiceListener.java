@@ -42,6 +42,9 @@ public @interface SluiceListener {
     /** Above 0, the method gets up to so many messages at once, and each of its parameters is a {@code List}. */
     int batchSize() default 0;
 
+    /** Whether a result for {@code @SendTo} gets the key of the received message, unless it has a key of its own. */
+    boolean keepKey() default false;
+
     /** The name of a {@link SluiceErrorHandler} bean. The default is {@code sluiceErrorHandler}, if that exists. */
     String errorHandler() default "";
 }
