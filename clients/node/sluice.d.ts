@@ -1,4 +1,7 @@
-/** Something that Sluice refused, or that failed. */
+/**
+ * Something that Sluice refused, or that failed. A wrong argument is a TypeError or a RangeError instead. It also has
+ * these fields, with the code `BAD_FRAME`, and passes `instanceof SluiceError`.
+ */
 export class SluiceError extends Error {
   /** One of the codes in docs/reference/protocol.md, for example `NOT_FOUND`. */
   readonly code: string;
@@ -10,6 +13,9 @@ export class SluiceError extends Error {
 
 /** Connects to `sluice://TENANT:KEY@host1,host2`, or `sluices://` for TLS. */
 export function connect(url: string | (Partial<ConnectOptions> & { url: string })): Promise<Client>;
+
+/** Connects to a URL, or to one of several addresses. The options override the tenant and the key of the URL. */
+export function connect(url: string | string[], options: Partial<Omit<ConnectOptions, "url">>): Promise<Client>;
 
 export interface ConnectOptions {
   /** Address of a node, `ws://127.0.0.1:7611/ws` if not given, or those of several nodes of a cluster. */
@@ -48,8 +54,12 @@ export interface Throttle {
 }
 
 export interface PublishOptions {
-  /** In a queue with order by key, messages with the same key are handled in their order. */
-  key?: string;
+  /**
+   * In a queue with order by key, messages with the same key are handled in their order. An integer stands for its
+   * decimal text. At most 1,024 bytes.
+   */
+  key?: string | number | bigint;
+  /** At most 64. */
   headers?: Record<string, string>;
   /** The message is dropped if no consumer took it in this time. */
   ttlMs?: number;
@@ -61,9 +71,18 @@ export interface PublishOptions {
   overRate?: "pace" | "reject";
   /** Fail with `NO_ROUTE` if no subscription of the topic wants the message. */
   mandatory?: boolean;
+  /** Fail with `TIMEOUT` if no confirm comes in this time. The message may still be stored. No limit if not given. */
+  timeoutMs?: number;
 }
 
 export interface ConsumeOptions {
+  /**
+   * false: the program settles each message itself, also after its handler has returned. A handler that throws still
+   * fails its message. `prefetch` bounds the unsettled ones.
+   */
+  autoAck?: boolean;
+  /** A handler that takes longer has failed, and the next one begins. No limit if not given. */
+  handlerTimeoutMs?: number;
   /** Most messages that the server sends ahead, 100 if not given. */
   prefetch?: number;
   /** Handlers at once, 1 if not given. Messages with the same key are always handled one after the other. */
@@ -145,7 +164,7 @@ export interface ReceiveOptions
  * before, perhaps by the same call over a lost connection, or if somebody else has it by now.
  */
 export interface ReceivedMessage extends Message {
-  /** Lets another process settle it, over HTTP or with another client. */
+  /** Lets another process settle it. Once the receipt is read, `close` does not wait for the message. */
   readonly receipt: string;
   ack(): Promise<boolean>;
   nack(options?: { delayMs?: number }): Promise<boolean>;
@@ -157,10 +176,10 @@ export interface ReceivedMessage extends Message {
 
 export interface Consumer {
   /**
-   * Begins with no further message, and leaves once the handler is through. The rest goes back to the queue. Do not
-   * await it in the handler, which it waits for.
+   * Begins with no further message, and leaves once the program has finished and settled those that it has. The rest
+   * goes back to the queue. What is unfinished after the time has failed: 30 s with `autoAck: false`, else no limit.
    */
-  close(): Promise<void>;
+  close(options?: { timeoutMs?: number }): Promise<void>;
   /** As `close`, and deletes the durable subscription. Fails if that is declared, or others use it. */
   closeAndDelete(): Promise<void>;
   /**
@@ -170,7 +189,8 @@ export interface Consumer {
   readonly closed: Promise<Error | undefined>;
 }
 
-export type Body = string | ArrayBuffer | ArrayBufferView;
+/** Text, bytes, or a plain object or array, which goes as JSON with the header `content-type: application/json`. */
+export type Body = string | ArrayBuffer | ArrayBufferView | object;
 
 export type Reply = Pick<Message, "key" | "headers" | "text" | "bytes" | "json">;
 
@@ -185,10 +205,7 @@ export interface Transaction {
   /** Fails with NO_ROUTE if no subscription wants one of the messages. All queues must be in one shard. */
   mandatory?: boolean;
   /** Messages for any queues of the tenant, each as `group/queue`. */
-  publish?: (Omit<PublishOptions, "overRate" | "mandatory"> & {
-    queue: string;
-    body: string | ArrayBuffer | ArrayBufferView;
-  })[];
+  publish?: (Omit<PublishOptions, "overRate" | "mandatory" | "timeoutMs"> & { queue: string; body: Body })[];
 }
 
 export interface Client {
@@ -198,7 +215,7 @@ export interface Client {
    * Messages go out in the order of the calls, whether they are awaited or not. Over lost connections nothing is lost
    * and nothing stored twice as long as this client exists.
    */
-  publish(queue: string, body: string | ArrayBuffer | ArrayBufferView, options?: PublishOptions): Promise<number>;
+  publish(queue: string, body: Body, options?: PublishOptions): Promise<number>;
   /** Publishes a request. Fulfilled with the first reply; fails with the code `TIMEOUT` if none comes in time. */
   request(queue: string, body: Body, options?: RequestOptions): Promise<Reply>;
   /** Fulfilled with `count` replies (10,000 if not given), or with fewer or none when the time is over. */
@@ -225,17 +242,19 @@ export interface Client {
    *
    * A message is acked when the loop asks for the next one. Leaving the loop closes the consumer, and the current
    * message has failed unless it was settled: so ack it before a `break`, or before you await a `close`. The loop ends
-   * when consumer or client is closed, and throws if the consumer cannot go on.
+   * when consumer or client is closed, and throws if the consumer cannot go on. With `autoAck: false` the loop settles
+   * nothing, also when it is left.
    */
   messages(
     queue: string,
-    options?: Omit<ConsumeOptions, "concurrency">,
+    options?: Omit<ConsumeOptions, "concurrency" | "handlerTimeoutMs">,
   ): AsyncIterable<Message> & Promise<Consumer & AsyncIterable<Message>>;
   /** Leases messages of `group/queue`; none if none came in time. Settle each of them yourself. */
   receive(queue: string, options?: ReceiveOptions): Promise<ReceivedMessage[]>;
   /**
-   * Lets handlers finish what they have begun, waits for the outcome of each publish, and leaves. What has no outcome
-   * after the time (30 s if not given, Infinity for no limit) fails. Do not await it in a handler, which it waits for.
+   * Lets the program finish and settle the messages that it has, waits for the outcome of each publish, and leaves.
+   * What is unfinished after the time (30 s if not given, Infinity for no limit) fails. A handler that awaits it goes
+   * on once the other handlers are through, and the client closes when that handler returns.
    */
   close(options?: { timeoutMs?: number }): Promise<void>;
 }

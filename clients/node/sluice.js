@@ -27,20 +27,96 @@ const MAX_BODY_BYTES = 64 * 1024 * 1024;
 const MAX_WAIT_MS = 60_000;
 /** No answer to a receive is late before this time. With a very short lease, all of them would be. */
 const LEAST_ANSWER_MS = 2_000;
+/** A publish that was refused for a rate is tried again after this time at the latest: the limit may be lifted. */
+const MOST_PAUSE_MS = 1_000;
+/** How long `close` waits for the program by default. */
+const CLOSING_MS = 30_000;
+/** A handler that calls `close` may return without awaiting it. After this time it is taken to wait. */
+const OWN_CLOSE_MS = 250;
+/** A message that is in the program's hands for so long gets a warning. */
+const SLOW_MS = 60_000;
 
-const CALLBACK_OPTIONS = ["onError", "onThrottled", "onStateChange"];
-const CONNECT_OPTIONS = ["url", "tenant", "key", "name", "producer", "maxInFlight", "WebSocket", ...CALLBACK_OPTIONS];
-const MESSAGE_OPTIONS = ["key", "headers", "ttlMs", "delayMs", "priority"];
-const PUBLISH_OPTIONS = [...MESSAGE_OPTIONS, "overRate", "mandatory"];
-const SOURCE_OPTIONS = ["subscription", "filter", "where", "start", "expireAfterMs"];
-const LOOP_OPTIONS = [...SOURCE_OPTIONS, "prefetch", "durable", "seek", "exclusive"];
+// Limits of the protocol
+const MAX_KEY_BYTES = 1_024;
+const MAX_HEADERS = 64;
+const MAX_TEXT_BYTES = 16_384;
+const MAX_BATCH = 1_024;
+const MAX_PREFETCH = 2 ** 31 - 1;
+const DAY_MS = 86_400_000;
+const MAX_LEASE_MS = DAY_MS / 2;
+const MAX_DURATION_MS = 3_650 * DAY_MS;
+
+// The options of each call, with their checks. A check returns a value that the caller can no longer change.
+const duration = whole(0, MAX_DURATION_MS);
+const lifetime = (name, value) => (value === Infinity ? undefined : duration(name, value));
+const CONNECT_OPTIONS = {
+  url: addresses,
+  tenant: text,
+  key: (name, value) => (typeof value === "function" ? value : text(name, value)),
+  name: text,
+  producer: text,
+  maxInFlight: amount(1),
+  WebSocket: callable,
+  onError: callable,
+  onThrottled: callable,
+  onStateChange: callable,
+};
+const REPLY_OPTIONS = { key: messageKey, headers: messageHeaders };
+const MESSAGE_OPTIONS = { ...REPLY_OPTIONS, ttlMs: lifetime, delayMs: duration, priority: whole(0, 9) };
+const PUBLISH_OPTIONS = { ...MESSAGE_OPTIONS, overRate: oneOf("pace", "reject"), mandatory: flag, timeoutMs: period() };
+const REQUEST_OPTIONS = { ...PUBLISH_OPTIONS, timeoutMs: period(DAY_MS), count: amount(1, MAX_REPLIES) };
+const SOURCE_OPTIONS = { subscription: text, filter: text, where: text, start: position, expireAfterMs: lifetime };
+const LOOP_OPTIONS = {
+  ...SOURCE_OPTIONS,
+  prefetch: amount(0),
+  durable: flag,
+  seek: flag,
+  exclusive: flag,
+  autoAck: flag,
+};
+const CONSUME_OPTIONS = { ...LOOP_OPTIONS, concurrency: amount(1), handlerTimeoutMs: period() };
+const RECEIVE_OPTIONS = {
+  maxMessages: whole(1, MAX_BATCH),
+  waitMs: amount(0),
+  leaseMs: whole(1, MAX_LEASE_MS),
+  ...SOURCE_OPTIONS,
+};
+const CLOSE_OPTIONS = { timeoutMs: amount(-Infinity) };
 
 const utf8 = new TextEncoder();
 const doNothing = () => {};
+const inNode = Boolean(globalThis.process?.versions?.node);
 /** Message → what a transaction needs to ack it. */
 const deliveries = new WeakMap();
 /** Unknown options that got their warning. */
 const warned = new Set();
+/** The errors of wrong arguments. */
+const mistakes = new WeakSet();
+
+/** Knows the delivery whose handler runs. This stand-in for AsyncLocalStorage loses it at the first `await`. */
+let handlerScope = {
+  current: undefined,
+  getStore() {
+    return this.current;
+  },
+  run(delivery, task) {
+    const outer = this.current;
+    this.current = delivery;
+    try {
+      return task();
+    } finally {
+      this.current = outer;
+    }
+  },
+};
+let handlerScopeLoaded;
+
+async function loadHandlerScope() {
+  // A variable hides the module from bundlers for browsers.
+  const name = "node:async_hooks";
+  const { AsyncLocalStorage } = await import(/* webpackIgnore: true */ /* @vite-ignore */ name);
+  handlerScope = new AsyncLocalStorage();
+}
 
 /** Something that Sluice refused, or that failed. `code` is one of the codes in docs/reference/protocol.md. */
 export class SluiceError extends Error {
@@ -53,17 +129,25 @@ export class SluiceError extends Error {
   get retryable() {
     return this.code === "UNAVAILABLE" || this.code === "THROTTLED";
   }
+
+  /** Programs catch a wrong argument as BAD_FRAME, whether the server or this client finds it. */
+  static [Symbol.hasInstance](error) {
+    return (this === SluiceError && mistakes.has(error)) || super[Symbol.hasInstance](error);
+  }
 }
 
 /** Connects to Sluice. Fails if no address answers or the key is refused; later losses are repaired by themselves. */
-export async function connect(options) {
-  options = typeof options === "object" ? options : { url: options };
-  warnOfUnknown("connect", options, CONNECT_OPTIONS);
+export async function connect(where, more, list) {
+  const first = tagOf(where) === "Object" ? where : { url: where };
+  // `urls.map(connect)` passes an index and the list.
+  const second = Array.isArray(list) ? null : more;
+  let options = { ...checked("connect", second, CONNECT_OPTIONS), ...checked("connect", first, CONNECT_OPTIONS) };
   if (/^\s*sluices?:\//i.test(options.url)) {
     const { url, tenant, key } = parseSluiceUrl(String(options.url));
     options = { ...options, url, tenant: options.tenant ?? tenant, key: options.key ?? key };
   }
   const client = new Client(options, options.WebSocket ?? globalThis.WebSocket ?? (await installedWebSocket()));
+  await (handlerScopeLoaded ??= inNode && loadHandlerScope().catch(doNothing));
   await client.start();
   return client;
 }
@@ -86,15 +170,16 @@ class Client {
     this.producerName = producer || `tx.js-${Date.now().toString(36)}-${Math.random().toString(36).slice(2)}`;
     this.forgetProducer = !producer;
     this.maxInFlight = rest.maxInFlight ?? 1_000;
-    this.onError = rest.onError ?? report;
-    this.onThrottled = rest.onThrottled ?? doNothing;
-    this.onStateChange = rest.onStateChange ?? doNothing;
+    this.onError = guarded(this, rest.onError ?? report, (failure, error) => [error, failure].forEach(report));
+    this.onThrottled = guarded(this, rest.onThrottled ?? doNothing, (failure) => this.onError(failure));
+    this.onStateChange = guarded(this, rest.onStateChange ?? doNothing, (failure) => this.onError(failure));
 
     this.socket = null;
     this.resumeToken = "";
     this.nextUrl = 0;
     this.ended = null;
-    this.timers = new Set();
+    /** What the end of the client calls, so that no timer and no attempt to connect outlives it. */
+    this.atEnd = new Set();
     this.producers = new Map();
     this.consumers = new Map();
     this.consumersByHandle = new Map();
@@ -107,53 +192,92 @@ class Client {
   }
 
   /** Publishes a message. Fulfilled once it is on disk. */
-  async publish(queue, body, options = {}) {
-    warnOfUnknown("publish", options, PUBLISH_OPTIONS);
-    return this.produce(queue, body, options);
+  async publish(queue, body, options) {
+    const { timeoutMs, ...rest } = checked("publish", options, PUBLISH_OPTIONS);
+    return this.produce({ queue: queueName("queue", queue), ...this.encode(body, rest) }, timeoutMs);
   }
 
-  async produce(queue, body, options) {
-    this.needs({ mandatory: options.mandatory });
-    return this.producerOf(queue).publish({ ...options, op: "publish", queue, ...bodyFields(body) });
+  async produce(message, timeoutMs) {
+    this.needs({ mandatory: message.mandatory });
+    return this.producerOf(message.queue).publish({ ...message, op: "publish" }, timeoutMs);
+  }
+
+  /** Returns the fields of a message: its checked options, and a copy of its body. */
+  encode(body, options) {
+    if (typeof body === "string") {
+      this.mustFit(body.length);
+      return { ...options, body: wellFormed("body", body) };
+    } else if (ArrayBuffer.isView(body) || tagOf(body) === "ArrayBuffer") {
+      this.mustFit(body.byteLength);
+      return { ...options, bodyBase64: base64(body) };
+    }
+    const typed = Object.keys(options.headers ?? {}).some((name) => name.toLowerCase() === "content-type");
+    const headers = typed ? options.headers : { ...options.headers, "content-type": "application/json" };
+    return this.encode(jsonBody(body), { ...options, headers: messageHeaders("headers", headers) });
+  }
+
+  /** The server ends a connection that sends a longer text. */
+  mustFit(bytes) {
+    if (bytes > this.maxTextBytes) {
+      throw tooLarge(bytes, this.maxTextBytes);
+    }
   }
 
   /** Acks and publishes all, or nothing. Fulfilled once that is on disk. */
-  async transaction({ ack = [], publish = [], mandatory = false, ...rest }) {
-    warnOfUnknown("transaction", rest, ["ack", "publish", "mandatory"]);
-    publish.forEach((each) => warnOfUnknown("a transaction's message", each, ["queue", "body", ...MESSAGE_OPTIONS]));
-    const acked = ack.map((message) => deliveries.get(message));
-    if (acked.some((delivery) => delivery?.client !== this)) {
-      throw new TypeError("ack must list messages that this client gave to a handler, a loop or a receive");
+  async transaction(parts) {
+    if (tagOf(parts) !== "Object") {
+      throw wrongType("transaction", "an object with ack or publish", parts);
     }
-    // The partition of the acks commits.
-    const source = ack[0]?.partition ? ack[0].queue.replace(/(~\d+)?\//, `~${ack[0].partition}/`) : ack[0]?.queue;
-    const outcome = this.commit(source ?? publish[0]?.queue, acked, publish, mandatory);
+    const { ack, ...rest } = parts;
+    const acked = batch("ack", ack ?? []).map((message) => deliveries.get(message));
+    if (acked.some((delivery) => delivery?.client !== this)) {
+      throw mistake(TypeError, "ack must list messages that this client gave to a handler, a loop or a receive");
+    }
+    // After a wrong argument, too, the handler's return must not ack a message whose results are missing.
+    const outcome = this.commit(acked, rest);
     acked.forEach((delivery) => delivery.claim(outcome));
     return outcome;
   }
 
-  async commit(home, acked, messages, mandatory) {
+  async commit(acked, parts) {
+    const options = checked("transaction", parts, { ack: batch, publish: batch, mandatory: flag });
+    const { publish: messages = [], mandatory = false } = options;
     if (acked.length + messages.length === 0) {
       throw new SluiceError("BAD_FRAME", "the transaction is empty: ack or publish a message in it");
-    } else if (acked.some((delivery) => delivery.isSettled())) {
+    } else if (acked.some((delivery) => delivery.settled)) {
       throw new SluiceError("CONFLICT", "nothing was stored: a message to ack was settled before");
     }
-    const publish = messages.map(({ body, ...options }) => ({ ...options, ...bodyFields(body) }));
-    const producer = this.producerOf(home);
+    let bytes = 0;
+    const publish = messages.map((each, index) => {
+      const message = this.transactionMessage(`publish[${index}]`, each);
+      this.mustFit((bytes += (message.body ?? message.bodyBase64).length));
+      return message;
+    });
+    // The partition of the acks commits.
+    const { queue, partition } = acked[0]?.fields ?? publish[0];
+    const producer = this.producerOf(partition ? queue.replace(/(~\d+)?\//, `~${partition}/`) : queue);
     const settle = acked.filter(({ receipt }) => !receipt);
     const receipts = acked.flatMap(({ receipt }) => receipt ?? []);
     const ack = receipts.length ? receipts : undefined;
     return producer.publish({ op: "transaction", group: producer.group, settle, ack, publish, mandatory });
   }
 
+  transactionMessage(name, message) {
+    if (tagOf(message) !== "Object") {
+      throw wrongType(name, "an object with queue and body", message);
+    } else if (message.mandatory) {
+      throw mistake(RangeError, `${name}: mandatory holds for the whole transaction, so put it beside publish`);
+    }
+    const { queue, body, ...rest } = message;
+    const options = checked("a transaction's message", rest, MESSAGE_OPTIONS);
+    return { queue: queueName(`${name}.queue`, queue), ...this.encode(body, options) };
+  }
+
   producerOf(queue) {
     if (this.ended) {
       throw this.ended;
     }
-    const [group, name, more] = String(queue).split("/");
-    if (!group || !name || more !== undefined) {
-      throw new SluiceError("BAD_FRAME", `queue must be GROUP/QUEUE, not ${JSON.stringify(queue)}`);
-    }
+    const [group] = queue.split("/");
     if (!this.producers.has(group)) {
       this.producers.set(group, new Producer(this, group));
     }
@@ -170,8 +294,8 @@ class Client {
   }
 
   /** Publishes a request. Fulfilled with the first reply. */
-  async request(queue, body, options = {}) {
-    const [reply] = await this.requestMany(queue, body, { ...options, count: 1 });
+  async request(queue, body, options) {
+    const [reply] = await this.ask(queue, body, { ...checked("request", options, REQUEST_OPTIONS), count: 1 });
     if (!reply) {
       throw new SluiceError("TIMEOUT", `no reply from ${queue} in time: start a consumer, or raise timeoutMs`);
     }
@@ -179,35 +303,37 @@ class Client {
   }
 
   /** Publishes a request. Fulfilled with `count` replies, or with those that came when the time is over. */
-  async requestMany(queue, body, { count = MAX_REPLIES, timeoutMs = 5_000, ...options } = {}) {
-    warnOfUnknown("request", options, [...PUBLISH_OPTIONS, "timeoutMs", "count"]);
+  async requestMany(queue, body, options) {
+    return this.ask(queue, body, checked("request", options, REQUEST_OPTIONS));
+  }
+
+  ask(queue, body, { count = MAX_REPLIES, timeoutMs = 5_000, ...options }) {
+    const message = { queue: queueName("queue", queue), ...this.encode(body, options) };
     if (this.ended) {
       throw this.ended;
-    } else if (!(count >= 1 && count <= MAX_REPLIES && timeoutMs > 0 && timeoutMs <= 86_400_000)) {
-      throw new RangeError(`count must be 1 to ${MAX_REPLIES}, and timeoutMs above 0 and at most a day`);
     }
-    const publish = (to) => this.produce(queue, body, { ...options, headers: { ...options.headers, "reply-to": to } });
+    const publish = (to) => this.produce({ ...message, headers: { ...message.headers, "reply-to": to } }, timeoutMs);
     return this.requests.ask(publish, count, timeoutMs);
   }
 
   /** Answers a request, at most once. */
-  reply(request, body, { key, headers, ...rest } = {}) {
-    warnOfUnknown("reply", rest, ["key", "headers"]);
-    const to = request.headers["reply-to"];
-    const text = JSON.stringify({ op: "reply", to, key, headers, ...bodyFields(body) });
+  reply(request, body, options) {
+    const to = request?.headers?.["reply-to"];
     if (!to) {
-      throw new TypeError("the message is no request: it has no header reply-to");
-    } else if (utf8.encode(text).length > this.maxTextBytes) {
-      throw new SluiceError("TOO_LARGE", `the server takes replies of up to ${this.maxTextBytes} bytes as JSON`);
-    } else if (!this.socket) {
+      throw mistake(TypeError, "the message is no request: it has no header reply-to");
+    }
+    const message = this.encode(body, checked("reply", options, REPLY_OPTIONS));
+    const frame = JSON.stringify({ op: "reply", to: text("the request's header reply-to", to), ...message });
+    this.mustFit(utf8.encode(frame).length);
+    if (!this.socket) {
       this.onError(new SluiceError("UNAVAILABLE", "a reply was dropped: there is no connection"));
     }
-    this.send(text);
+    this.send(frame);
   }
 
   /** What a confirm means in a group that this client uses. */
   durability(group) {
-    return this.durabilities.get(group) ?? "unknown";
+    return this.durabilities.get(text("group", group)) ?? "unknown";
   }
 
   /** Fulfilled once nothing waits to be sent. */
@@ -236,18 +362,17 @@ class Client {
   }
 
   /** Gives each message of the queue to the handler. Fulfilled once the server has accepted the subscription. */
-  async consume(queue, handler, options = {}) {
-    if (typeof handler !== "function") {
-      throw new TypeError("consume needs a function as its second argument: for a loop, use messages(queue, options)");
+  async consume(queue, handler, options) {
+    if (typeof handler !== "function" || tagOf(handler).includes("Generator")) {
+      const remedy = "for a loop, use messages(queue, options)";
+      throw mistake(TypeError, `consume needs a function as its handler, and not a generator: ${remedy}`);
     }
-    warnOfUnknown("consume", options, [...LOOP_OPTIONS, "concurrency"]);
-    return this.subscribe(queue, handler, options);
+    return this.subscribe(queue, handler, checked("consume", options, CONSUME_OPTIONS));
   }
 
   /** The messages of a queue, for `for await`. It is also a promise of the consumer. */
-  messages(queue, options = {}) {
-    warnOfUnknown("messages", options, LOOP_OPTIONS);
-    const subscribed = this.subscribe(queue, null, { ...options, concurrency: 1 });
+  messages(queue, options) {
+    const subscribed = (async () => this.subscribe(queue, null, checked("messages", options, LOOP_OPTIONS)))();
     subscribed.catch(doNothing); // The loop throws it, and may begin later.
     return Object.assign(subscribed, {
       async *[Symbol.asyncIterator]() {
@@ -257,40 +382,62 @@ class Client {
   }
 
   /** Leases up to `maxMessages`, and waits up to `waitMs` for the first one. */
-  async receive(queue, { maxMessages = 1, waitMs = 0, leaseMs = 30_000, ...of } = {}) {
-    warnOfUnknown("receive", of, ["maxMessages", "waitMs", "leaseMs", ...SOURCE_OPTIONS]);
-    if (!(typeof waitMs === "number" && waitMs >= 0 && leaseMs >= 1)) {
-      throw new RangeError(`waitMs must be a number from 0, and leaseMs from 1: they are ${waitMs} and ${leaseMs}`);
-    }
-    const { subscription, filter, where, start, expireAfterMs } = of;
-    const options = { filter, where, start, expireAfterMs };
-    this.needs(options);
-    return this.pulls.receive({ queue, maxMessages, leaseMs, subscription, ...options }, waitMs);
+  async receive(queue, options) {
+    const { maxMessages = 1, waitMs = 0, leaseMs = 30_000, ...of } = checked("receive", options, RECEIVE_OPTIONS);
+    return this.pulls.receive({ queue: this.source(queue, of), maxMessages, leaseMs, ...of }, waitMs);
+  }
+
+  /** Returns the queue's name, if the server can take a request for it with these options. */
+  source(queue, options) {
+    const name = queueName("queue", queue);
+    this.needs(subscriptionOptions(options));
+    this.mustFit(utf8.encode(JSON.stringify({ name, ...options })).length + PUBLISH_OVERHEAD_BYTES);
+    return name;
   }
 
   async subscribe(queue, handler, options) {
-    if (this.ended) {
-      throw this.ended;
+    const name = this.source(queue, options);
+    if (this.ended || this.closing) {
+      throw this.ended ?? closedError();
     }
-    this.needs(subscriptionOptions(options));
-    const consumer = new Consumer(this, ++this.lastConsumer, queue, handler, options);
+    const consumer = new Consumer(this, ++this.lastConsumer, name, handler, options);
     this.consumers.set(consumer.number, consumer);
     consumer.connected();
     await consumer.subscribed;
     return consumer;
   }
 
-  /** Lets handlers finish what they have begun, waits for the outcome of each publish, and leaves. */
-  close({ timeoutMs = 30_000, ...rest } = {}) {
-    warnOfUnknown("close", rest, ["timeoutMs"]);
+  /** Lets the program finish the messages that it has, waits for the outcome of each publish, and leaves. */
+  async close(options) {
+    const { timeoutMs = CLOSING_MS } = closeOptions(options);
     this.closing ??= this.ended ? Promise.resolve() : this.leave(timeoutMs);
-    return this.closing;
+    const published = () => [...this.producers.values()].every((producer) => producer.isDone());
+    await this.awaitClose(this.closing, [...this.consumers.values()], published);
+  }
+
+  /** Closing waits for handlers. So a handler that calls it goes on once only such handlers are left. */
+  async awaitClose(closing, consumers, isRestDone = () => true) {
+    const caller = handlerScope.getStore();
+    let closed = false;
+    const done = closing.then(() => (closed = true));
+    while (caller?.working && !closed && !this.ended) {
+      caller.closes = true;
+      await Promise.race([done, this.pause(OWN_CLOSE_MS)]);
+      const working = consumers.flatMap(({ held }) => [...held]).filter((delivery) => delivery.working);
+      if (caller.working && working.length && working.every(({ closes }) => closes) && isRestDone()) {
+        return;
+      }
+    }
+    await done;
   }
 
   async leave(timeoutMs) {
-    const timeout = this.pause(Math.min(timeoutMs, MOST_TIMEOUT_MS));
-    await Promise.race([timeout, Promise.all([...this.consumers.values()].map((consumer) => consumer.close()))]);
-    await Promise.race([timeout, this.when((producer) => producer.isFlushed() && producer.sent.size === 0)]);
+    const timeout = this.pause(timeoutMs);
+    await Promise.race([timeout, Promise.all([...this.consumers.values()].map((consumer) => consumer.stopTaking()))]);
+    this.consumers.forEach((consumer) => consumer.giveUp());
+    await Promise.race([timeout, this.pulls.drain()]);
+    this.pulls.giveUp();
+    await Promise.race([timeout, this.when((producer) => producer.isDone())]);
     await Promise.race([timeout, Promise.allSettled(this.pulls.settling)]);
     if (this.socket) {
       const left = new Promise((done) => (this.left = done));
@@ -298,7 +445,7 @@ class Client {
       this.send({ op: "close" });
       await Promise.race([left, this.pause(CLOSE_TIMEOUT_MS)]);
     }
-    this.end(new SluiceError("UNAVAILABLE", "the client was closed"));
+    this.end(closedError());
   }
 
   // The connection
@@ -309,6 +456,26 @@ class Client {
       this.end(failure);
       throw failure;
     }
+    this.watchProgram();
+  }
+
+  /** Warns of a program that blocks the heartbeats, or does not finish a message. */
+  watchProgram() {
+    const stepMs = Math.min(1_000, this.heartbeatMs / 4);
+    const dueMs = performance.now() + stepMs;
+    this.later(stepMs, () => {
+      const lateMs = Math.round(performance.now() - dueMs);
+      // A browser answers the server's pings outside the event loop.
+      if (inNode && lateMs > this.heartbeatMs) {
+        warn(
+          `the event loop was blocked for ${lateMs} ms, and with it the heartbeats. After ${2.5 * this.heartbeatMs} ` +
+            "ms the server ends the connection and delivers its messages again: let the handler compute in a worker " +
+            'thread, and avoid calls such as execSync (see "Long jobs" in the README)',
+        );
+      }
+      this.consumers.forEach((consumer) => consumer.warnIfSlow());
+      this.watchProgram();
+    });
   }
 
   /** Tries so many addresses, each once. Returns the last failure if none takes this client. */
@@ -325,13 +492,17 @@ class Client {
   async open() {
     const url = this.urls[this.nextUrl];
     const from = this.socket;
-    const key = typeof this.key === "function" ? await this.key() : this.key;
+    const unavailable = (reason) => new SluiceError("UNAVAILABLE", `no connection to ${url}: ${reason}`);
+    const key = typeof this.key === "function" ? await this.askForKey() : this.key;
+    if (this.ended) {
+      throw this.ended;
+    }
     const socket = new this.WebSocket(url, SUBPROTOCOL);
-    let timer;
+    let cancel;
     try {
       const answer = await new Promise((resolve, reject) => {
-        const fail = (reason) => reject(new SluiceError("UNAVAILABLE", `no connection to ${url}: ${reason}`));
-        timer = setTimeout(() => fail(`no answer within ${CONNECT_TIMEOUT_MS} ms`), CONNECT_TIMEOUT_MS);
+        const fail = (reason) => reject(unavailable(reason));
+        cancel = this.later(CONNECT_TIMEOUT_MS, () => fail(`no answer within ${CONNECT_TIMEOUT_MS} ms`), true);
         const hello = { op: "connect", tenant: this.tenant, key, client: this.name, resumeToken: this.resumeToken };
         socket.onopen = () => socket.send(JSON.stringify({ ...hello, durability: true }));
         // Some platforms close without an error, some fail without a close.
@@ -352,13 +523,30 @@ class Client {
       abandon(socket);
       throw error;
     } finally {
-      clearTimeout(timer);
+      cancel?.();
     }
   }
 
-  connected(socket, { resumeToken, maxTextBytes, features = 0 }) {
+  async askForKey() {
+    let cancel;
+    try {
+      const key = await new Promise((resolve, reject) => {
+        const late = () => reject(new SluiceError("TIMEOUT", `the function key took over ${CONNECT_TIMEOUT_MS} ms`));
+        cancel = this.later(CONNECT_TIMEOUT_MS, late, true);
+        Promise.resolve(this.key()).then(resolve, reject);
+      });
+      return text("the result of the function key", key);
+    } catch (thrown) {
+      throw asError(thrown, "the function key");
+    } finally {
+      cancel();
+    }
+  }
+
+  connected(socket, { resumeToken, maxTextBytes, heartbeatMs, features = 0 }) {
     this.disconnect();
-    Object.assign(this, { socket, resumeToken, maxTextBytes, features, silentTicks: 0 });
+    Object.assign(this, { socket, resumeToken, maxTextBytes, features, heartbeatMs: heartbeatMs || 15_000 });
+    this.silentTicks = 0;
     socket.onerror = ({ message }) => this.lost(message || "the connection broke");
     socket.onclose = ({ reason }) => this.lost(reason || "the connection was closed");
     socket.onmessage = ({ data }) => {
@@ -437,7 +625,8 @@ class Client {
     if (!this.ended) {
       this.ended = reason;
       this.disconnect();
-      this.timers.forEach(clearTimeout);
+      this.atEnd.forEach((task) => task());
+      this.pulls.end();
       this.requests.failAll(reason);
       this.producers.forEach((producer) => producer.end(reason));
       this.consumers.forEach((consumer) => consumer.end(reason));
@@ -463,9 +652,9 @@ class Client {
       case "confirm":
         return producer?.confirmed(Number(number));
       case "reject":
-        return producer?.rejected(Number(number), error);
+        return producer?.rejected(Number(number), error, message.overRate);
       case "producerOpened":
-        return producer?.opened(message.lastSeq);
+        return producer?.opened(message);
       case "producerClosed":
         return producer?.closed(error);
       case "subscribed":
@@ -501,12 +690,19 @@ class Client {
     }
   }
 
-  later(ms, task) {
-    const timer = setTimeout(() => {
-      this.timers.delete(timer);
-      task();
-    }, ms);
-    this.timers.add(timer);
+  /** Returns a function that cancels the task. The client's end cancels it too, or runs it at once if `alsoAtEnd`. */
+  later(ms, task, alsoAtEnd = false) {
+    const cancel = () => {
+      clearTimeout(timer);
+      this.atEnd.delete(stop);
+    };
+    const stop = (due = alsoAtEnd) => {
+      cancel();
+      due && task();
+    };
+    const timer = setTimeout(() => stop(true), Math.max(0, Math.min(ms, MOST_TIMEOUT_MS)));
+    this.ended ? stop() : this.atEnd.add(stop);
+    return cancel;
   }
 
   /** Runs the task unless the connection is another one by then. */
@@ -515,8 +711,9 @@ class Client {
     this.later(ms, () => this.socket === socket && task());
   }
 
+  /** Fulfilled after the time, or when the client ends. */
   pause(ms) {
-    return new Promise((done) => this.later(ms, done));
+    return new Promise((done) => this.later(ms, done, true));
   }
 }
 
@@ -537,7 +734,9 @@ class Requests {
       };
       const unsent = () => new SluiceError("UNAVAILABLE", `the request could not be sent within ${timeoutMs} ms`);
       const timer = setTimeout(() => finish(this.address ? null : unsent()), timeoutMs);
-      const send = () => publish(`${this.address}.${number}`).catch(finish);
+      // The timer above reports the timeout. That of the publish only keeps it from going out later.
+      const failed = (error) => error.code === "TIMEOUT" || finish(error);
+      const send = () => publish(`${this.address}.${number}`).catch(failed);
       this.waiting.set(number, { count, replies, finish, send });
       this.address ? send() : this.open();
     });
@@ -579,6 +778,12 @@ class Requests {
 class Pulls {
   constructor(client) {
     Object.assign(this, { client, waiting: new Map(), settling: new Set(), lastNumber: 0 });
+    /** Receipt of a message that the program works on → cancels the timer of its lease. */
+    this.held = new Map();
+    /** The attempts to receive that are under way. */
+    this.receiving = new Set();
+    this.draining = false;
+    this.drained = doNothing;
   }
 
   /** A lease begins at the server, so an answer that took longer than the lease may hold messages of others. */
@@ -589,25 +794,74 @@ class Pulls {
       const sentMs = performance.now();
       const partMs = Math.ceil(Math.max(0, Math.min(untilMs - sentMs, MAX_WAIT_MS, withinMs * 0.75)));
       const { messages } = await this.ask({ op: "receive", ...fields, waitMs: partMs });
-      if (messages.length && performance.now() - sentMs >= withinMs) {
+      if (messages.length && (this.draining || performance.now() - sentMs >= withinMs)) {
         await this.ask({ op: "settleReceipts", action: "release", receipts: messages.map(({ receipt }) => receipt) });
         throw new SluiceError("UNAVAILABLE", "the answer took longer than the lease lasts: raise leaseMs");
       }
-      return messages;
+      return messages.map((message) => this.leased({ ...message, queue: fields.queue }, fields.leaseMs));
     };
     let messages;
     do {
-      messages = await this.retry(attempt, untilMs);
-    } while (!messages.length && performance.now() < untilMs);
-    return messages.map((message) => this.leased({ ...message, queue: fields.queue }));
+      messages = await this.retry(() => this.unlessDraining(attempt), untilMs);
+    } while (!messages.length && (this.draining || performance.now() < untilMs));
+    return messages;
   }
 
-  leased(fields) {
+  /** A receive fails only once the client is closed, since its error may end a process that still has to ack. */
+  async unlessDraining(attempt) {
+    if (this.draining) {
+      await this.client.closing;
+      throw this.client.ended;
+    }
+    const outcome = attempt();
+    this.receiving.add(outcome);
+    return outcome.finally(() => this.receiving.delete(outcome));
+  }
+
+  leased(fields, leaseMs) {
     const { receipt } = fields;
-    const settle = (action, delayMs) => this.settle({ op: "settleReceipts", action, delayMs, receipts: [receipt] });
-    const message = new Message(fields, settle);
-    deliveries.set(message, { client: this.client, receipt, isSettled: () => false, claim: doNothing });
-    return Object.assign(message, { receipt, extend: (leaseMs) => settle("extend", leaseMs) });
+    const settle = (action, delayMs) => {
+      const outcome = this.settle({ op: "settleReceipts", action, delayMs, receipts: [receipt] });
+      this.hold(receipt, action === "extend" && this.held.has(receipt) ? delayMs : 0);
+      return outcome;
+    };
+    const letGo = () => this.hold(receipt, 0);
+    const message = new LeasedMessage(fields, settle, letGo);
+    const claim = (outcome) => outcome.then(letGo, doNothing);
+    deliveries.set(message, { client: this.client, fields, receipt, settled: false, claim });
+    this.hold(receipt, leaseMs);
+    return message;
+  }
+
+  /** Lets `close` wait for a message for so long from now. */
+  hold(receipt, ms) {
+    this.held.get(receipt)?.();
+    this.held.delete(receipt);
+    if (ms > 0) {
+      const cancel = this.client.later(ms, () => this.hold(receipt, 0));
+      this.held.set(receipt, cancel);
+    } else if (this.held.size === 0) {
+      this.drained();
+    }
+  }
+
+  /** Takes no more messages. Fulfilled once the program has settled those that it has. */
+  async drain() {
+    this.draining = true;
+    this.waiting.forEach(({ op }, id) => op === "receive" && this.client.send({ op: "cancelReceive", id }));
+    await Promise.race([Promise.allSettled(this.receiving), this.client.pause(CLOSE_TIMEOUT_MS)]);
+    await new Promise((done) => (this.held.size ? (this.drained = done) : done()));
+  }
+
+  giveUp() {
+    if (this.held.size) {
+      const problem = `close() gave up on ${this.held.size} received message(s), which fail when their lease ends`;
+      this.client.onError(new SluiceError("TIMEOUT", `${problem}: settle each, or raise its timeoutMs`));
+    }
+  }
+
+  end() {
+    this.held.clear();
   }
 
   settle(request) {
@@ -632,8 +886,7 @@ class Pulls {
         if (this.client.ended || !error.retryable || performance.now() > untilMs + CONNECT_TIMEOUT_MS) {
           throw this.client.ended ?? error;
         }
-        // The client's own timers end with it, and would leave the caller waiting.
-        await new Promise((done) => setTimeout(done, backoffMs(Math.min(failures, 4), error)));
+        await this.client.pause(backoffMs(Math.min(failures, 4), error));
       }
     }
   }
@@ -641,7 +894,7 @@ class Pulls {
   ask(request) {
     return new Promise((resolve, reject) => {
       const id = `pull ${++this.lastNumber}`;
-      this.waiting.set(id, { resolve, reject });
+      this.waiting.set(id, { op: request.op, resolve, reject });
       this.client.socket ? this.client.send({ ...request, id }) : this.disconnected();
     });
   }
@@ -679,17 +932,36 @@ class Producer {
     this.failures = 0;
   }
 
-  publish(fields) {
+  publish(fields, timeoutMs = Infinity) {
     return new Promise((resolve, reject) => {
       if (this.failure) {
         throw this.failure;
       }
-      this.waiting.add({ fields, order: ++this.lastOrder, resolve, reject });
+      const cancel = timeoutMs === Infinity ? doNothing : this.client.later(timeoutMs, () => this.expire(item));
+      const item = {
+        fields,
+        timeoutMs,
+        order: ++this.lastOrder,
+        resolve: (sequence) => (cancel(), resolve(sequence)),
+        reject: (error) => (cancel(), reject(error)),
+      };
+      this.waiting.add(item);
       if (this.state === "closed") {
         this.open();
       }
       this.pump();
     });
+  }
+
+  /** A message that has a sequence stays under way, since a gap would stop all later ones. The window bounds those. */
+  expire(item) {
+    item.expired = true;
+    if (!this.waiting.delete(item)) {
+      this.again = this.again.filter((each) => each !== item);
+    }
+    const unknown = "the outcome is unknown, and the message may still be stored";
+    item.reject(new SluiceError("TIMEOUT", `no confirm within ${item.timeoutMs} ms: ${unknown}`));
+    this.client.progress();
   }
 
   // Opening: the server says where the sequences stand
@@ -707,8 +979,9 @@ class Producer {
     this.state = "closed";
   }
 
-  opened(lastSequence) {
+  opened({ lastSeq: lastSequence, overRate }) {
     this.state = "open";
+    this.overRate = overRate;
     this.lastSequence ??= lastSequence;
     const [firstSent = this.lastSequence + 1] = this.sent.keys();
     if (lastSequence > this.lastSequence) {
@@ -759,6 +1032,11 @@ class Producer {
     return this.again.length + this.waiting.size === 0;
   }
 
+  /** Whether no caller waits for an outcome. */
+  isDone() {
+    return this.isFlushed() && [...this.sent.values()].every(({ expired }) => expired);
+  }
+
   pump() {
     const { client, sent } = this;
     while (this.state === "open" && sent.size < this.window && Date.now() >= this.pausedUntil && !this.isFlushed()) {
@@ -766,15 +1044,14 @@ class Producer {
       const sequence = this.lastSequence + 1;
       const text = this.text(item, sequence);
       const bytes = utf8.encode(text).length;
-      const tooLarge = bytes > client.maxTextBytes;
+      const isTooLarge = bytes > client.maxTextBytes;
       item.bytes = bytes + PUBLISH_OVERHEAD_BYTES;
-      if (!tooLarge && client.inFlightBytes > 0 && client.inFlightBytes + item.bytes > WINDOW_BYTES) {
+      if (!isTooLarge && client.inFlightBytes > 0 && client.inFlightBytes + item.bytes > WINDOW_BYTES) {
         return;
       }
       this.waiting.delete(item) || this.again.shift();
-      if (tooLarge) {
-        const problem = `the message has ${bytes} bytes as JSON, the server takes ${client.maxTextBytes}`;
-        item.reject(new SluiceError("TOO_LARGE", problem));
+      if (isTooLarge) {
+        item.reject(tooLarge(bytes, client.maxTextBytes));
       } else {
         client.inFlightBytes += item.bytes;
         this.lastSequence = sequence;
@@ -801,16 +1078,17 @@ class Producer {
     this.client.progress();
   }
 
-  rejected(sequence, error) {
+  /** @param overRate "reject" if the tenant's limits ask for errors instead of waiting */
+  rejected(sequence, error, overRate = this.overRate) {
     if (["OUT_OF_SEQUENCE", "UNKNOWN_PRODUCER", "UNAVAILABLE"].includes(error.code)) {
       // The sequence is still free: all that has no outcome is sent again once the producer is open again.
       if (this.state === "open" && this.sent.has(sequence)) {
-        this.openLater(error);
+        this.openLater({ retryAfterMs: Math.min(error.retryAfterMs, MOST_PAUSE_MS) });
       }
       return;
     }
     for (const item of this.take([sequence])) {
-      if (error.code === "THROTTLED" && item.fields.overRate !== "reject") {
+      if (error.code === "THROTTLED" && item.fields.overRate !== "reject" && overRate !== "reject") {
         this.throttled(item, error);
       } else {
         item.reject(error);
@@ -819,15 +1097,12 @@ class Producer {
     this.client.progress();
   }
 
-  /** Waits for the outcome of what is under way, and then as long as the server asks for. */
+  /** Waits for the outcome of what is under way, and then as long as the server asks for, up to a second. */
   throttled(item, error) {
     this.sendAgain([item]);
-    if (this.window > 1) {
-      this.client.onError(error);
-      this.window = 1;
-    }
+    this.window = 1;
     if (this.sent.size === 0) {
-      const waitMs = backoffMs(this.failures++, error);
+      const waitMs = Math.min(backoffMs(this.failures++, error), MOST_PAUSE_MS);
       const until = Date.now() + waitMs;
       this.pausedUntil = until;
       // A timer may fire before the clock says so. It ends its pause all the same.
@@ -846,11 +1121,12 @@ class Producer {
       this.sendAgain(later);
       this.lastSequence = sequence - 1;
       this.openLater();
+      this.client.progress();
     }
   }
 
   sendAgain(items) {
-    this.again = [...this.again, ...items].sort((a, b) => a.order - b.order);
+    this.again = [...this.again, ...items.filter(({ expired }) => !expired)].sort((a, b) => a.order - b.order);
   }
 
   leave() {
@@ -877,11 +1153,17 @@ class Producer {
 
 /** Consumes one queue, over any number of connections. */
 class Consumer {
-  constructor(client, number, queue, handler, { prefetch = 100, concurrency = 1, ...of }) {
-    Object.assign(this, { client, number, queue, handler, concurrency, prefetch: Math.max(prefetch, concurrency) });
+  constructor(client, number, queue, handler, { prefetch = 100, concurrency = 1, autoAck = true, ...of }) {
+    Object.assign(this, { client, number, queue, handler, concurrency, autoAck });
+    const wanted = Math.ceil(Math.max(prefetch, concurrency));
+    /** Without a limit of the program, the server's default applies. */
+    this.prefetch = wanted === Infinity ? undefined : Math.min(wanted, MAX_PREFETCH);
+    this.handlerTimeoutMs = of.handlerTimeoutMs ?? Infinity;
     /** What it wants of a topic. */
     this.of = { subscription: of.subscription, filter: of.filter, durable: of.durable, ...subscriptionOptions(of) };
     this.running = 0;
+    /** The deliveries that the program has not finished or not settled, oldest first. */
+    this.held = new Set();
     this.busyKeys = new Set();
     /** Without a handler: takes the next message, while a loop waits for it. */
     this.asking = null;
@@ -903,6 +1185,7 @@ class Consumer {
   /** Tags of the last subscription mean nothing any more: what it held is delivered again. */
   startOver() {
     this.generation++;
+    this.held.forEach((delivery) => delivery.running || this.held.delete(delivery));
     this.lastTag = 0;
     this.buffer = [];
     this.acks = [];
@@ -921,7 +1204,7 @@ class Consumer {
     const request = { id: `subscribe ${this.number}`, queue, prefetch };
     if (!client.socket || this.ended) {
       return;
-    } else if (this.stopped && !this.running && !this.kept.length) {
+    } else if (this.stopped && !this.held.size && !this.kept.length && !this.acks.length) {
       this.end();
     } else if (consumerId) {
       client.send({ op: "resumeConsumer", ...request, consumerId, lastTag });
@@ -950,7 +1233,9 @@ class Consumer {
   refused(error) {
     // For a moment the quota also counts what a connection had that was just lost.
     if (error.retryable || (this.wasAccepted && error.code === "QUOTA_EXCEEDED")) {
-      this.client.onError(error);
+      if (error.code !== "THROTTLED") {
+        this.client.onError(error);
+      }
       this.askAgain(error);
     } else if (this.consumerId) {
       this.consumerId = null;
@@ -1011,62 +1296,62 @@ class Consumer {
       if (next < 0 || !(this.handler || this.asking)) {
         return;
       }
-      void this.run(this.buffer.splice(next, 1)[0]);
+      this.run(this.buffer.splice(next, 1)[0]);
     }
   }
 
-  async run(fields) {
-    const { key } = fields;
-    const { generation } = this;
-    let settled = false;
-    let decided = doNothing;
-    const message = new Message(fields, (outcome, delayMs) => {
-      if (!settled && generation === this.generation) {
-        this.settle(fields, outcome, delayMs);
-      }
-      settled = true;
-      decided();
-    });
-    let committed;
-    deliveries.set(message, {
-      client: this.client,
-      isSettled: () => settled,
-      // Called for each transmission, since a consumer has another handle on each connection.
-      toJSON: () => ({ consumer: (generation === this.generation && this.handle) || 0, tags: [fields.tag] }),
-      claim: (outcome) => {
-        if (!settled) {
-          settled = true;
-          committed = outcome.catch(({ code }) => {
-            settled = false;
-            code === "CONFLICT" ? message.release() : message.nack();
-          });
-        }
-      },
-    });
+  run(fields) {
+    const delivery = new Delivery(this, fields);
+    this.held.add(delivery);
     this.running++;
-    if (key !== undefined) {
-      this.busyKeys.add(key);
+    if (fields.key !== undefined) {
+      this.busyKeys.add(fields.key);
     }
+    if (this.handler) {
+      void this.call(delivery);
+    } else {
+      this.asking(delivery);
+      this.asking = null;
+    }
+  }
+
+  async call(delivery) {
+    const { queue, handlerTimeoutMs: limitMs } = this;
+    const late = () => new SluiceError("TIMEOUT", `the handler of ${queue} took over ${limitMs} ms (handlerTimeoutMs)`);
+    const cancel = limitMs === Infinity ? doNothing : this.client.later(limitMs, () => delivery.fail(late()));
     try {
-      if (this.handler) {
-        await this.handler(message);
-      } else {
-        this.asking(message);
-        this.asking = null;
-        await new Promise((done) => (decided = done));
+      const result = await handlerScope.run(delivery, async () => this.handler(delivery.message));
+      if (tagOf(result).endsWith("Generator")) {
+        throw new TypeError(`the handler of ${queue} returned a generator, which nothing runs: use an async function`);
       }
-      message.ack();
-    } catch (error) {
-      message.nack();
-      this.client.onError(error);
+      delivery.finish();
+    } catch (thrown) {
+      delivery.fail(asError(thrown, `the handler of ${queue}`));
     }
-    if (committed) {
-      await committed;
+    cancel();
+  }
+
+  /** The program is through with a delivery, or has settled it later. */
+  advance(delivery) {
+    if (delivery.running) {
+      delivery.running = false;
+      this.running--;
+      this.busyKeys.delete(delivery.fields.key);
     }
-    this.running--;
-    this.busyKeys.delete(key);
+    if (delivery.settled || delivery.generation !== this.generation) {
+      this.held.delete(delivery);
+    }
     this.pump();
     this.leaveWhenDone();
+  }
+
+  warnIfSlow() {
+    const [oldest] = this.held;
+    if (!this.warned && this.handlerTimeoutMs === Infinity && performance.now() - oldest?.sinceMs > SLOW_MS) {
+      this.warned = true;
+      const remedy = "settle each message, and set handlerTimeoutMs if a handler may hang";
+      warn(`a message of ${this.queue} is not finished after ${SLOW_MS} ms. Unless the job is that long, ${remedy}`);
+    }
   }
 
   /** An iterator cannot tell `break` from an exception, so a loop that is left has not finished its message. */
@@ -1075,15 +1360,19 @@ class Consumer {
       throw new TypeError("this consumer has had a handler or a loop: call messages() for each loop");
     }
     this.looping = true;
-    let message;
+    let delivery;
     try {
-      while ((message = await this.next())) {
-        yield message;
-        message.ack();
+      while ((delivery = await this.next())) {
+        yield delivery.message;
+        delivery.finish();
       }
     } finally {
-      message?.nack();
-      await this.close();
+      const closed = this.close();
+      this.autoAck ? delivery?.message.nack() : delivery?.finish();
+      // The code after the loop may still settle messages.
+      if (this.autoAck || !this.held.size) {
+        await closed;
+      }
     }
     const reason = await this.closed;
     if (reason && !this.client.closing) {
@@ -1154,11 +1443,30 @@ class Consumer {
 
   // The end
 
-  /** Begins with no further message, and leaves once the handler is through. The rest goes back to the queue. */
-  async close() {
+  /** Begins with no further message, and leaves once the program is through. The rest goes back to the queue. */
+  async close(options) {
+    const { timeoutMs = this.autoAck ? Infinity : CLOSING_MS } = closeOptions(options);
+    if (timeoutMs !== Infinity) {
+      void this.closed.then(this.client.later(timeoutMs, () => this.giveUp()));
+    }
+    await this.client.awaitClose(this.stopTaking(), [this]);
+  }
+
+  stopTaking() {
     this.stopped = true;
     this.leaveWhenDone();
-    await this.closed;
+    return this.closed;
+  }
+
+  /** The time to close is over: what the program has not finished has failed. */
+  giveUp() {
+    const unfinished = [...this.held].filter(({ working, settled }) => working || !settled);
+    unfinished.forEach((delivery) => delivery.fail());
+    if (unfinished.length) {
+      const problem = `close() gave up on ${unfinished.length} unfinished message(s) of ${this.queue}`;
+      const remedy = "settle each message (in a loop, before you await close), or raise its timeoutMs";
+      this.client.onError(new SluiceError("TIMEOUT", `${problem}: ${remedy}`));
+    }
   }
 
   /** As `close`, and deletes the durable subscription. Fails if that stays. */
@@ -1166,13 +1474,18 @@ class Consumer {
     this.client.needs({ closeAndDelete: true });
     this.deleting = !this.leaving;
     await this.close();
-    if (this.lastAnswer?.code !== "NOT_FOUND") {
-      throw this.lastAnswer ?? new SluiceError("UNAVAILABLE", "the subscription may still exist: delete it again");
-    }
+    const deleted = this.closed.then(() => {
+      if (this.lastAnswer?.code !== "NOT_FOUND") {
+        throw this.lastAnswer ?? new SluiceError("UNAVAILABLE", "the subscription may still exist: delete it again");
+      }
+    });
+    // Its own handler cannot wait for the outcome.
+    this.ended ? await deleted : deleted.catch(this.client.onError);
   }
 
   leaveWhenDone() {
-    if (this.running || this.ended || this.leaving || !(this.stopped || this.renewing)) {
+    const busy = this.stopped ? this.held.size : this.running;
+    if (busy || this.ended || this.leaving || !(this.stopped || this.renewing)) {
       return;
     }
     this.flush();
@@ -1202,7 +1515,75 @@ class Consumer {
   }
 }
 
-/** A delivered message. If the handler decides nothing, it is acked when the handler returns. */
+/** A consumer's message in the hands of the program. */
+class Delivery {
+  constructor(consumer, fields) {
+    Object.assign(this, { consumer, fields, client: consumer.client, generation: consumer.generation });
+    this.sinceMs = performance.now();
+    /** Whether its handler, or the body of its loop, is at work. */
+    this.working = true;
+    /** Whether it counts against `concurrency` and holds its key: while `working`, and then while `committing`. */
+    this.running = true;
+    this.settled = false;
+    this.committing = false;
+    /** Whether its handler has called `close`. */
+    this.closes = false;
+    this.message = new Message(fields, (outcome, delayMs) => this.settle(outcome, delayMs));
+    deliveries.set(this.message, this);
+  }
+
+  settle(outcome, delayMs) {
+    if (!this.settled && this.generation === this.consumer.generation) {
+      this.consumer.settle(this.fields, outcome, delayMs);
+    }
+    this.settled = true;
+    // Settling lets a loop's body await `close`.
+    this.working &&= Boolean(this.consumer.handler);
+    this.advance();
+  }
+
+  finish() {
+    this.working = false;
+    this.consumer.autoAck ? this.settle("ack") : this.advance();
+  }
+
+  fail(error) {
+    this.working = false;
+    this.settle("requeue");
+    if (error) {
+      this.client.onError(error);
+    }
+  }
+
+  advance() {
+    if (!this.working && !this.committing) {
+      this.consumer.advance(this);
+    }
+  }
+
+  /** A transaction acks it. It goes back if that fails. */
+  claim(outcome) {
+    if (!this.settled) {
+      Object.assign(this, { settled: true, committing: true });
+      const end = (settled, decision) => {
+        Object.assign(this, { settled, committing: false });
+        this.settle(decision);
+      };
+      outcome.then(
+        () => end(true),
+        (error) => end(false, error?.code === "CONFLICT" ? "release" : "requeue"),
+      );
+    }
+  }
+
+  /** Called for each transmission of a transaction, since a consumer has another handle on each connection. */
+  toJSON() {
+    const { generation, handle } = this.consumer;
+    return { consumer: (generation === this.generation && handle) || 0, tags: [this.fields.tag] };
+  }
+}
+
+/** A delivered message. */
 class Message {
   #fields;
   #settle;
@@ -1236,9 +1617,8 @@ class Message {
     return this.#settle("ack");
   }
 
-  nack({ delayMs, ...rest } = {}) {
-    warnOfUnknown("nack", rest, ["delayMs"]);
-    return this.#settle("requeue", delayMs);
+  nack(options) {
+    return this.#settle("requeue", checked("nack", options, { delayMs: duration }).delayMs);
   }
 
   discard() {
@@ -1250,20 +1630,280 @@ class Message {
   }
 }
 
+/** A message of `receive`. Its decisions are promises. */
+class LeasedMessage extends Message {
+  /** @param passOn called when the program takes the receipt: another process may settle the message then */
+  constructor(fields, settle, passOn) {
+    super(fields, settle);
+    Object.defineProperty(this, "receipt", { enumerable: true, get: () => (passOn(), fields.receipt) });
+    this.extend = async (leaseMs) => settle("extend", whole(0, MAX_LEASE_MS)("leaseMs", leaseMs));
+  }
+
+  async nack(options) {
+    return super.nack(options);
+  }
+}
+
+// Arguments
+
+/** Returns a copy of the known options, each through its check. `null` and `undefined` mean that one is not given. */
+function checked(call, options, checks) {
+  if (options == null) {
+    return {};
+  } else if (typeof options !== "object" || ["Array", "Map", "Promise"].includes(tagOf(options))) {
+    throw wrongType(`the options of ${call}`, "an object", options);
+  }
+  warnOfUnknown(call, options, checks);
+  const copy = {};
+  for (const name in checks) {
+    const value = options[name];
+    if (value != null) {
+      copy[name] = checks[name](name, value);
+    }
+  }
+  return copy;
+}
+
 /** Warns once for each name. It does not throw, since programs that pass other fields along must go on working. */
-function warnOfUnknown(call, options, known) {
-  for (const name of Object.keys(options ?? {})) {
-    if (!known.includes(name) && !warned.has(`${call} ${name}`)) {
+function warnOfUnknown(call, options, checks) {
+  for (const name of Object.keys(options)) {
+    if (!Object.hasOwn(checks, name) && !warned.has(`${call} ${name}`)) {
       warned.add(`${call} ${name}`);
+      const known = Object.keys(checks);
       const near = known.find((each) => each.toLowerCase().startsWith(name.toLowerCase().replaceAll("_", "")));
       const remedy = near ? `did you mean "${near}"?` : `it takes ${known.join(", ")}`;
-      console.warn(`sluice: ${call} ignores the unknown option "${name}": ${remedy}`);
+      warn(`${call} ignores the unknown option "${name}": ${remedy}`);
     }
   }
 }
 
-/** With a trace for what a handler threw, none for what the server said. */
-const report = (error) => console.error("sluice:", error instanceof SluiceError ? error.message : error);
+/** A signal handler gets the name of its signal. */
+function closeOptions(options) {
+  return checked("close", typeof options === "string" && options.startsWith("SIG") ? null : options, CLOSE_OPTIONS);
+}
+
+function mistake(Type, problem) {
+  const error = Object.assign(new Type(problem), { code: "BAD_FRAME", retryable: false, retryAfterMs: 0 });
+  mistakes.add(error);
+  return error;
+}
+
+/** It shows no text, since that may be a key. */
+function wrongType(name, takes, value) {
+  const kind = typeof value === "object" ? Object.getPrototypeOf(value ?? {})?.constructor?.name : typeof value;
+  return mistake(TypeError, `${name} must be ${takes}, but is ${value == null ? value : `of type ${kind}`}`);
+}
+
+function wrongValue(name, takes, shown) {
+  return mistake(RangeError, `${name} must be ${takes}, but is ${shown}`);
+}
+
+/** Unlike `instanceof`, it also knows values of another frame or VM context. */
+function tagOf(value) {
+  return Object.prototype.toString.call(value).slice(8, -1);
+}
+
+/** A Date, a URL or a database's id stands for the text that it has in JSON. */
+function unwrapped(value) {
+  return typeof value?.toJSON === "function" ? value.toJSON() : tagOf(value) === "String" ? String(value) : value;
+}
+
+function text(name, given, mostBytes = MAX_TEXT_BYTES) {
+  const value = unwrapped(given);
+  if (typeof value !== "string") {
+    throw wrongType(name, "a string", given);
+  } else if (value.length > mostBytes || (3 * value.length > mostBytes && utf8.encode(value).length > mostBytes)) {
+    throw wrongValue(name, `at most ${mostBytes} bytes long`, "longer");
+  }
+  return wellFormed(name, value);
+}
+
+function wellFormed(name, value) {
+  if (!(value.isWellFormed?.() ?? !/\p{Surrogate}/u.test(value))) {
+    throw mistake(RangeError, `${name} must be valid Unicode, but has half a surrogate pair`);
+  }
+  return value;
+}
+
+function whole(least, most) {
+  return (name, value) => {
+    const takes = `a whole number from ${least} to ${most}`;
+    if (typeof value !== "number") {
+      throw wrongType(name, takes, value);
+    } else if (!Number.isInteger(value) || value < least || value > most) {
+      throw wrongValue(name, takes, value);
+    }
+    return value;
+  };
+}
+
+/** For numbers that only this client reads. They may have a fraction, or be the digits of an environment variable. */
+function amount(least, most = Infinity, range = least === -Infinity ? "" : ` from ${least}`) {
+  const takes = `a number${range}${most === Infinity ? "" : ` up to ${most}`}`;
+  return (name, given) => {
+    const value = typeof given === "string" && /^\s*\d+(\.\d+)?\s*$/.test(given) ? Number(given) : given;
+    if (typeof value !== "number") {
+      throw wrongType(name, takes, value);
+    } else if (!(value >= least && value <= most)) {
+      throw wrongValue(name, takes, value);
+    }
+    return value;
+  };
+}
+
+function period(most) {
+  return amount(Number.MIN_VALUE, most, " above 0");
+}
+
+function flag(name, value) {
+  if (typeof value !== "boolean") {
+    throw wrongType(name, "true or false", value);
+  }
+  return value;
+}
+
+function oneOf(...words) {
+  return (name, given) => {
+    const value = text(name, given);
+    if (!words.includes(value)) {
+      throw wrongValue(name, words.join(" or "), JSON.stringify(value.slice(0, 40)));
+    }
+    return value;
+  };
+}
+
+function callable(name, value) {
+  if (typeof value !== "function") {
+    throw wrongType(name, "a function", value);
+  }
+  return value;
+}
+
+function batch(name, value) {
+  if (!Array.isArray(value)) {
+    throw wrongType(name, "an array", value);
+  } else if (value.length > MAX_BATCH) {
+    throw wrongValue(name, `at most ${MAX_BATCH} messages`, value.length);
+  }
+  return Array.from(value);
+}
+
+function addresses(name, value) {
+  const urls = [value].flat().map((each) => text(name, each));
+  if (urls.length === 0) {
+    throw wrongValue(name, "at least one address", "an empty list");
+  }
+  return urls;
+}
+
+/** The server knows the rules for names. A group is also part of an id, which is short and split at spaces. */
+function queueName(name, given) {
+  const value = text(name, given);
+  if (!/^[^\s/]{1,80}\/[^/]{1,160}$/.test(value)) {
+    throw wrongValue(name, "GROUP/QUEUE", JSON.stringify(value.slice(0, 80)));
+  }
+  return value;
+}
+
+/** An integer is its decimal text, as in the other clients: so it reaches the same partition. */
+function messageKey(name, value) {
+  if (typeof value === "number" && !Number.isSafeInteger(value)) {
+    throw wrongValue(name, "a string, a safe integer or a BigInt", value);
+  }
+  const key = typeof value === "number" || typeof value === "bigint" ? String(value) : unwrapped(value);
+  if (typeof key !== "string") {
+    throw wrongType(name, "a string, an integer or a BigInt", value);
+  }
+  return text(name, key, MAX_KEY_BYTES);
+}
+
+function messageHeaders(name, given) {
+  const value = unwrapped(given);
+  if (tagOf(value) !== "Object") {
+    throw wrongType(name, "an object of strings", given);
+  }
+  const entries = Object.entries(value).filter(([, each]) => each !== undefined);
+  if (entries.length > MAX_HEADERS) {
+    throw wrongValue(name, `at most ${MAX_HEADERS} entries`, entries.length);
+  } else if (Object.hasOwn(value, "")) {
+    throw mistake(RangeError, `${name} must have names, but one is empty`);
+  }
+  return Object.fromEntries(
+    entries.map(([key, each]) => [text(`a name in ${name}`, key), text(`${name}.${key.slice(0, 80)}`, each)]),
+  );
+}
+
+function position(name, value) {
+  if (typeof value === "number" || typeof value === "bigint") {
+    return whole(0, Number.MAX_SAFE_INTEGER)(name, Number(value));
+  } else if (tagOf(value) === "Date" && Number.isNaN(value.getTime())) {
+    throw wrongValue(name, "a valid Date", value);
+  } else if (typeof unwrapped(value) !== "string") {
+    throw wrongType(name, '"earliest", "latest", an offset or a Date', value);
+  }
+  return text(name, value);
+}
+
+function jsonBody(body) {
+  const prototype = tagOf(body) === "Object" ? Object.getPrototypeOf(body) : undefined;
+  const isPlain = prototype === null || (prototype && Object.getPrototypeOf(prototype) === null);
+  if (!isPlain && !Array.isArray(body)) {
+    throw wrongType("body", "a string, bytes, a plain object or an array (else use JSON.stringify)", body);
+  }
+  let json;
+  try {
+    json = JSON.stringify(body);
+  } catch (cause) {
+    throw Object.assign(mistake(TypeError, `body must have a form in JSON: ${cause?.message}`), { cause });
+  }
+  if (json === undefined) {
+    throw mistake(TypeError, "body must have a form in JSON, but its toJSON returns none");
+  }
+  return json;
+}
+
+function base64(body) {
+  let bytes;
+  try {
+    bytes = new Uint8Array(body.buffer ?? body, body.byteOffset, body.byteLength);
+  } catch {
+    throw mistake(TypeError, "body must be bytes that can be read, but its buffer was transferred");
+  }
+  let binary = "";
+  for (let at = 0; at < bytes.length; at += 4_096) {
+    binary += String.fromCharCode.apply(null, bytes.subarray(at, at + 4_096));
+  }
+  return btoa(binary);
+}
+
+// Errors
+
+/** Wraps a callback of the program, so that neither its exception nor its rejection reaches the client. */
+function guarded(client, callback, failed) {
+  const call = async (argument) => callback.call(client, argument);
+  return (argument) => void call(argument).catch((thrown) => failed(asError(thrown, "a callback"), argument));
+}
+
+/** JavaScript can throw any value. */
+function asError(thrown, source) {
+  return Object(thrown) === thrown ? thrown : new Error(`${source} threw ${String(thrown)}`, { cause: thrown });
+}
+
+/** With a trace for what the program threw, none for what the server said. */
+function report(error) {
+  try {
+    console.error("sluice:", error instanceof SluiceError && !mistakes.has(error) ? error.message : error);
+  } catch {
+    console.error("sluice: the program threw a value that cannot be shown");
+  }
+}
+
+const warn = (problem) => console.warn(`sluice: ${problem}`);
+
+const closedError = () => new SluiceError("UNAVAILABLE", "the client was closed");
+
+const tooLarge = (bytes, most) =>
+  new SluiceError("TOO_LARGE", `the message has at least ${bytes} bytes as JSON, the server takes ${most}`);
 
 const errorOf = ({ code, message, retryAfterMs }) => new SluiceError(code, message, retryAfterMs);
 
@@ -1314,25 +1954,17 @@ function webSocketUrl(text) {
   if (text.includes("@") && !/^(ws|http)s?:/i.test(text)) {
     throw new TypeError("url: a URL with a key begins with sluice:// or sluices://, and is not part of a list");
   }
-  const url = new URL(text.includes("://") ? text : `ws://${text}`);
+  let url;
+  try {
+    url = new URL(text.includes("://") ? text : `ws://${text}`);
+  } catch {
+    throw new TypeError("url: expected ws://HOST:PORT, http://HOST:PORT, HOST:PORT or sluice://TENANT:KEY@HOST");
+  }
   url.protocol = url.protocol.replace("http", "ws");
   if (url.pathname === "/") {
     url.pathname = "/ws";
   }
   return url.href;
-}
-
-function bodyFields(body) {
-  if (typeof body === "string") {
-    return { body };
-  }
-  if (!(body instanceof ArrayBuffer || ArrayBuffer.isView(body))) {
-    throw new TypeError("the body of a message must be a string or bytes: use JSON.stringify for objects");
-  }
-  const { buffer = body, byteOffset, byteLength } = body;
-  let text = "";
-  new Uint8Array(buffer, byteOffset, byteLength).forEach((byte) => (text += String.fromCharCode(byte)));
-  return { bodyBase64: btoa(text) };
 }
 
 /** LZ4 block format, which the Java client may use. */
@@ -1369,7 +2001,7 @@ function decompress(from, size) {
   return to;
 }
 
-/** A `start` that is a Date becomes its ISO text in JSON. */
+/** Those that need the feature SUBSCRIPTION_OPTIONS. */
 function subscriptionOptions({ where, start, seek, expireAfterMs, exclusive }) {
   return { where, start, seek, expireAfterMs, exclusive };
 }

@@ -12,7 +12,7 @@ await assert.rejects(connect({ url: nowhere, tenant, key }), refused("UNAVAILABL
 
 const client = await connect({ url: [nowhere, url], tenant, key: async () => key });
 await assert.rejects(client.publish("orders", "x"), refused("BAD_FRAME", "GROUP/QUEUE"));
-await assert.rejects(client.publish(queue, { an: "object" }), /JSON.stringify/);
+await assert.rejects(client.publish(queue, new Map()), /JSON.stringify/);
 await assert.rejects(client.publish("none/keyed", "x"), refused("NOT_FOUND", "none"));
 await assert.rejects(client.publish("orders/none", "x"), refused("NOT_FOUND", "none"));
 await assert.rejects(
