@@ -16,22 +16,30 @@ import asyncio
 import atexit
 import base64
 import concurrent.futures
+import contextlib
+import contextvars
+import dataclasses
 import inspect
 import json
 import logging
 import math
+import numbers
 import os
 import random
 import re
 import secrets
 import threading
 import time
-from collections import deque
-from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterator, Sequence
+import weakref
+from collections import OrderedDict, deque
+from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
+from queue import SimpleQueue
+from ssl import SSLContext
 from types import SimpleNamespace
 from typing import Any
 from urllib.parse import unquote, urlsplit, urlunsplit
+from uuid import UUID
 
 import websockets
 
@@ -72,7 +80,29 @@ MAX_WAIT_S = 60
 LEAST_ANSWER_S = 2
 MAX_HANDLER_THREADS = 1_000
 
+# A publish that was refused for now is tried again at least so often, since the limit may have been lifted.
+MOST_PUBLISH_PAUSE_S = 1
+# How long ``close`` waits for unfinished work, unless it is given a timeout.
+CLOSING_S = 30
+# Nothing signals that the program has dropped a message, or that a thread has ended. So ``close`` looks so often.
+POLL_S = 0.02
+# Limits of the protocol.
+MAX_KEY_BYTES = 1_024
+MAX_HEADERS = 64
+MAX_HEADERS_BYTES = 16_384
+MAX_OPTION_BYTES = 64_000
+MAX_LOGIN_BYTES = 4_096
+MAX_DURATION_MS = 10 * 365 * 86_400_000
+MAX_LEASE_MS = 12 * 3_600_000
+MAX_RECEIVED = 1_024
+MAX_JSON_PARTS = 262_144
+MAX_COUNT = 2**31 - 1
+
 log = logging.getLogger("sluice")
+# The thread for which a blocking client's loop makes the current call.
+_calling_thread: contextvars.ContextVar[threading.Thread | None] = contextvars.ContextVar("caller", default=None)
+# The message whose handler runs here, or has started this task.
+_handled: contextvars.ContextVar[Message | None] = contextvars.ContextVar("handled", default=None)
 
 
 class SluiceError(Exception):
@@ -89,6 +119,13 @@ class SluiceError(Exception):
         return self.code in ("UNAVAILABLE", "THROTTLED")
 
 
+class _WrongValue(SluiceError, ValueError):
+    """A wrong value is caught in the same ways, whether the client or the server has found it."""
+
+    def __init__(self, message: str) -> None:
+        super().__init__("BAD_FRAME", message)
+
+
 async def connect(url="ws://127.0.0.1:7611/ws", *, tenant: str | None = None, key=None, **options) -> Client:
     """Connects to Sluice. Fails if no address answers or the key is refused; later losses are repaired by themselves.
 
@@ -102,11 +139,12 @@ async def connect(url="ws://127.0.0.1:7611/ws", *, tenant: str | None = None, ke
     :param on_throttled: called with a dict (limit, scope, waitMs, tokensLeft, perSecond) when the tenant exceeds a rate
     :param on_state_change: called with "connected", "reconnecting" and "closed"
     :param ssl: an ssl.SSLContext for wss addresses
+    :param heartbeat_ms: asks for a shorter interval of heartbeats than the server's, at least 1,000
     """
     if isinstance(url, str) and re.match(r"\s*sluices?:/", url, re.I):
         url, url_tenant, url_key = _parse_sluice_url(url)
         tenant, key = tenant or url_tenant, key or url_key
-    client = Client([url] if isinstance(url, str) else list(url), tenant, key, **options)
+    client = Client([url] if isinstance(url, str) else url, tenant, key, **options)
     await client._start()
     return client
 
@@ -127,22 +165,31 @@ class Client:
         on_throttled=None,
         on_state_change=None,
         ssl=None,
+        heartbeat_ms=None,
     ):
+        self._urls = [_web_socket_url(url) for url in _list("url", urls, "a str or a list of str")]
+        if not self._urls:
+            raise ValueError("url: the list is empty, name at least one address")
         if not tenant or not key:
             missing = "key" if tenant else "tenant"
             raise ValueError(f"{missing} is missing: if it comes from a variable, that is not set")
-        self._urls = [_web_socket_url(url) for url in urls]
-        self._tenant = tenant
-        self._key = key
-        self._name = name
+        self._tenant = _text("tenant", tenant, MAX_LOGIN_BYTES)
+        self._key = key if callable(key) else _text("key", key, MAX_LOGIN_BYTES)
+        self._name = _optional_text("name", name, MAX_LOGIN_BYTES)
+        producer = _optional_text("producer", producer, 64)
+        if producer and not re.fullmatch(r"[a-z0-9][a-z0-9._-]*", producer):
+            raise _WrongValue("producer must consist of a-z 0-9 . _ -, and begin with a letter or digit")
         # With the prefix "tx.", the permission to consume in a group is enough to commit transactions there.
         self._producer_name = producer or f"tx.py-{secrets.token_hex(12)}"
         self._forget_producer = not producer
-        self._max_in_flight = max_in_flight
-        self._on_error = on_error or (lambda error: log.error("%s", error, exc_info=_trace(error)))
-        self._on_throttled = on_throttled or (lambda limit: None)
-        self._on_state_change = on_state_change or (lambda state: None)
+        self._max_in_flight = _number("max_in_flight", max_in_flight, 1, math.inf)
+        self._on_error = self._guarded("on_error", _log_error if on_error is None else on_error)
+        self._on_throttled = self._guarded("on_throttled", on_throttled)
+        self._on_state_change = self._guarded("on_state_change", on_state_change)
+        if not (ssl is None or isinstance(ssl, (bool, SSLContext))):
+            raise _wrong_type("ssl", ssl, "an ssl.SSLContext")
         self._settings = {"ssl": ssl} if ssl else {}
+        self._asked_heartbeat_ms = _optional_whole("heartbeat_ms", heartbeat_ms, 1_000, 600_000)
 
         self._loop = asyncio.get_running_loop()
         self._socket = None
@@ -150,6 +197,11 @@ class Client:
         self._next_url = 0
         self._ended = None
         self._closing = None
+        self._close_timeout = None
+        self._close_expired = self._loop.create_future()
+        # Whether the loop is that of a blocking client, and not the program's.
+        self._owns_loop = False
+        self._stall_warning = ""
         self._left = None
         self._timers = set()
         self._tasks = set()
@@ -167,7 +219,36 @@ class Client:
         return self
 
     async def __aexit__(self, *_):
+        self._drop_callers_messages()
         await self.close()
+
+    def _guarded(self, name, callback):
+        """Wraps a callback of the program, so that its failure cannot end a task of the client."""
+        if callback is not None and not callable(callback):
+            raise _wrong_type(name, callback, "a function")
+
+        def failed(error):
+            log.error("%s raised %s", name, _describe(error), exc_info=error)
+            if self._ends_program(error):
+                self._loop.call_soon(_raise, error)
+
+        async def finish(outcome):
+            try:
+                await outcome
+            except BaseException as error:
+                failed(error)
+
+        def call(argument):
+            try:
+                if callback is not None and inspect.iscoroutine(outcome := callback(argument)):
+                    self._spawn(finish(outcome))
+            except BaseException as error:
+                failed(error)
+
+        return call
+
+    def _ends_program(self, error):
+        return isinstance(error, (SystemExit, KeyboardInterrupt)) and not self._owns_loop
 
     def publish(
         self,
@@ -181,25 +262,43 @@ class Client:
         priority=None,
         over_rate=None,
         mandatory: bool = False,
+        timeout_ms: float | None = None,
     ) -> asyncio.Future:
         """Publishes a message. The future is done once it is on disk; its result is the message's number.
 
         Messages go out in the order of the calls, whether the futures are awaited or not.
 
-        :param body: str or bytes
+        A wrong type raises TypeError at once. A wrong value fails the future with a ValueError.
+
+        :param body: str or bytes; a dict, list or dataclass goes as JSON
+        :param key: str; an int or a UUID goes as its text
         :param over_rate: "reject": fail with THROTTLED instead of waiting while the tenant is over its rate
         :param mandatory: fail with NO_ROUTE if no subscription of the topic wants the message
+        :param timeout_ms: fail with TIMEOUT after this time. Then, as after ``cancel``, the message may yet be stored
         """
-        group, _, name = queue.partition("/")
-        if not group or not name or "/" in name:
-            raise SluiceError("BAD_FRAME", f"queue must be GROUP/QUEUE, not {queue!r}")
-        options = {"key": key, "headers": headers, "ttlMs": ttl_ms, "delayMs": delay_ms, "priority": priority}
-        options["overRate"] = over_rate
-        options.update(self._supported(mandatory=mandatory))
-        fields = {option: value for option, value in options.items() if value is not None}
-        fields["queue"] = queue
-        fields.update(_body_fields(body))
-        return self._produce(group, fields)
+        _address(queue)
+        options = {"key": key, "headers": headers, "ttl_ms": ttl_ms, "delay_ms": delay_ms, "priority": priority}
+        try:
+            encoded = self._encode(queue, body, over_rate, mandatory, timeout_ms, **options)
+        except ValueError as error:
+            return self._failed(error)
+        return self._produce(*encoded)
+
+    def _encode(self, queue, body, over_rate=None, mandatory=False, timeout_ms=None, **options):
+        """Checks and copies the arguments of a publish, on any thread. Returns the arguments of ``_produce``."""
+        fields = {"queue": _address(queue), **_message_fields(body, **options)}
+        if over_rate is not None:
+            fields["overRate"] = _text("over_rate", over_rate, MAX_OPTION_BYTES)
+            if fields["overRate"] not in ("pace", "reject"):
+                raise _WrongValue('over_rate must be "pace" or "reject"')
+        fields.update(self._supported(mandatory=_flag("mandatory", mandatory)))
+        timeout_ms = math.inf if timeout_ms is None else _number("timeout_ms", timeout_ms, 1, math.inf)
+        return _group(fields["queue"]), fields, timeout_ms
+
+    def _failed(self, error: Exception) -> asyncio.Future:
+        done = self._loop.create_future()
+        done.set_exception(error)
+        return done
 
     def transaction(
         self, *, ack: Sequence[Message | ReceivedMessage] = (), publish: Sequence[dict] = (), mandatory: bool = False
@@ -207,43 +306,69 @@ class Client:
         """Acks and publishes all, or nothing. The future is done once that is on disk.
 
         If it fails, the messages to ack come again: as released after CONFLICT, as failed after any other error.
-        Those of ``receive`` stay leased.
+        Those of ``receive`` stay leased. After a wrong argument they may be used in another transaction, and fail if
+        their handler returns without that.
 
         :param ack: messages that are not settled yet; they must be in one shard and partition
         :param publish: each with queue and body, and if wanted key, headers, ttl_ms, delay_ms and priority
         :param mandatory: fail with NO_ROUTE if no subscription wants a result; all queues must be in one shard
         """
-        if not ack and not publish:
-            raise SluiceError("BAD_FRAME", "the transaction is empty: ack or publish a message in it")
-        if any(message._client is not self for message in ack):
-            raise ValueError("ack must list messages that this client gave to a handler, a loop or a receive")
-        results = [_result_fields(**result) for result in publish]
-        group = (ack[0].queue if ack else results[0]["queue"]).partition("/")[0]
-        if ack and ack[0].partition:
-            group = f"{group.partition('~')[0]}~{ack[0].partition}"
-        receipts = [message.receipt for message in ack if isinstance(message, ReceivedMessage)]
+        ack = _list("ack", () if ack is None else ack, "a list of messages")
+        for message in ack:
+            if not isinstance(message, _Content):
+                raise _wrong_type("each element of ack", message, "a message")
+            if message._client is not self:
+                raise ValueError("ack must list messages that this client gave to a handler, a loop or a receive")
         pushed = [message for message in ack if isinstance(message, Message)]
-        if any(message._settled for message in pushed):
-            done = self._loop.create_future()
-            done.set_exception(SluiceError("CONFLICT", "nothing was stored: a message to ack was settled before"))
-        else:
-            request = {"op": "transaction", "group": group, "settle": pushed, "publish": results}
-            if receipts:
-                request["ack"] = receipts
-            done = self._produce(group, {**request, "mandatory": mandatory})
+        for message in pushed:
+            message._needs_commit = True
+        publish = _list("publish", () if publish is None else publish, "a list of dicts")
+        if not ack and not publish:
+            raise _WrongValue("the transaction is empty: ack or publish a message in it")
+        try:
+            request = _transaction_fields(ack, publish, mandatory)
+        except (ValueError, SluiceError) as error:
+            return self._failed(error)
+        conflict = any(message._settled for message in pushed)
+        done = self._loop.create_future()
         for message in pushed:
             message._claim(done)
-        return asyncio.shield(done)
-
-    def _produce(self, group: str, fields: dict) -> asyncio.Future:
-        done = self._loop.create_future()
-        if self._ended:
-            done.set_exception(self._ended)
+        done.add_done_callback(lambda _: done.exception() or self._pulls.settled(request.get("ack", ())))
+        outcome = asyncio.shield(done)
+        if conflict:
+            problem = "nothing was stored: a message to ack was settled before"
+            self._on_loop(_fail, done, SluiceError("CONFLICT", problem))
         else:
-            self._producers.setdefault(group, _Producer(self, group)).publish(fields, done)
+            self._on_loop(self._enqueue, request["group"], request, math.inf, done)
+        return outcome
+
+    def _produce(self, group: str, fields: dict, timeout_ms: float) -> asyncio.Future:
+        if self._ended:
+            return self._failed(self._ended)
+        done = self._loop.create_future()
+        self._on_loop(self._enqueue, group, fields, timeout_ms, done)
         return done
 
-    async def request(self, queue: str, body: str | bytes, *, timeout: float = 5, **options: object) -> Reply:
+    def _enqueue(self, group: str, fields: dict, timeout_ms: float, done: asyncio.Future) -> None:
+        if self._ended:
+            _fail(done, self._ended)
+            return
+        if group not in self._producers:
+            self._producers[group] = _Producer(self, group)
+        self._producers[group].publish(fields, timeout_ms, done)
+
+    def _on_loop(self, task, *arguments):
+        """Handlers that are plain functions run in threads of their own."""
+        try:
+            on_loop = asyncio.get_running_loop() is self._loop
+        except RuntimeError:
+            on_loop = False
+        if on_loop:
+            task(*arguments)
+        else:
+            _call_soon(self._loop, task, *arguments)
+
+    async def request(self, queue: str, body: Any, *, timeout: float = 5, **options: object) -> Reply:
         """Publishes a request, and returns the first reply. Raises TIMEOUT if none comes within so many seconds.
 
         :param options: those of ``publish``
@@ -254,26 +379,31 @@ class Client:
         return replies[0]
 
     async def request_many(
-        self, queue: str, body: str | bytes, *, count: int = MAX_REPLIES, timeout: float = 5, **options: object
+        self, queue: str, body: Any, *, count: int = MAX_REPLIES, timeout: float = 5, **options: object
     ) -> list[Reply]:
         """As ``request``, but returns ``count`` replies, or fewer or none when the time is over."""
         if self._ended:
             raise self._ended
-        if not (1 <= count <= MAX_REPLIES and 0 < timeout <= 86_400):
-            raise ValueError(f"count must be 1 to {MAX_REPLIES}, and timeout above 0 and at most a day")
-        headers = options.pop("headers", None) or {}
-        return await self._requests.ask(
-            lambda to: self.publish(queue, body, headers={**headers, "reply-to": to}, **options), count, timeout
-        )
+        count = _whole("count", count, 1, MAX_REPLIES)
+        timeout = _number("timeout", timeout, math.ulp(0), 86_400, "seconds above 0, and at most a day")
+        group, fields, timeout_ms = self._encode(queue, body, **options)
+
+        def publish(to: str) -> asyncio.Future:
+            headers = _headers({**fields.get("headers", {}), "reply-to": to})
+            return self._produce(group, {**fields, "headers": headers}, timeout_ms)
+
+        return await self._requests.ask(publish, count, timeout)
 
     def reply(
-        self, request: Message, body: str | bytes, *, key: str = "", headers: dict[str, str] | None = None
+        self, request: Message, body: Any, *, key: str | int | UUID = "", headers: dict[str, str] | None = None
     ) -> None:
         """Answers a request, at most once; any thread may call it. A refusal goes to ``on_error``."""
+        if not isinstance(getattr(request, "headers", None), Mapping):
+            raise _wrong_type("request", request, "a message")
         if "reply-to" not in request.headers:
             raise ValueError("the message is no request: it has no header reply-to")
-        fields = {"op": "reply", "to": request.headers["reply-to"], "key": key, "headers": headers or {}}
-        text = json.dumps({**fields, **_body_fields(body)})
+        to = _text("the header reply-to", request.headers["reply-to"], MAX_HEADERS_BYTES)
+        text = json.dumps({"op": "reply", "to": to, **_message_fields(body, key=key, headers=headers)})
         if len(text) > self._max_text_bytes:
             raise SluiceError("TOO_LARGE", f"the server takes replies of up to {self._max_text_bytes} bytes as JSON")
         self._loop.call_soon_threadsafe(self._send_reply, text)
@@ -285,7 +415,7 @@ class Client:
 
     def durability(self, group: str) -> str:
         """What a confirm means in a group that this client uses: "memory", "disk" or "majority"; else "unknown"."""
-        return self._durabilities.get(group, "unknown")
+        return self._durabilities.get(_text("group", group, MAX_OPTION_BYTES), "unknown")
 
     async def ready(self) -> None:
         """Returns once nothing waits to be sent: await it in a loop that may be faster than the server."""
@@ -323,6 +453,7 @@ class Client:
         seek: bool = False,
         expire_after_ms: int = 0,
         exclusive: bool = False,
+        auto_ack: bool = True,
     ) -> Consumer:
         """Gives each message of the queue to the handler. Returns once the server has accepted the subscription.
 
@@ -339,16 +470,49 @@ class Client:
         :param seek: of a stream: move the subscription to `start` also if it exists
         :param expire_after_ms: the server deletes the durable subscription once nobody has used it for so long
         :param exclusive: be the only consumer of the subscription, or fail with ALREADY_EXISTS
+        :param auto_ack: False: a message stays unsettled until you settle it, at any time and from any thread
         """
-        if self._ended:
-            raise self._ended
-        self._last_consumer += 1
-        of = {"subscription": subscription, "filter": filter, "durable": durable}
-        place = _place(start)
-        of.update(self._supported(where=where, start=place, expireAfterMs=expire_after_ms, exclusive=exclusive))
-        of.update(self._supported(seek=seek))
-        consumer = Consumer(self, self._last_consumer, queue, handler, prefetch, concurrency, of)
-        self._consumers[self._last_consumer] = consumer
+        if not callable(handler):
+            raise _wrong_type("handler", handler, "a function that takes a message")
+        of = {"subscription": subscription, "filter": filter, "durable": durable, "where": where, "start": start}
+        of.update(seek=seek, expire_after_ms=expire_after_ms, exclusive=exclusive)
+        return await self._subscribe(self._consumer(queue, handler, prefetch, concurrency, auto_ack, **of))
+
+    def _consumer(self, queue, handler, /, prefetch=100, concurrency=1, auto_ack=True, **options):
+        """Checks the arguments, and makes a consumer that has not subscribed yet."""
+        if not isinstance(auto_ack, bool):
+            raise _wrong_type("auto_ack", auto_ack, "True or False")
+        prefetch, concurrency = _whole("prefetch", prefetch, 0), _whole("concurrency", concurrency, 1)
+        flags = {name: _flag(name, options.pop(name, False)) for name in ("durable", "seek", "exclusive")}
+        of = {"durable": flags.pop("durable"), **self._supported(**flags), **self._selection(**options)}
+        return Consumer(self, _address(queue), handler, prefetch, concurrency, auto_ack, of)
+
+    def _selection(self, subscription="", filter="", where="", start="", expire_after_ms=0, **unknown):
+        """The fields that choose the messages of a consumer or a receive."""
+        if unknown:
+            raise TypeError(f"there is no option {min(unknown)}: the docstring of consume lists the options")
+        fields = {
+            "subscription": _optional_text("subscription", subscription, 64),
+            "filter": _optional_text("filter", filter, MAX_OPTION_BYTES),
+            **self._supported(
+                where=_optional_text("where", where, MAX_OPTION_BYTES),
+                start=_place(start),
+                expireAfterMs=_optional_whole("expire_after_ms", expire_after_ms, 0, 2**63 - 1),
+            ),
+        }
+        # The server would end the connection.
+        if len(json.dumps(fields)) + 1_000 > self._max_text_bytes:
+            raise _WrongValue(f"where and filter must have less than {self._max_text_bytes} bytes as JSON")
+        return fields
+
+    def _check_open(self):
+        if self._ended or self._closing:
+            raise self._ended or _closed_error()
+
+    async def _subscribe(self, consumer: Consumer) -> Consumer:
+        self._check_open()
+        consumer._number = self._last_consumer = self._last_consumer + 1
+        self._consumers[consumer._number] = consumer
         consumer._connected()
         try:
             await consumer._subscribed
@@ -361,14 +525,14 @@ class Client:
         """The messages of a queue, for one ``async for`` loop. Await the result first to get its consumer.
 
         A message is acked when the loop asks for the next one. Leaving the loop closes the consumer, and the current
-        message has failed unless it was settled: so ack it before a ``break``, or before you await a ``close``. The
-        loop ends when consumer or client is closed, and raises if the consumer cannot go on.
+        message has failed unless it was settled: so ack it before a ``break``. With ``auto_ack=False`` the loop settles
+        nothing. The loop ends when consumer or client is closed, and raises if the consumer cannot go on.
 
         :param options: those of ``consume``, except ``concurrency``
         """
         if "concurrency" in options:
             raise TypeError("a loop takes one message at a time: for concurrency, use consume")
-        return Messages(self._spawn(self.consume(queue, None, **options)))
+        return Messages(self._spawn(self._subscribe(self._consumer(queue, None, **options))))
 
     async def receive(
         self,
@@ -389,11 +553,21 @@ class Client:
         :param lease_ms: a message that is not settled within this time has failed, and comes again
         :param subscription: a durable one. Any of the further options, which are those of ``consume``, makes it
         """
-        if not (wait_ms >= 0 and lease_ms >= 1):
-            raise ValueError(f"wait_ms must be at least 0, and lease_ms at least 1: they are {wait_ms} and {lease_ms}")
-        fields = {"queue": queue, "maxMessages": max_messages, "leaseMs": lease_ms, "subscription": subscription}
-        fields.update(self._supported(filter=filter, where=where, start=_place(start), expireAfterMs=expire_after_ms))
-        return [ReceivedMessage(self, {**each, "queue": queue}) for each in await self._pulls.receive(fields, wait_ms)]
+        wait_ms = _number("wait_ms", wait_ms, 0, math.inf)
+        fields = {
+            "queue": _address(queue),
+            "maxMessages": _whole("max_messages", max_messages, 1, MAX_RECEIVED),
+            "leaseMs": _whole("lease_ms", lease_ms, 1, MAX_LEASE_MS),
+            **self._selection(subscription, filter, where, start, expire_after_ms),
+        }
+        self._supported(filter=fields["filter"])
+        if self._closing:
+            self._pulls.drop(_caller())
+        self._check_open()
+        received = await self._pulls.receive(fields, wait_ms)
+        messages = [ReceivedMessage(self, {**each, "queue": fields["queue"]}) for each in received]
+        self._pulls.hold(messages, fields["leaseMs"])
+        return messages
 
     def _supported(self, **options: object) -> dict[str, object]:
         """Those of the options that are set. Refuses them if the server would ignore them."""
@@ -403,34 +577,75 @@ class Client:
             raise SluiceError("UNAVAILABLE", f"the server does not know {', '.join(used)}: {remedy}")
         return used
 
-    async def close(self, timeout: float | None = 30) -> None:
+    async def close(self, timeout: float | None = CLOSING_S) -> None:
         """Lets handlers finish what they have begun, waits for the outcome of each publish, and leaves.
 
-        What has no outcome after the timeout (in seconds, None for none) fails. Do not await it in a handler, which it
-        waits for.
+        What has no outcome after the timeout (in seconds, None for none) fails. Called by a handler or in a loop, it
+        returns at once: the client closes when that message is finished, and the timeout begins then.
+        """
+        timeout = math.inf if timeout is None else _number("timeout", timeout, 0, math.inf)
+        self._pulls.drop(_caller())
+        await self._close(timeout)
+
+    async def _close(self, timeout: float, interrupts: bool = False) -> bool:
+        """Returns whether the client is closed. It is not if it waits for a message of the caller.
+
+        :param interrupts: whether the caller is a signal handler, whose thread may be the one that settles by hand
         """
         if self._closing is None:
-            self._closing = self._spawn(self._leave(timeout))
-        await asyncio.shield(self._closing)
+            self._close_timeout = timeout
+            self._closing = self._spawn(self._leave())
+            self._pulls.stop_receives()
+            for consumer in [*self._consumers.values()]:
+                consumer._begin_close()
+        own = await _callers_message([*self._consumers.values()])
+        if own:
+            own._after.append(self._start_close_timer)
+            return False
+        if self._pulls.held_by(_caller()):
+            await asyncio.wait([self._when(_Producer.is_idle)], timeout=_or_none(self._close_timeout))
+            return False
+        self._start_close_timer()
+        if interrupts and any(consumer._settles_later() for consumer in self._consumers.values()):
+            return False
+        await asyncio.wait([self._closing])
+        return True
 
-    async def _leave(self, timeout):
+    def _start_close_timer(self):
+        if self._close_timeout < math.inf and not self._ended:
+            self._later(self._close_timeout, lambda: _finish(self._close_expired))
+
+    def _drop_callers_messages(self):
+        """The caller is through with this client, so it will not come back to its loops and received messages."""
+        caller = _caller()
+        self._pulls.drop(caller)
+        for consumer in [*self._consumers.values()]:
+            current = consumer._current
+            if current and (current._owner is caller or not _is_alive(current._owner)):
+                if consumer._auto_ack:
+                    current.release()
+                consumer._leave()
+
+    async def _leave(self):
         if self._ended:
             return
-        try:
-            await asyncio.wait_for(self._finish_work(), timeout)
-        except asyncio.TimeoutError:
-            pass  # What has no outcome fails.
+        work = self._spawn(self._finish_work())
+        await asyncio.wait([work, self._close_expired], return_when=asyncio.FIRST_COMPLETED)
+        work.cancel()  # What has no outcome fails.
         if self._socket:
             self._left = self._loop.create_future()
             for producer in self._producers.values():
                 producer.leave()
             self._send({"op": "close"})
             await asyncio.wait([self._left], timeout=CLOSE_TIMEOUT_S)
-        self._end(SluiceError("UNAVAILABLE", "the client was closed"))
+        self._end(_closed_error())
 
     async def _finish_work(self):
-        await asyncio.gather(*[consumer.close() for consumer in self._consumers.values()])
-        await self._when(lambda producer: producer.is_flushed() and not producer.sent)
+        for consumer in [*self._consumers.values()]:
+            await asyncio.shield(consumer._closed)
+        while self._pulls.in_hand() and not self._ended:
+            await asyncio.sleep(POLL_S)
+        await self._when(_Producer.is_idle)
         if self._pulls.settling:
             await asyncio.wait(self._pulls.settling)
 
@@ -441,6 +656,45 @@ class Client:
         if failure:
             self._end(failure)
             raise failure
+        self._watch_loop(time.monotonic())
+
+    def _watch_loop(self, due_s):
+        """Warns if the event loop stood still for so long that it missed a heartbeat."""
+        late_s = time.monotonic() - due_s
+        if late_s > self._heartbeat_s:
+            self._stall_warning = (
+                f"the event loop was blocked for {late_s:.1f} s, so the client answered no heartbeats. After"
+                f" {2.5 * self._heartbeat_s:g} s the server ends the connection and delivers its messages again. Make a"
+                " handler that blocks or computes a plain function (def), which runs in a thread, or await"
+                " asyncio.to_thread in it. Run code that holds the GIL in a ProcessPoolExecutor"
+            )
+            log.warning("%s", self._stall_warning)
+        elif late_s < self._heartbeat_s / 4:
+            self._stall_warning = ""
+        pause_s = self._heartbeat_s / 4
+        next_s = time.monotonic() + pause_s
+        if not self._ended:
+            self._later(pause_s, lambda: self._watch_loop(next_s))
+
+    async def _current_key(self):
+        async def ask():
+            try:
+                key = self._key()
+                return await key if inspect.isawaitable(key) else key
+            except BaseException as error:
+                if self._ends_program(error):
+                    raise
+                return SluiceError("UNAVAILABLE", f"the function given as key raised {_describe(error)}")
+
+        if not callable(self._key):
+            return self._key
+        asked = self._spawn(ask())
+        await asyncio.wait([asked], timeout=CONNECT_TIMEOUT_S)
+        if asked.cancel():
+            raise SluiceError("UNAVAILABLE", f"the function given as key did not return in {CONNECT_TIMEOUT_S} s")
+        if isinstance(asked.result(), SluiceError):
+            raise asked.result()
+        return asked.result()
 
     async def _try_each(self, count):
         """Tries so many addresses, each once. Returns the last failure if none takes this client."""
@@ -457,8 +711,7 @@ class Client:
         before = self._socket
         socket = None
         try:
-            key = self._key() if callable(self._key) else self._key
-            key = await key if inspect.isawaitable(key) else key
+            key = _text("the result of key", await self._current_key(), MAX_LOGIN_BYTES)
             socket, answer = await asyncio.wait_for(self._greet(url, key), CONNECT_TIMEOUT_S)
             if answer["op"] != "connected":
                 raise _error_of(answer)
@@ -470,6 +723,8 @@ class Client:
                 _abandon(socket)
             if isinstance(error, SluiceError):
                 return error
+            if isinstance(error, TypeError) and not self._resume_token:
+                raise
             reason = str(error) or f"no answer within {CONNECT_TIMEOUT_S} s"
             hint = "is a node running there, and is this its HTTP port?"
             return SluiceError("UNAVAILABLE", f"no connection to {url}: {reason} ({hint})")
@@ -482,6 +737,7 @@ class Client:
         )
         try:
             hello = {"op": "connect", "tenant": self._tenant, "key": key, "client": self._name, "durability": True}
+            hello["heartbeatMs"] = self._asked_heartbeat_ms or 0
             await socket.send(json.dumps({**hello, "resumeToken": self._resume_token}))
             return socket, json.loads(await socket.recv())
         except BaseException:
@@ -492,7 +748,7 @@ class Client:
         self._disconnect()
         self._socket = socket
         self._resume_token = answer["resumeToken"]
-        self._features = 0
+        self._heartbeat_s = answer["heartbeatMs"] / 1000
         self._max_text_bytes = answer["maxTextBytes"]
         self._features = answer.get("features", 0)
         self._silent_ticks = 0
@@ -521,9 +777,17 @@ class Client:
                 if self._socket is not socket:
                     return
                 self._silent_ticks = 0
-                self._received(json.loads(text))
+                try:
+                    self._received(json.loads(text))
+                except Exception as error:
+                    self._on_error(error)
         except websockets.ConnectionClosed as closed:
             reason = str(closed)
+        except asyncio.CancelledError:
+            # The program cancels all tasks, as asyncio.run does at its end. Nothing could answer a ``close`` now.
+            if self._socket is socket:
+                self._end(_closed_error())
+            raise
         if self._socket is socket:
             self._lost(reason)
 
@@ -560,7 +824,7 @@ class Client:
             _finish(self._left)
         else:
             self._on_state_change("reconnecting")
-            self._on_error(SluiceError("UNAVAILABLE", reason))
+            self._on_error(SluiceError("UNAVAILABLE", "; ".join(filter(None, [reason, self._stall_warning]))))
             self._spawn(self._reconnect())
 
     async def _reconnect(self):
@@ -589,6 +853,8 @@ class Client:
         self._ended = reason
         self._disconnect()
         self._requests.fail_all(reason)
+        if self._left:
+            _finish(self._left)
         for timer in self._timers:
             timer.cancel()
         for producer in [*self._producers.values()]:
@@ -614,9 +880,9 @@ class Client:
         if op == "confirm" and producer:
             producer.confirmed(int(number))
         elif op == "reject" and producer:
-            producer.rejected(int(number), error)
+            producer.rejected(int(number), error, message.get("overRate") == "reject")
         elif op == "producerOpened" and producer:
-            producer.opened(message["lastSeq"])
+            producer.opened(message["lastSeq"], message.get("overRate") == "reject")
         elif op == "producerClosed" and producer:
             producer.closed(error)
         elif op == "subscribed" and consumer:
@@ -740,16 +1006,50 @@ class _Pulls:
         self.waiting: dict[str, asyncio.Future] = {}
         self.settling: set[asyncio.Task] = set()
         self.last_number = 0
+        # Ids of the receives among the requests that wait.
+        self.receives: set[str] = set()
+        # Receipt: unsettled message. One that the program has dropped cannot be settled, so ``close`` ignores it.
+        self.held: weakref.WeakValueDictionary[str, ReceivedMessage] = weakref.WeakValueDictionary()
+
+    def hold(self, messages: list[ReceivedMessage], lease_ms: int) -> None:
+        for message in messages:
+            message._owner = _caller()
+            message._leased_until_s = time.monotonic() + lease_ms / 1000
+            self.held[message.receipt] = message
+
+    def in_hand(self) -> list[ReceivedMessage]:
+        now_s = time.monotonic()
+        return [each for each in self.held.values() if each._leased_until_s > now_s and _is_alive(each._owner)]
+
+    def held_by(self, owner: object) -> bool:
+        return any(message._owner is owner for message in self.in_hand())
+
+    def drop(self, owner: object) -> None:
+        """``close`` does not wait for this owner's messages. They stay leased."""
+        for message in [*self.held.values()]:
+            if message._owner is owner:
+                del self.held[message.receipt]
+
+    def settled(self, receipts: Iterable[str]) -> None:
+        for receipt in receipts:
+            self.held.pop(receipt, None)
+
+    def stop_receives(self) -> None:
+        for name in self.receives:
+            if not self.waiting[name].done():
+                self.client._send({"op": "cancelReceive", "id": name})
+                self.waiting[name].set_exception(_closed_error())
 
     async def receive(self, fields: dict, wait_ms: float) -> list[dict]:
         until_s = time.monotonic() + wait_ms / 1000
         while True:
-            messages = await self.retry(lambda: self.receive_once(fields, until_s), until_s)
+            messages = await self.retry(lambda: self.receive_once(fields, until_s), until_s, receives=True)
             if messages or time.monotonic() >= until_s:
                 return messages
 
     async def receive_once(self, fields: dict, until_s: float) -> list[dict]:
         """A lease begins at the server, so an answer that took longer than the lease may hold messages of others."""
+        self.client._check_open()
         sent_s = time.monotonic()
         within_s = max(fields["leaseMs"] / 1000, LEAST_ANSWER_S)
         wait_s = max(0, min(until_s - sent_s, MAX_WAIT_S, within_s * 0.75))
@@ -770,19 +1070,22 @@ class _Pulls:
                 raise SluiceError("FORBIDDEN", "the receipt is not valid: check that the key may consume its queue")
             return answer["states"] == ["done"]
 
+        if message := self.held.get(fields["receipts"][0]):
+            message._leased_until_s = time.monotonic() + fields["delayMs"] / 1000 if fields["action"] == "extend" else 0
         task = asyncio.create_task(outcome())
         self.settling.add(task)
         task.add_done_callback(self.settling.discard)
         return task
 
-    async def retry(self, attempt: Callable[[], Awaitable], until_s: float) -> Any:
+    async def retry(self, attempt: Callable[[], Awaitable], until_s: float, receives: bool = False) -> Any:
         """Repeats an attempt whose failure may pass, until some time after ``until_s``."""
         failures = 0
         while True:
             try:
                 return await attempt()
             except SluiceError as error:
-                if self.client._ended or not error.retryable or time.monotonic() > until_s + CONNECT_TIMEOUT_S:
+                stopped = self.client._ended or (receives and self.client._closing)
+                if stopped or not error.retryable or time.monotonic() > until_s + CONNECT_TIMEOUT_S:
                     raise self.client._ended or error from None
                 await asyncio.sleep(_backoff_s(min(failures, 4), error))
                 failures += 1
@@ -792,6 +1095,8 @@ class _Pulls:
         name = f"pull {self.last_number}"
         self.client._send({**request, "id": name})
         self.waiting[name] = answer = self.client._loop.create_future()
+        if request["op"] == "receive":
+            self.receives.add(name)
         if not self.client._socket:
             self.disconnected()
         try:
@@ -804,6 +1109,7 @@ class _Pulls:
             raise
         finally:
             del self.waiting[name]
+            self.receives.discard(name)
 
     def answered(self, answer: dict) -> None:
         asked = self.waiting.get(answer["id"])
@@ -825,7 +1131,8 @@ class _Producer:
     def __init__(self, client, group):
         self.client = client
         self.group = group
-        self.waiting = deque()
+        # Order: message that was never sent.
+        self.waiting = OrderedDict()
         # Sequence: message without an outcome, in order.
         self.sent = {}
         # Messages that go before those that wait, since the server refused them for now.
@@ -841,16 +1148,28 @@ class _Producer:
         self.lost_opens = 0
         self.failures = 0
         self.failure = None
+        # Whether the tenant's limits ask for an error in place of a wait.
+        self.rejects_over_rate = False
 
-    def publish(self, fields, done):
+    def publish(self, fields, timeout_ms, done):
         if self.failure:
-            done.set_exception(self.failure)
+            _fail(done, self.failure)
             return
         self.last_order += 1
-        self.waiting.append(SimpleNamespace(fields=fields, done=done, order=self.last_order, bytes=0))
+        item = self.waiting[self.last_order] = SimpleNamespace(fields=fields, done=done, order=self.last_order, bytes=0)
+        timer = timeout_ms < math.inf and self.client._loop.call_later(timeout_ms / 1000, _time_out, done, timeout_ms)
+        done.add_done_callback(lambda _: self.withdraw(item, timer))
         if self.state == "closed":
             self.open()
         self.pump()
+
+    def withdraw(self, item, timer):
+        """Forgets a publish that nobody waits for. One that has a sequence keeps it, and is sent until it is used."""
+        if timer:
+            timer.cancel()
+        if self.waiting.pop(item.order, None) or item.done.cancelled() or timer:
+            self.again = [other for other in self.again if other is not item]
+            self.client._progress()
 
     # Opening: the server says where the sequences stand
 
@@ -864,8 +1183,9 @@ class _Producer:
         self.lost_opens += self.state == "opening"
         self.state = "closed"
 
-    def opened(self, last_sequence):
+    def opened(self, last_sequence, rejects_over_rate):
         self.state = "open"
+        self.rejects_over_rate = rejects_over_rate
         if self.last_sequence is None:
             self.last_sequence = last_sequence
         first_sent = next(iter(self.sent), self.last_sequence + 1)
@@ -880,9 +1200,9 @@ class _Producer:
                 self.client._send(self.text(item, sequence))
         self.client._progress()
 
-    def open_later(self, error):
+    def open_later(self, error, most_s=math.inf):
         self.state = "pausing"
-        wait_s = _backoff_s(self.failures, error)
+        wait_s = min(_backoff_s(self.failures, error), most_s)
         self.failures += 1
         self.client._later_here(wait_s, lambda: self.open() if self.state == "pausing" else None)
 
@@ -905,22 +1225,25 @@ class _Producer:
     # Sending
 
     def text(self, item, sequence):
-        numbers = {"producer": self.client._producer_name, "seq": sequence}
+        identity = {"producer": self.client._producer_name, "seq": sequence}
         if "settle" in item.fields:
             # A consumer has another handle on each connection.
-            numbers["settle"] = [message._settlement() for message in item.fields["settle"]]
-        return json.dumps({"op": "publish", **item.fields, "id": f"publish {self.group} {sequence}", **numbers})
+            identity["settle"] = [message._settlement() for message in item.fields["settle"]]
+        return json.dumps({"op": "publish", **item.fields, "id": f"publish {self.group} {sequence}", **identity})
 
     def is_flushed(self):
         return not self.again and not self.waiting
 
+    def is_idle(self):
+        """Whether the program waits for no outcome."""
+        return self.is_flushed() and all(item.done.done() for item in self.sent.values())
+
     def pump(self):
         client = self.client
         while self.state == "open" and len(self.sent) < self.window and time.monotonic() >= self.paused_until:
-            queue = self.again or self.waiting
-            if not queue:
+            if self.is_flushed():
                 return
-            item = queue[0]
+            item = self.again[0] if self.again else next(iter(self.waiting.values()))
             sequence = self.last_sequence + 1
             text = self.text(item, sequence)
             size = len(text)  # json.dumps writes ASCII
@@ -928,7 +1251,12 @@ class _Producer:
             item.bytes = size + PUBLISH_OVERHEAD_BYTES
             if not too_large and client._in_flight_bytes > 0 and client._in_flight_bytes + item.bytes > WINDOW_BYTES:
                 return
-            del queue[0]
+            if self.again:
+                del self.again[0]
+            else:
+                del self.waiting[item.order]
+            if item.done.done():
+                continue
             if too_large:
                 problem = f"the message has {size} bytes as JSON, the server takes {client._max_text_bytes}"
                 _fail(item.done, SluiceError("TOO_LARGE", problem))
@@ -953,27 +1281,28 @@ class _Producer:
             _finish(item.done, sequence)
         self.client._progress()
 
-    def rejected(self, sequence, error):
+    def rejected(self, sequence, error, rejects_over_rate):
         if error.code in ("OUT_OF_SEQUENCE", "UNKNOWN_PRODUCER", "UNAVAILABLE"):
             # The sequence is still free: all that has no outcome is sent again once the producer is open again.
             if self.state == "open" and sequence in self.sent:
-                self.open_later(error)
+                self.open_later(error, MOST_PUBLISH_PAUSE_S if error.retry_after_ms else math.inf)
             return
         for item in self.take([sequence]):
-            if error.code == "THROTTLED" and item.fields.get("overRate") != "reject":
+            final = rejects_over_rate or self.rejects_over_rate or item.fields.get("overRate") == "reject"
+            if error.code == "THROTTLED" and not final:
                 self.throttled(item, error)
             else:
                 _fail(item.done, error)
         self.client._progress()
 
     def throttled(self, item, error):
-        """Waits for the outcome of what is under way, and then as long as the server asks for."""
+        """Waits for the outcome of what is under way, and then as long as the server asks for, up to a limit."""
         self.send_again([item])
         if self.window > 1:
             self.client._on_error(error)
             self.window = 1
         if not self.sent:
-            wait_s = _backoff_s(self.failures, error)
+            wait_s = min(_backoff_s(self.failures, error), MOST_PUBLISH_PAUSE_S)
             self.failures += 1
             until_s = self.paused_until = time.monotonic() + wait_s
             self.client._later(wait_s + 0.001, lambda: self.resume(until_s))
@@ -982,7 +1311,7 @@ class _Producer:
         """A timer may fire before the clock says so. It ends its pause all the same."""
         if self.paused_until == until_s:
             self.paused_until = 0.0
-        self.pump()
+        self.client._progress()
 
     def malformed(self, sequence, error):
         """The server could not read a message. Its number is free, so it refuses what follows, which gets new ones."""
@@ -994,7 +1323,8 @@ class _Producer:
             self.open_later(error)
 
     def send_again(self, items):
-        self.again = sorted(self.again + items, key=lambda item: item.order)
+        wanted = [item for item in items if not item.done.done()]
+        self.again = sorted(self.again + wanted, key=lambda item: item.order)
 
     def leave(self):
         if self.state == "open":
@@ -1010,7 +1340,7 @@ class _Producer:
         self.failure = reason
         self.state = "closed"
         self.give_up_sent(reason)
-        for item in [*self.again, *self.waiting]:
+        for item in [*self.again, *self.waiting.values()]:
             _fail(item.done, reason)
         self.again.clear()
         self.waiting.clear()
@@ -1020,21 +1350,29 @@ class _Producer:
 class Consumer:
     """Consumes one queue, over any number of connections."""
 
-    def __init__(self, client, number, queue, handler, prefetch, concurrency, of):
+    def __init__(self, client, queue, handler, prefetch, concurrency, auto_ack, of):
         self.queue = queue
         self._client = client
-        self._number = number
+        self._number = 0
+        self._auto_ack = auto_ack
         self._handler = handler
         self._prefetch = max(prefetch, concurrency)
         # What it wants of a topic.
         self._of = of
         self._concurrency = concurrency
-        self._running = 0
+        # Messages that a handler or the loop has in hand.
+        self._running: set[Message] = set()
+        # While it closes: since when it waits for the program to settle messages, and the next look at them.
+        self._awaiting_since_s: float | None = None
+        self._next_look: asyncio.TimerHandle | None = None
+        # Transactions with its messages that have no outcome. Unsubscribing could overtake them.
+        self._committing: set[Message] = set()
         self._busy_keys = set()
         # Without a handler: the loop's wait for the next message, and the message that it has.
         self._asking: asyncio.Future | None = None
         self._current: Message | None = None
         self._looping = False
+        self._asker: object = None
         self._failures = 0
         # What the server calls it on this connection, and what it can be resumed by on the next one.
         self._handle = None
@@ -1057,6 +1395,8 @@ class Consumer:
         self._generation += 1
         self._last_tag = 0
         self._buffer = []
+        # Tag: message that the program can still settle, although its handler has returned.
+        self._unsettled = weakref.WeakValueDictionary()
         self._acks = []
         # Acks and nacks that the server has not reported applied.
         self._kept = deque()
@@ -1068,34 +1408,52 @@ class Consumer:
     async def close(self) -> None:
         """Begins with no further message, and leaves once the handler is through. The rest goes back to the queue.
 
-        Do not await it in the handler, which it waits for.
+        Called by the handler or in the loop, it returns at once: the consumer leaves when that message is finished.
+        With ``auto_ack=False`` it waits up to 30 s for the messages that the program still has to settle.
         """
-        self._stopped = True
-        self._leave_when_done()
+        self._begin_close()
+        if await _callers_message([self]):
+            return
+        if own := _held_by(_caller(), self._client._consumers.values()):
+            # Two handlers that close each other's consumer must not both wait.
+            own._waits_for_close = True
+            if any(message._waits_for_close for message in self._running):
+                return
         await self.closed()
+
+    def _begin_close(self) -> None:
+        self._stopped = True
+        if self._asking and not self._auto_ack:
+            _finish(self._asking)
+        self._leave_when_done()
+
+    def _settles_later(self) -> bool:
+        return not self._auto_ack and bool(self._unsettled or self._running)
+
+    def _refuse_own_wait(self, call: str) -> None:
+        if _held_by(_caller(), [self]):
+            raise RuntimeError(f"{call} would wait for its caller's message: call it outside the handler or the loop")
 
     async def close_and_delete(self) -> None:
         """As ``close``, and deletes the durable subscription. Fails if that is declared, or others use it."""
         self._client._supported(close_and_delete=True)
+        self._refuse_own_wait("close_and_delete")
         self._deleting = not self._leaving
-        await self.close()
+        self._begin_close()
+        await self.closed()
         answer = self._last_answer or SluiceError("UNAVAILABLE", "the subscription may still exist: delete it again")
         if answer.code != "NOT_FOUND":
             raise answer
 
     async def closed(self) -> SluiceError | None:
         """Returns once this consumer has ended: why, unless it was closed."""
+        self._refuse_own_wait("closed")
         return await asyncio.shield(self._closed)
 
     # Loops
 
-    async def __aiter__(self) -> AsyncIterator[Message]:
-        self._begin_loop()
-        try:
-            while message := await self._next():
-                yield message
-        finally:
-            self._leave()
+    def __aiter__(self) -> AsyncIterator[Message]:
+        return _Loop(self)
 
     def _begin_loop(self) -> None:
         if self._handler is not None or self._looping:
@@ -1103,20 +1461,21 @@ class Consumer:
         self._looping = True
 
     async def _next(self) -> Message | None:
-        """Acks the loop's message, and waits for the next one."""
+        """Finishes the loop's message, and waits for the next one."""
         if self._current:
-            self._current.ack()
-        self._current = None
-        if not self._ended:
+            self._finish_current(self._conclude)
+        # Without auto_ack the loop ends before its consumer, so that the program can settle the rest behind it.
+        if not self._ended and (self._auto_ack or not self._stopped):
             self._asking = self._client._loop.create_future()
+            self._asker = _caller()
             self._pump()
             try:
                 await self._asking
             except asyncio.CancelledError:
                 if self._current:
-                    self._current.release()
+                    self._finish_current(Message.release)
                 raise
-        if not self._current and self._closed.result() and not self._client._closing:
+        if not self._current and self._ended and self._closed.result() and not self._client._closing:
             raise self._closed.result()
         return self._current
 
@@ -1124,8 +1483,13 @@ class Consumer:
         """An iterator cannot tell ``break`` from an exception, so a loop that is left has not finished its message."""
         self._stopped = True
         if self._current:
-            self._current.nack()
+            self._finish_current(Message.nack if self._auto_ack else self._conclude)
         self._leave_when_done()
+
+    def _finish_current(self, decide: Callable[[Message], None]) -> None:
+        message, self._current = self._current, None
+        decide(message)
+        self._finished(message)
 
     # Subscribing
 
@@ -1133,7 +1497,7 @@ class Consumer:
         if not self._client._socket or self._ended:
             return
         request = {"id": f"subscribe {self._number}", "queue": self.queue, "prefetch": self._prefetch}
-        if self._stopped and not self._running and not self._kept:
+        if self._stopped and not self._running and not self._kept and not self._awaits_program():
             self._end()
         elif self._consumer_id:
             request.update(consumerId=self._consumer_id, lastTag=self._last_tag)
@@ -1221,53 +1585,128 @@ class Consumer:
     def _pump(self):
         """Begins with the next messages; with those of one key one after the other."""
         # Without a connection others may get what this consumer holds.
-        while self._handle and not self._renewing and not self._stopped and self._running < self._concurrency:
+        while self._handle and not self._renewing and not self._stopped and len(self._running) < self._concurrency:
             message = next((message for message in self._buffer if message.key not in self._busy_keys), None)
             if message is None:
                 return
             if self._handler is None:
                 if not self._asking or self._asking.done():
                     return
-                message._decided = self._client._loop.create_future()
+                message._owner = self._asker
                 self._current = message
                 _finish(self._asking)
+            else:
+                self._client._spawn(self._run(message))
             self._buffer.remove(message)
-            self._running += 1
+            self._running.add(message)
             if message.key is not None:
                 self._busy_keys.add(message.key)
-            self._client._spawn(self._run(message))
 
     async def _run(self, message):
+        if self._ended:
+            return
+        _handled.set(message)
+        _calling_thread.set(None)
         try:
-            if message._decided:
-                await message._decided
-            elif inspect.iscoroutinefunction(self._handler):
-                await self._handler(message)
-            else:
-                outcome = await asyncio.to_thread(self._handler, message)
-                if inspect.isawaitable(outcome):
-                    await outcome
-            message.ack()
-        except asyncio.CancelledError:
-            message.release()
-            raise
-        except Exception as error:
+            await self._call_handler(message)
+        except BaseException as error:
+            # In the next turn it is known whether a cancellation has ended the whole client.
+            _call_soon(self._client._loop, self._failed, message, error)
+        else:
+            self._conclude(message)
+            self._finished(message)
+
+    async def _call_handler(self, message):
+        if inspect.iscoroutinefunction(self._handler):
+            outcome = self._handler(message)
+        else:
+            try:
+                run = contextvars.copy_context().run
+                called = self._client._loop.run_in_executor(None, run, _call_in_thread, self._handler, message)
+            except RuntimeError:
+                # There are no more threads, as when the interpreter exits. That is not the message's fault.
+                self._stopped = True
+                message.release()
+                raise
+            outcome, error = await called
+            if error is not None:
+                raise _Raised(error)
+        message._owner = asyncio.current_task()
+        if inspect.isawaitable(outcome):
+            outcome = await outcome
+        if asyncio.isfuture(outcome):
+            outcome = await outcome
+        _check_done(outcome)
+
+    def _conclude(self, message):
+        """The handler has returned, or the loop goes on."""
+        if message._settled:
+            return
+        if not self._auto_ack:
+            if message._generation == self._generation:
+                self._unsettled[message._tag] = message
+        elif message._needs_commit:
             message.nack()
+            self._client._on_error(RuntimeError(f"a message of {self.queue} has failed, as its transaction did"))
+        else:
+            message.ack()
+
+    def _failed(self, message, error):
+        error = error.args[0] if isinstance(error, _Raised) else error
+        message._owner = None
+        message.nack()
+        if not (self._ended and isinstance(error, asyncio.CancelledError)):
             self._client._on_error(error)
-        finally:
-            if message._commit and not message._commit.done():
-                await asyncio.wait([message._commit])
-            self._running -= 1
+        if self._client._ends_program(error):
+            self._exit(error)
+        self._finished(message)
+
+    def _exit(self, error):
+        """Lets SystemExit or KeyboardInterrupt end the event loop, once the server has counted the failure."""
+
+        def leave(_=None):
+            timer.cancel()
+            self._closed.remove_done_callback(leave)
+            raise error
+
+        self._stopped = True
+        timer = self._client._loop.call_later(CLOSE_TIMEOUT_S, leave)
+        self._closed.add_done_callback(leave)
+
+    def _finished(self, message):
+        """Frees the message's place, once its transaction has an outcome."""
+        message._owner = None
+        if message._commit:
+            return
+        if message in self._running:
+            self._running.remove(message)
             self._busy_keys.discard(message.key)
-            self._pump()
-            self._leave_when_done()
+        while message._after:
+            message._after.pop()()
+        self._pump()
+        self._leave_when_done()
 
     def _settle(self, message, outcome, delay_ms=None):
-        if message._decided:
-            _finish(message._decided)
-        if message._settled or message._generation != self._generation:
+        if message._settled:
             return
+        if message._generation != self._generation or self._ended or self._leaving:
+            if not self._auto_ack and outcome == "ack":
+                late = f"an ack came after its consumer had given the message back to {self.queue}: it comes again"
+                self._client._on_error(SluiceError("CONFLICT", late))
+        else:
+            self._send_settlement(message, outcome, delay_ms)
+        self._settled(message)
+
+    def _settled(self, message):
         message._settled = True
+        if message._generation == self._generation:
+            self._unsettled.pop(message._tag, None)
+        if message is self._current:
+            self._finished(message)
+        else:
+            self._leave_when_done()
+
+    def _send_settlement(self, message, outcome, delay_ms):
         if outcome == "ack":
             self._acks.append(message._tag)
             if len(self._acks) == 1:
@@ -1316,12 +1755,27 @@ class Consumer:
     def _leave_when_done(self):
         if self._running or self._ended or self._leaving or not (self._stopped or self._renewing):
             return
+        if self._stopped and self._awaits_program():
+            self._next_look = self._next_look or self._client._loop.call_later(POLL_S, self._look_again)
+            return
+        if self._committing:
+            return
         self._flush()
         if self._handle:
             self._leaving = True
             self._client._send({"op": "unsubscribe", "consumer": self._handle, "delete": self._deleting})
         elif self._stopped and not self._client._socket and not self._kept:
             self._end()
+
+    def _awaits_program(self):
+        """Whether to wait for settlements by hand. A client that closes has a timeout of its own."""
+        self._awaiting_since_s = self._awaiting_since_s or time.monotonic()
+        patient = self._client._closing or time.monotonic() < self._awaiting_since_s + CLOSING_S
+        return bool(self._unsettled and patient)
+
+    def _look_again(self):
+        self._next_look = None
+        self._leave_when_done()
 
     def _stop(self, error):
         """It cannot go on."""
@@ -1348,9 +1802,53 @@ class Messages:
     def __await__(self) -> Generator[Any, None, Consumer]:
         return self._subscribed.__await__()
 
-    async def __aiter__(self) -> AsyncIterator[Message]:
-        async for message in await self._subscribed:
-            yield message
+    def __aiter__(self) -> AsyncIterator[Message]:
+        return _Loop(self._subscribed)
+
+
+class _Loop:
+    """The iterator of ``async for``. A generator would learn too late that its loop was left."""
+
+    def __init__(self, source: Consumer | asyncio.Task[Consumer]) -> None:
+        self.source = source
+        self.consumer: Consumer | None = None
+        self.left = False
+
+    def __aiter__(self) -> _Loop:
+        return self
+
+    async def __anext__(self) -> Message:
+        if self.left:
+            raise StopAsyncIteration
+        if not self.consumer:
+            consumer = self.source if isinstance(self.source, Consumer) else await self.source
+            consumer._begin_loop()
+            self.consumer = consumer
+        message = None
+        try:
+            message = await self.consumer._next()
+        finally:
+            if not message:
+                await self.aclose()
+        if not message:
+            raise StopAsyncIteration
+        return message
+
+    async def aclose(self) -> None:
+        self.left = True
+        if self.consumer:
+            self.consumer._leave()
+
+    def __del__(self) -> None:
+        # The garbage collector may run this on any thread.
+        if self.consumer and not self.left:
+            if current := self.consumer._current:
+                current._owner = None
+            _call_soon(self.consumer._client._loop, self.consumer._leave)
+
+
+class _Raised(Exception):
+    """Carries what a handler raised in its thread. Neither futures nor coroutines pass StopIteration on."""
 
 
 class _Content:
@@ -1372,6 +1870,8 @@ class _Content:
         self.partition: int = fields.get("partition", 0)
         self._fields = fields
         self._client = client
+        # The thread or task that has it in hand.
+        self._owner: object = None
 
     @property
     def text(self) -> str:
@@ -1385,11 +1885,12 @@ class _Content:
         return _decompress(body, self._fields["uncompressedBytes"]) if "compression" in self._fields else body
 
     def json(self):
+        """The body, parsed as JSON."""
         return json.loads(self.text)
 
 
 class Message(_Content):
-    """A delivered message. If the handler decides nothing, it is acked when the handler returns."""
+    """A delivered message. With ``auto_ack`` it is acked when its handler returns without a decision."""
 
     def __init__(self, consumer, fields):
         super().__init__(consumer._client, fields)
@@ -1397,9 +1898,13 @@ class Message(_Content):
         self._generation = consumer._generation
         self._tag = fields["tag"]
         self._settled = False
+        # Its transaction, until that has an outcome.
         self._commit: asyncio.Future | None = None
-        # In a loop: done once the loop has settled it.
-        self._decided: asyncio.Future | None = None
+        # Whether it was named in a transaction. Then only that, or the program, may ack it.
+        self._needs_commit = False
+        self._waits_for_close = False
+        # What to call once it is finished.
+        self._after: list[Callable[[], None]] = []
 
     def ack(self) -> None:
         """It is done."""
@@ -1407,7 +1912,7 @@ class Message(_Content):
 
     def nack(self, delay_ms: int | None = None) -> None:
         """It failed, and comes again, after a number of failures as a dead letter."""
-        self._decide("requeue", delay_ms)
+        self._decide("requeue", _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS))
 
     def discard(self) -> None:
         """It goes to the dead-letter queue at once."""
@@ -1426,24 +1931,21 @@ class Message(_Content):
         if not self._settled:
             self._settled = True
             self._commit = commit
+            self._consumer._committing.add(self)
             commit.add_done_callback(self._committed)
 
     def _committed(self, commit: asyncio.Future) -> None:
+        self._commit = None
         if error := commit.exception():
             self._settled = False
             self._decide("release" if error.code == "CONFLICT" else "requeue")
+        self._consumer._committing.discard(self)
+        self._consumer._settled(self)
+        if self._owner is None:
+            self._consumer._finished(self)
 
     def _decide(self, *decision):
-        # Handlers that are plain functions run in threads of their own.
-        loop = self._consumer._client._loop
-        try:
-            on_loop = asyncio.get_running_loop() is loop
-        except RuntimeError:
-            on_loop = False
-        if on_loop:
-            self._consumer._settle(self, *decision)
-        elif not loop.is_closed():
-            loop.call_soon_threadsafe(self._consumer._settle, self, *decision)
+        self._client._on_loop(self._consumer._settle, self, *decision)
 
     def __repr__(self):
         return f"<Message of {self.queue}, delivery {self.delivery_count}>"
@@ -1461,12 +1963,13 @@ class ReceivedMessage(_Content):
         # Lets another process settle it, over HTTP or with another client.
         self.receipt: str = fields["receipt"]
         self._settle: Callable[[dict], Any] = client._pulls.settle
+        self._leased_until_s = 0.0
 
     def ack(self) -> Any:
         return self._decide("ack")
 
     def nack(self, delay_ms: int | None = None) -> Any:
-        return self._decide("requeue", delay_ms)
+        return self._decide("requeue", _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS))
 
     def discard(self) -> Any:
         return self._decide("discard")
@@ -1476,7 +1979,7 @@ class ReceivedMessage(_Content):
 
     def extend(self, lease_ms: int) -> Any:
         """Ends the lease so long from now."""
-        return self._decide("extend", lease_ms)
+        return self._decide("extend", _whole("lease_ms", lease_ms, 0, MAX_DURATION_MS))
 
     def _decide(self, action: str, delay_ms: int | None = None) -> Any:
         delay = {} if delay_ms is None else {"delayMs": delay_ms}
@@ -1503,6 +2006,7 @@ def connect_blocking(url: str | Sequence[str] = "ws://127.0.0.1:7611/ws", **opti
         return BlockingClient(thread, thread.call(lambda: connect(url, **options)))
     except BaseException:
         thread.stop()
+        thread.join()
         raise
 
 
@@ -1515,22 +2019,29 @@ class BlockingClient:
     def __init__(self, thread: _LoopThread, client: Client) -> None:
         self._thread = thread
         self._client = client
+        client._owns_loop = True
         # Otherwise the last acks of a program that does not close would be lost.
-        atexit.register(self.close, CLOSE_TIMEOUT_S)
+        atexit.register(self._at_exit)
 
     def __enter__(self) -> BlockingClient:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.close()
+        self._close(CLOSING_S, through=True)
 
-    def publish(self, queue: str, body: str | bytes, **options: Any) -> int:
+    def publish(self, queue: str, body: Any, **options: Any) -> int:
         """Returns the message's number once it is on disk."""
         return self._thread.call(lambda: self._client.publish(queue, body, **options))
 
-    def publish_nowait(self, queue: str, body: str | bytes, **options: Any) -> concurrent.futures.Future[int]:
+    def publish_nowait(self, queue: str, body: Any, **options: Any) -> concurrent.futures.Future[int]:
         """Does not wait for the confirm. In a loop that may be faster than the server, call ``ready`` too."""
-        return self._thread.submit(lambda: self._client.publish(queue, body, **options))
+        try:
+            encoded = self._client._encode(queue, body, **options)
+        except (ValueError, SluiceError) as error:
+            refused: concurrent.futures.Future[int] = concurrent.futures.Future()
+            refused.set_exception(error)
+            return refused
+        return self._thread.submit(lambda: self._client._produce(*encoded))
 
     def ready(self) -> None:
         self._thread.call(self._client.ready)
@@ -1538,13 +2049,13 @@ class BlockingClient:
     def transaction(self, **parts: Any) -> int:
         return self._thread.call(lambda: self._client.transaction(**parts))
 
-    def request(self, queue: str, body: str | bytes, **options: Any) -> Reply:
+    def request(self, queue: str, body: Any, **options: Any) -> Reply:
         return self._thread.call(lambda: self._client.request(queue, body, **options))
 
-    def request_many(self, queue: str, body: str | bytes, **options: Any) -> list[Reply]:
+    def request_many(self, queue: str, body: Any, **options: Any) -> list[Reply]:
         return self._thread.call(lambda: self._client.request_many(queue, body, **options))
 
-    def reply(self, request: Message, body: str | bytes, **options: Any) -> None:
+    def reply(self, request: Message, body: Any, **options: Any) -> None:
         self._thread.call(lambda: self._client.reply(request, body, **options))
 
     def durability(self, group: str) -> str:
@@ -1568,10 +2079,44 @@ class BlockingClient:
     def _settle(self, fields: dict) -> bool:
         return self._thread.call(lambda: self._client._pulls.settle(fields))
 
-    def close(self, timeout: float | None = 30) -> None:
-        self._thread.call_unless_stopped(lambda: self._client.close(timeout))
+    def close(self, timeout: float | None = CLOSING_S) -> None:
+        """As ``Client.close``. A signal handler, a handler and a callback may call it too.
+
+        If the caller has a message in hand, it returns first, and the client closes once that message is finished.
+        """
+        self._close(math.inf if timeout is None else _number("timeout", timeout, 0, math.inf))
+
+    def _close(self, timeout: float, through: bool = False) -> None:
+        """:param through: whether the caller cannot come back to its messages, as it can after a signal handler"""
+        client = self._client
+        may_come_back = not through and threading.current_thread() is threading.main_thread()
+        interrupts = may_come_back and _in_signal_handler()
+
+        async def close() -> bool:
+            if through:
+                client._drop_callers_messages()
+            elif not may_come_back:
+                client._pulls.drop(_caller())
+            try:
+                return await client._close(timeout, interrupts)
+            finally:
+                client._closing.add_done_callback(self._closed)
+
+        if threading.current_thread() is self._thread.thread:
+            self._thread.submit(close)
+        elif self._thread.call_unless_stopped(close) is not False:
+            self._thread.join()
+
+    def _at_exit(self) -> None:
+        """Also cuts short a ``close`` that has returned early: no handler or loop runs any more."""
+        client = self._client
+        if self._thread.is_running():
+            _call_soon(client._loop, client._later, CLOSE_TIMEOUT_S, lambda: _finish(client._close_expired))
+        self._close(CLOSE_TIMEOUT_S, through=True)
+
+    def _closed(self, _: object) -> None:
         self._thread.stop()
-        atexit.unregister(self.close)
+        atexit.unregister(self._at_exit)
 
 
 class BlockingConsumer:
@@ -1593,7 +2138,10 @@ class BlockingConsumer:
                 self._thread.submit(self._consumer._leave)
 
     def close(self) -> None:
-        self._thread.call_unless_stopped(self._consumer.close)
+        if threading.current_thread() is self._thread.thread or (not self._consumer._auto_ack and _in_signal_handler()):
+            self._thread.submit(self._consumer._begin_close)
+        else:
+            self._thread.call_unless_stopped(self._consumer.close)
 
     def close_and_delete(self) -> None:
         self._thread.call(self._consumer.close_and_delete)
@@ -1604,55 +2152,105 @@ class BlockingConsumer:
 
 
 class _LoopThread:
-    """An event loop on a thread of its own. Each task gets an outcome, also when the loop stops first."""
+    """An event loop on a thread of its own. Each task gets an outcome, also when the loop stops first.
+
+    ``call`` takes no lock: a signal handler may interrupt it anywhere, and then wait for the loop.
+    """
 
     def __init__(self) -> None:
         self.loop = asyncio.new_event_loop()
         # The usual pool has a few threads for each core, which would bound the concurrency of handlers.
         self.loop.set_default_executor(concurrent.futures.ThreadPoolExecutor(MAX_HANDLER_THREADS, "sluice-handler"))
         self.process_id = os.getpid()
-        self.lock = threading.RLock()
         self.stopped = False
+        # For each task without an outcome, the function that takes its result and its error.
+        self.pending: dict[object, Callable[[Any, BaseException | None], None]] = {}
         self.thread = threading.Thread(target=self.run, name="sluice", daemon=True)
         self.thread.start()
 
     def run(self) -> None:
-        self.loop.run_forever()
-        while tasks := asyncio.all_tasks(self.loop):
-            for task in tasks:
-                task.cancel()
-            self.loop.run_until_complete(asyncio.wait(tasks))
-        # Tasks that have just ended pass their outcomes on in the next turn.
-        self.loop.run_until_complete(self.loop.shutdown_asyncgens())
-        self.loop.close()
+        while not self.stopped:
+            try:
+                self.loop.run_forever()
+            except (SystemExit, KeyboardInterrupt) as error:
+                log.error("a task on the client's thread raised %s", _describe(error), exc_info=error)
+        try:
+            # A first turn lets what has just ended pass its outcome on.
+            self.loop.run_until_complete(asyncio.sleep(0))
+            if tasks := asyncio.all_tasks(self.loop):
+                for task in tasks:
+                    task.cancel()
+                self.loop.run_until_complete(asyncio.wait(tasks, timeout=CLOSE_TIMEOUT_S))
+            self.loop.run_until_complete(self.loop.shutdown_asyncgens())
+        finally:
+            self.loop.close()
+            for token in self.pending.copy():
+                self.deliver(token, None, _closed_error())
 
     def is_running(self) -> bool:
         return not self.stopped and self.process_id == os.getpid()
 
-    def submit(self, task: Callable[[], Any]) -> concurrent.futures.Future:
-        async def outcome() -> Any:
-            result = task()
-            return await result if inspect.isawaitable(result) else result
+    def deliver(self, token: object, result: Any, error: BaseException | None) -> None:
+        if take := self.pending.pop(token, None):
+            take(result, error)
 
+    def start(self, task: Callable[[], Any], take: Callable[[Any, BaseException | None], None]) -> Callable[[], None]:
+        """Runs the task on the loop, and gives its outcome to ``take``. Returns a function that cancels it."""
         if self.process_id != os.getpid():
             raise RuntimeError("this client belongs to the parent process: connect after the fork")
-        with self.lock:
-            if not self.stopped:
-                return asyncio.run_coroutine_threadsafe(outcome(), self.loop)
-        refused: concurrent.futures.Future = concurrent.futures.Future()
-        refused.set_exception(SluiceError("UNAVAILABLE", "the client was closed"))
-        return refused
+        caller, token, started = threading.current_thread(), object(), []
+
+        async def outcome() -> None:
+            _calling_thread.set(caller)
+            try:
+                result = task()
+                result = await result if inspect.isawaitable(result) else result
+            except asyncio.CancelledError:
+                self.deliver(token, None, _closed_error())
+            except Exception as error:
+                self.deliver(token, None, error)
+            else:
+                self.deliver(token, result, None)
+
+        def cancel() -> None:
+            if self.pending.pop(token, None):
+                _call_soon(self.loop, lambda: started and started[0].cancel())
+
+        self.pending[token] = take
+        if self.stopped:
+            self.deliver(token, None, _closed_error())
+        else:
+            _call_soon(self.loop, lambda: self.stopped or started.append(self.loop.create_task(outcome())))
+        return cancel
+
+    def submit(self, task: Callable[[], Any]) -> concurrent.futures.Future:
+        future: concurrent.futures.Future = concurrent.futures.Future()
+
+        def take(result: Any, error: BaseException | None) -> None:
+            with contextlib.suppress(concurrent.futures.InvalidStateError):  # It was cancelled.
+                future.set_result(result) if error is None else future.set_exception(error)
+
+        def finished(_: object) -> None:
+            if future.cancelled():
+                cancel()
+                future.set_running_or_notify_cancel()
+
+        future.add_done_callback(finished)
+        cancel = self.start(task, take)
+        return future
 
     def call(self, task: Callable[[], Any]) -> Any:
         if threading.current_thread() is self.thread:
             raise RuntimeError("a callback or async handler cannot wait for its own client: use another thread")
-        outcome = self.submit(task)
+        outcomes: SimpleQueue = SimpleQueue()
+        cancel = self.start(task, lambda *outcome: outcomes.put(outcome))
         try:
-            return outcome.result()
-        except concurrent.futures.CancelledError:
-            raise SluiceError("UNAVAILABLE", "the client was closed") from None
+            result, error = outcomes.get()
         finally:
-            outcome.cancel()  # After Ctrl-C.
+            cancel()  # After Ctrl-C.
+        if error is not None:
+            raise error
+        return result
 
     def call_unless_stopped(self, task: Callable[[], Any]) -> Any:
         try:
@@ -1663,31 +2261,249 @@ class _LoopThread:
             return None
 
     def stop(self) -> None:
-        if self.is_running():
-            with self.lock:
-                if not self.stopped:
-                    self.stopped = True
-                    self.loop.call_soon_threadsafe(self.loop.stop)
-            self.thread.join()
+        def stop_loop() -> None:
+            if not self.stopped:
+                self.stopped = True
+                self.loop.stop()
+
+        _call_soon(self.loop, stop_loop)
+
+    def join(self) -> None:
+        if self.process_id == os.getpid():
+            self.thread.join(2 * CLOSE_TIMEOUT_S)
 
 
-def _place(start: str | int | datetime) -> str:
-    return start.astimezone().isoformat() if isinstance(start, datetime) else str(start)
+# Who has a message in hand
 
 
-def _body_fields(body: str | bytes) -> dict[str, str]:
-    if isinstance(body, str):
-        return {"body": body}
+def _caller() -> object:
+    return _calling_thread.get() or asyncio.current_task()
+
+
+def _in_signal_handler() -> bool:
+    """Python gives a signal handler the frame that it interrupts as its last argument."""
+    frame = inspect.currentframe()
+    while frame and frame.f_back:
+        names, rest, _, values = inspect.getargvalues(frame)
+        more = values.get(rest)
+        arguments = [*map(values.get, names), *(more if isinstance(more, tuple) else ())]
+        frame = frame.f_back
+        if any(argument is frame for argument in arguments):
+            return True
+    return False
+
+
+def _is_alive(owner: Any) -> bool:
+    return owner is not None and (owner.is_alive() if isinstance(owner, threading.Thread) else not owner.done())
+
+
+def _held_by(owner: object, consumers: Iterable[Consumer]) -> Message | None:
+    return next((message for consumer in consumers for message in consumer._running if message._owner is owner), None)
+
+
+async def _callers_message(consumers: list[Consumer]) -> Message | None:
+    """Returns a message of these consumers that cannot be finished while the caller waits."""
+    if own := _held_by(_caller(), consumers):
+        return own
+    inherited = _handled.get()
+    if inherited and any(inherited in consumer._running for consumer in consumers):
+        # The caller is a task that a handler started. Only time shows whether the handler waits for it.
+        finished = asyncio.get_running_loop().create_future()
+        inherited._after.append(lambda: _finish(finished))
+        await asyncio.wait([finished], timeout=CLOSE_TIMEOUT_S)
+        return None if finished.done() else inherited
+    return None
+
+
+def _call_in_thread(handler: Callable[[Message], object], message: Message) -> tuple[object, BaseException | None]:
+    message._owner = threading.current_thread()
+    try:
+        return handler(message), None
+    except BaseException as error:
+        return None, error
+
+
+def _check_done(outcome: object) -> None:
+    """Refuses the result of a handler if it is work that never ran."""
+    if inspect.iscoroutine(outcome):
+        outcome.close()
+        raise TypeError(f"the handler returned the coroutine {outcome.__qualname__}, which never ran: await it")
+    if inspect.isgenerator(outcome) or inspect.isasyncgen(outcome):
+        raise TypeError("the handler returned a generator, whose code never ran: remove yield from the handler")
+    if inspect.iscoroutinefunction(outcome) or inspect.iscoroutinefunction(type(outcome).__call__):
+        raise TypeError("the handler returned an async function, which never ran: call and await it")
+
+
+# Arguments. Each function checks one and returns an immutable copy. Errors quote no text, which may be a secret.
+
+
+def _wrong_type(name: str, value: object, takes: str) -> TypeError:
+    return TypeError(f"{name} must be {takes}, not {'None' if value is None else type(value).__name__}")
+
+
+def _text(name: str, value: object, most_bytes: float, takes: str = "a str") -> str:
+    if not isinstance(value, str):
+        raise _wrong_type(name, value, takes)
+    try:
+        size = len(value) if value.isascii() else len(str.encode(value))
+    except UnicodeEncodeError:
+        raise _WrongValue(f"{name} must be text that UTF-8 can encode, but has half a surrogate pair") from None
+    if size > most_bytes:
+        raise _WrongValue(f"{name} must have at most {most_bytes} bytes, not {size}")
+    return str.__str__(value)
+
+
+def _optional_text(name: str, value: object, most_bytes: int) -> str:
+    return "" if value is None else _text(name, value, most_bytes)
+
+
+def _number(name: str, value: Any, least: float, most: float, takes: str = "") -> Any:
+    takes = takes or (f"a number from {least} to {most}" if most < math.inf else f"a number of at least {least}")
+    if isinstance(value, bool) or not isinstance(value, numbers.Real):
+        raise _wrong_type(name, value, takes)
+    enormous = abs(value) >= 2**63
+    if not least <= value <= most:
+        raise _WrongValue(f"{name} must be {takes}, not {'such a large one' if enormous else value}")
+    return math.inf if enormous else int(value) if isinstance(value, numbers.Integral) else float(value)
+
+
+def _whole(name: str, value: Any, least: int, most: int = MAX_COUNT) -> int:
+    takes = f"a whole number from {least} to {most}"
+    number = _number(name, value, least, most, takes)
+    if number != int(number):
+        raise _WrongValue(f"{name} must be {takes}, not {number}")
+    return int(number)
+
+
+def _optional_whole(name: str, value: object, least: int, most: int) -> int | None:
+    return None if value is None else _whole(name, value, least, most)
+
+
+def _flag(name: str, value: object) -> bool:
+    if value is not None and not (isinstance(value, int) and value in (0, 1)):
+        raise _wrong_type(name, value, "True or False")
+    return bool(value)
+
+
+def _list(name: str, value: object, takes: str) -> list:
+    if not isinstance(value, Iterable) or isinstance(value, (str, bytes, bytearray, Mapping)):
+        raise _wrong_type(name, value, takes)
+    return list(value)
+
+
+def _address(queue: object) -> str:
+    queue = _text("queue", queue, 256, "a str of the form GROUP/QUEUE")
+    group, _, name = queue.partition("/")
+    if not group or not name or "/" in name:
+        raise _WrongValue(f"queue must be GROUP/QUEUE, not {queue!r}")
+    return queue
+
+
+def _group(queue: str) -> str:
+    group = queue.partition("/")[0]
+    if not re.fullmatch(r"[\w.~-]{1,80}", group, re.ASCII):
+        raise _WrongValue(f"queue must begin with the name of a group (a-z 0-9 . _ -), not with {group!r}")
+    return group
+
+
+def _place(start: object) -> str:
+    if isinstance(start, datetime):
+        try:
+            return start.astimezone().isoformat()
+        except (OverflowError, OSError, ValueError):
+            raise _WrongValue(f"start must be a time that has a UTC offset, not {start}") from None
+    if isinstance(start, numbers.Real):
+        return str(_whole("start", start, 0, 2**63 - 1))
+    return "" if start is None else _text("start", start, 64, '"earliest", "latest", an offset or a datetime')
+
+
+def _key(key: object) -> str:
+    if isinstance(key, numbers.Integral) and not isinstance(key, bool):
+        if abs(int(key)) >= 10**MAX_KEY_BYTES:
+            raise _WrongValue(f"key must have at most {MAX_KEY_BYTES} digits")
+        key = int(key)
+    elif not isinstance(key, UUID):
+        return _text("key", key, MAX_KEY_BYTES, "a str, an int or a UUID")
+    return _text("key", str(key), MAX_KEY_BYTES)
+
+
+def _headers(headers: object) -> dict[str, str]:
+    if not isinstance(headers, Mapping):
+        raise _wrong_type("headers", headers, "a dict of str")
+    copy = {}
+    for name, value in headers.items():
+        name = _text("each name in headers", str(name) if type(name) is int else name, MAX_HEADERS_BYTES)
+        copy[name] = _text(f"headers[{name[:80]!r}]", value, MAX_HEADERS_BYTES)
+    size = sum(6 + len(name.encode()) + len(value.encode()) for name, value in copy.items())
+    if "" in copy or len(copy) > MAX_HEADERS or size > MAX_HEADERS_BYTES:
+        raise _WrongValue(f"headers must be at most {MAX_HEADERS}, with names, of {MAX_HEADERS_BYTES} bytes in all")
+    return copy
+
+
+def _is_dataclass(value: object) -> bool:
+    return dataclasses.is_dataclass(value) and not isinstance(value, type)
+
+
+def _json_text(body: object) -> str:
+    def plain(value: Any) -> dict:
+        if not _is_dataclass(value):
+            raise TypeError(f"it holds a {type(value).__name__}")
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+
+    try:
+        return json.dumps(body, separators=(",", ":"), ensure_ascii=False, allow_nan=False, default=plain)
+    except TypeError as error:
+        raise TypeError(f"body must hold only what JSON has, and dataclasses: {error}") from None
+    except (ValueError, RecursionError) as error:
+        raise _WrongValue(f"body must have a JSON form: {error}") from None
+
+
+def _message_fields(body, *, key=None, headers=None, ttl_ms=None, delay_ms=None, priority=None, **unknown) -> dict:
+    if unknown:
+        raise TypeError(f"a message has no {min(unknown)}: it may have key, headers, ttl_ms, delay_ms and priority")
+    headers = {} if headers is None else _headers(headers)
+    if isinstance(body, (dict, list)) or _is_dataclass(body):
+        body = _json_text(body)
+        if not any(name.lower() == "content-type" for name in headers):
+            headers = _headers({**headers, "content-type": "application/json"})
+    fields = {
+        "key": None if key is None else _key(key),
+        "headers": headers or None,
+        "ttlMs": _optional_whole("ttl_ms", ttl_ms, 0, MAX_DURATION_MS),
+        "delayMs": _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS),
+        "priority": _optional_whole("priority", priority, 0, 9),
+    }
     if isinstance(body, (bytes, bytearray, memoryview)):
-        return {"bodyBase64": base64.b64encode(body).decode()}
-    raise TypeError("the body of a message must be str or bytes: use json.dumps for objects")
+        fields["bodyBase64"] = base64.b64encode(bytes(body)).decode()
+    else:
+        fields["body"] = _text("body", body, math.inf, "str or bytes, or a dict, list or dataclass for JSON")
+    return {name: value for name, value in fields.items() if value is not None}
 
 
-def _result_fields(queue: str, body: str | bytes, **options: object) -> dict:
-    names = {"key": "key", "headers": "headers", "ttl_ms": "ttlMs", "delay_ms": "delayMs", "priority": "priority"}
-    if unknown := options.keys() - names.keys():
-        raise TypeError(f"a message of a transaction has no {min(unknown)}: it may have {', '.join(names)}")
-    return {"queue": queue, **_body_fields(body), **{names[name]: value for name, value in options.items()}}
+def _result_fields(result: object) -> dict:
+    if not isinstance(result, Mapping):
+        raise _wrong_type("each element of publish", result, "a dict with queue and body")
+    if not all(isinstance(name, str) for name in result) or "queue" not in result or "body" not in result:
+        raise TypeError("each element of publish must have queue and body, and beside them only options of a message")
+    options = dict(result)
+    return {"queue": _text("queue", options.pop("queue"), 256), **_message_fields(**options)}
+
+
+def _transaction_fields(ack: list, publish: list, mandatory: object) -> dict:
+    results = [_result_fields(result) for result in publish]
+    group = _group(ack[0].queue if ack else results[0]["queue"])
+    if ack and ack[0].partition:
+        group = f"{group.partition('~')[0]}~{ack[0].partition}"
+    pushed = [message for message in ack if isinstance(message, Message)]
+    request = {"op": "transaction", "group": group, "settle": pushed, "publish": results}
+    request["mandatory"] = _flag("mandatory", mandatory)
+    if receipts := [message.receipt for message in ack if isinstance(message, ReceivedMessage)]:
+        request["ack"] = receipts
+    # The server would end the connection, and the transaction would be sent again for ever.
+    parts = 20 + 4 * len(ack) + sum(1 + 2 * (len(each) + len(each.get("headers", ()))) for each in results)
+    if parts > MAX_JSON_PARTS:
+        raise SluiceError("TOO_LARGE", f"the transaction has over {MAX_JSON_PARTS} names and values: split it")
+    return request
 
 
 def _backoff_s(failures, error):
@@ -1697,6 +2513,8 @@ def _backoff_s(failures, error):
 
 
 def _error_of(message):
+    if message.get("code") == "BAD_FRAME":
+        return _WrongValue(message.get("message", ""))
     return SluiceError(message.get("code", "INTERNAL"), message.get("message", ""), message.get("retryAfterMs", 0))
 
 
@@ -1715,9 +2533,39 @@ def _is_final(error):
     return error is not None and error.code in ("UNAUTHENTICATED", "FORBIDDEN")
 
 
-def _trace(error):
-    """A traceback for what a handler raised, none for what the server said."""
-    return None if isinstance(error, SluiceError) else error
+def _closed_error() -> SluiceError:
+    return SluiceError("UNAVAILABLE", "the client was closed")
+
+
+def _time_out(done: asyncio.Future, timeout_ms: float) -> None:
+    problem = f"no confirm within {timeout_ms} ms, so the outcome is unknown: the message may still be stored"
+    _fail(done, SluiceError("TIMEOUT", problem))
+
+
+def _or_none(seconds: float) -> float | None:
+    return seconds if seconds < math.inf else None
+
+
+def _call_soon(loop: asyncio.AbstractEventLoop, task: Callable, *arguments: object) -> None:
+    """From any thread. Does nothing once the loop is closed."""
+    with contextlib.suppress(RuntimeError):
+        loop.call_soon_threadsafe(task, *arguments)
+
+
+def _raise(error: BaseException) -> None:
+    raise error
+
+
+def _describe(error: BaseException) -> str:
+    try:
+        return str(error) if isinstance(error, SluiceError) else f"{type(error).__name__}: {error}"
+    except BaseException:
+        return type(error).__name__
+
+
+def _log_error(error: BaseException) -> None:
+    """With a traceback for what a handler raised, and none for what the server said."""
+    log.error("%s", _describe(error), exc_info=None if isinstance(error, SluiceError) else error)
 
 
 def _abandon(socket):
@@ -1747,9 +2595,12 @@ def _parse_sluice_url(text: str) -> tuple[list[str], str, str]:
 
 def _web_socket_url(text):
     """Takes ``http://host:7611`` and ``host:7611``, too."""
+    _text("url", text, MAX_OPTION_BYTES, "a str or a list of str")
     if "@" in text and not re.match(r"(ws|http)s?:", text, re.I):
         raise ValueError("url: a URL with a key begins with sluice:// or sluices://, and is not part of a list")
     url = urlsplit(text if "://" in text else f"ws://{text}")
+    if not url.hostname:
+        raise ValueError("url: expected ws://HOST:PORT or sluice://TENANT:KEY@HOST, but there is no host")
     return urlunsplit((url.scheme.replace("http", "ws"), url.netloc, url.path.rstrip("/") or "/ws", url.query, ""))
 
 

@@ -17,6 +17,9 @@ async def main():
         key=os.environ["SLUICE_KEY"],
         on_error=lambda error: refusals.add(error.code),
     )
+    # A client that learns that the tenant rejects does not repeat its publishes.
+    received = client._received
+    client._received = lambda message: received({**message, "overRate": "pace"})
     loop = asyncio.get_running_loop()
     on_time = loop.call_later
     loop.call_later = lambda seconds, *task, **options: on_time(seconds * 0.8, *task, **options)

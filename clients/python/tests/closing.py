@@ -1,0 +1,135 @@
+"""``close`` in every style of consuming. PythonClientIT of system-tests runs it. One failure makes a dead letter."""
+
+import asyncio
+import math
+import os
+import queue
+import signal
+import sys
+import threading
+import time
+from pathlib import Path
+from unittest import TestCase
+
+sys.path.insert(0, str(Path(__file__).parent.parent))
+import sluice
+
+raises = TestCase().assertRaisesRegex
+URL = os.environ["SLUICE_URL"]
+done = []
+
+
+def terminate():
+    signal.pthread_kill(threading.main_thread().ident, signal.SIGTERM)
+
+
+def job(client, message, stop):
+    for _ in range(2):
+        stop()
+        time.sleep(0.02)
+    client.publish("g/sink", "result")
+    done.append(message.text)
+
+
+async def async_job(client, message, stop):
+    for _ in range(2):
+        await (stop() or asyncio.sleep(0))
+        await asyncio.sleep(0.02)
+    await client.publish("g/sink", "result")
+    done.append(message.text)
+
+
+def handler(client, stop):
+    client.consume("g/work", lambda message: job(client, message, stop)).closed()
+
+
+def loop(client, stop):
+    for message in client.messages("g/work"):
+        job(client, message, stop)
+
+
+def by_hand(client, stop):
+    inbox = queue.SimpleQueue()
+    client.consume("g/work", inbox.put, auto_ack=False, prefetch=1)
+    message = inbox.get()
+    job(client, message, stop)
+    message.ack()
+
+
+def pull(client, stop):
+    with raises(sluice.SluiceError, "closed"):
+        while True:
+            for message in client.receive("g/work", wait_ms=math.inf):
+                job(client, message, stop)
+                assert message.ack()
+
+
+async def async_handler(client, stop):
+    async def handle(message):
+        await async_job(client, message, stop)
+
+    await (await client.consume("g/work", handle)).closed()
+
+
+async def async_loop(client, stop):
+    async for message in client.messages("g/work"):
+        await async_job(client, message, stop)
+
+
+async def async_pull(client, stop):
+    with raises(sluice.SluiceError, "closed"):
+        while True:
+            for message in await client.receive("g/work", wait_ms=math.inf):
+                await async_job(client, message, stop)
+                assert await message.ack()
+
+
+def run_blocking(style, by_signal):
+    with sluice.connect_blocking(URL) as client:
+        signal.signal(signal.SIGTERM, lambda *_: client.close())
+        style(client, terminate if by_signal else client.close)
+
+
+async def run_async(style, by_signal):
+    async with await sluice.connect(URL) as client:
+        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, lambda: asyncio.ensure_future(client.close()))
+        await style(client, terminate if by_signal else client.close)
+
+
+def check(style, by_signal):
+    for body in "in hand", "next":
+        checker.publish("g/work", body)
+    began = time.monotonic()
+    if asyncio.iscoroutinefunction(style):
+        asyncio.run(run_async(style, by_signal))
+    else:
+        run_blocking(style, by_signal)
+    assert time.monotonic() - began < sluice.CLOSING_S, f"{style.__name__} ran into the timeout"
+    [left] = checker.receive("g/work", max_messages=2, wait_ms=20_000)
+    assert (done, left.text, left.ack()) == (["in hand"], "next", True), (style.__name__, done, left.text)
+    done.clear()
+
+
+async def a_handler_that_never_ends_costs_only_the_timeout():
+    client = await sluice.connect(URL)
+    begun = asyncio.Event()
+
+    async def stuck(message):
+        begun.set()
+        await asyncio.Event().wait()
+
+    await client.consume("g/work", stuck)
+    await client.publish("g/work", "stuck")
+    await begun.wait()
+    await client.close(0.05)
+    [again] = checker.receive("g/work", wait_ms=20_000)
+    assert (again.text, again.ack()) == ("stuck", True)
+
+
+with sluice.connect_blocking(URL) as checker:
+    for style in handler, loop, by_hand, pull, async_handler, async_loop, async_pull:
+        check(style, by_signal=True)
+    for style in handler, loop, pull, async_handler, async_loop:
+        check(style, by_signal=False)
+    asyncio.run(a_handler_that_never_ends_costs_only_the_timeout())
+print("closed")

@@ -1,0 +1,44 @@
+"""Refusals for a rate, by a server that this script plays. PythonClientIT of system-tests runs it."""
+
+import asyncio
+import json
+import sys
+from pathlib import Path
+from unittest import TestCase
+
+import websockets
+
+sys.path.insert(0, str(Path(__file__).parent.parent))
+import sluice
+
+CONNECTED = {"op": "connected", "resumeToken": "t", "maxTextBytes": 10_000, "heartbeatMs": 15_000}
+AN_HOUR = {"op": "reject", "code": "THROTTLED", "message": "over the rate", "retryAfterMs": 3_600_000}
+
+
+async def serve(socket, *_):
+    """Refuses each producer's first publish. A group is named after what its tenant's limits ask for."""
+    async for text in socket:
+        request = json.loads(text)
+        answer = {
+            "connect": CONNECTED,
+            "openProducer": {"op": "producerOpened", "lastSeq": 0, "overRate": request.get("group")},
+            "publish": AN_HOUR if request.get("seq") == 1 else {"op": "confirm"},
+            "close": {"op": "closed"},
+        }.get(request["op"])
+        if answer:
+            await socket.send(json.dumps({**answer, "id": request.get("id", "")}))
+        if request["op"] == "close":
+            return
+
+
+async def main():
+    async with websockets.serve(serve, "127.0.0.1", 0, subprotocols=[sluice.SUBPROTOCOL]) as server:
+        url = f"ws://127.0.0.1:{next(iter(server.sockets)).getsockname()[1]}"
+        async with await sluice.connect(url, tenant="t", key="k", on_error=lambda error: None) as client:
+            assert await client.publish("pace/q", "", timeout_ms=60_000) == 2
+            with TestCase().assertRaisesRegex(sluice.SluiceError, "THROTTLED"):
+                await client.publish("reject/q", "")
+    print("closed")
+
+
+asyncio.run(main())
