@@ -57,3 +57,4 @@ from_conda_forge rabbitmq rabbitmq-server=4.2.5
 from_conda_forge seaweedfs seaweedfs=4.18
 from_maven artemis
 from_maven kafka
+from_maven vertx-bridges

@@ -10,6 +10,7 @@ import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.Subscribe;
+import io.sluice.protocols.eventbus.BridgeSocket;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageProducer;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
 /**
@@ -179,6 +182,18 @@ class BufferLeaksIT {
             client.connect(options);
             client.subscribe("$queue/" + QUEUE, 1);
             publishUntilCut(proxy, body -> client.getTopic("$queue/" + QUEUE).publish(body.getBytes(UTF_8), 1, false));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eventBus(BridgeSocket.Wire wire) throws Exception {
+        try (CuttingProxy proxy = new CuttingProxy(wire.port(account), CUT_AFTER_BYTES);
+                BridgeSocket socket = new BridgeSocket(wire, proxy.port())) {
+            String login = BridgeSocket.login(account.name(), account.key());
+            socket.send(BridgeSocket.frame("register", QUEUE, "authorization", login, "ack", "reply"));
+            publishUntilCut(
+                    proxy, body -> socket.send(BridgeSocket.frame("send", QUEUE).put("body", body)));
         }
     }
 }

@@ -17,6 +17,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.protocols.SpanCollector;
+import io.sluice.protocols.eventbus.BridgeSocket;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
@@ -42,7 +43,7 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 @ExtendWith(SharedNodes.class)
 @Timeout(120)
 class BetweenProtocolsIT {
-    private static final List<String> PROTOCOLS = List.of("sluice", "rabbit", "jms", "mqtt", "sqs");
+    private static final List<String> PROTOCOLS = List.of("sluice", "rabbit", "jms", "mqtt", "sqs", "eventbus");
     private static final String BODY = "grüße ".repeat(100);
     private static final String CONTEXT = SpanCollector.newTraceparent();
     private static final String TYPE = "application/octet-stream";
@@ -85,8 +86,10 @@ class BetweenProtocolsIT {
         mqtt(account);
         Session session = jmsSession(account);
         sendByJms(session);
+        BridgeSocket bridge = sendByBridge(account);
         sqs(account);
         receiveByJms(session);
+        receiveByBridge(bridge);
         List<Seen> expected = PROTOCOLS.stream()
                 .flatMap(by -> PROTOCOLS.stream().map(from -> new Seen(by, from, BODY, "c-1", "answers", TYPE)))
                 .toList();
@@ -250,6 +253,47 @@ class BetweenProtocolsIT {
                     ((Queue) got.getJMSReplyTo()).getQueueName(),
                     String.valueOf(encoded.getContentType())));
         }
+    }
+
+    private BridgeSocket sendByBridge(Account account) throws IOException {
+        BridgeSocket socket = new BridgeSocket(BridgeSocket.Wire.SOCKJS, account.httpPort());
+        clients.add(socket);
+        String login = BridgeSocket.login(account.name(), account.key());
+        socket.send(BridgeSocket.frame("register", "amqp/eventbus", "authorization", login));
+        for (String to : PROTOCOLS) {
+            socket.send(BridgeSocket.frame("send", "amqp/" + to)
+                    .put("headers", headers("eventbus"))
+                    .put("body", BODY));
+        }
+        return socket;
+    }
+
+    private void receiveByBridge(BridgeSocket socket) throws InterruptedException {
+        for (int i = 0; i < PROTOCOLS.size(); i++) {
+            JsonObject got = socket.next();
+            seen.add(Seen.of("eventbus", got.getString("body"), got.getJsonObject("headers")::getString));
+        }
+    }
+
+    @Test
+    void theJavaClientAndABridgesClientAnswerEachOther(Account account) throws Exception {
+        account.admin("PUT", "/groups/eventbus", "{\"queues\":[{\"name\":\"page\"},{\"name\":\"java\"}]}");
+        BridgeSocket socket = new BridgeSocket(BridgeSocket.Wire.WEBSOCKET, account.httpPort());
+        clients.add(socket);
+        String login = BridgeSocket.login(account.name(), account.key());
+        socket.send(BridgeSocket.frame("register", "page", "authorization", login));
+        SluiceClient java = account.connect();
+
+        var answer = java.publisher("eventbus").request("page", Message.of("ping"), 60_000);
+        JsonObject request = socket.next();
+        assertThat(request.getString("body")).isEqualTo("ping");
+        socket.send(
+                BridgeSocket.frame("send", request.getString("replyAddress")).put("body", JsonObject.of("a", 1)));
+        assertThat(answer.get().body()).asString(UTF_8).isEqualTo("{\"a\":1}");
+
+        java.consumer("eventbus/java", ConsumerOptions.DEFAULT, got -> got.reply(Message.of("pong")));
+        socket.send(BridgeSocket.frame("send", "java").put("replyAddress", "answer"));
+        assertThat(socket.next().getString("body")).isEqualTo("pong");
     }
 
     private void sqs(Account account) throws IOException {
