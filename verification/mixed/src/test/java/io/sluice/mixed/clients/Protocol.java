@@ -11,7 +11,8 @@ public enum Protocol {
     AMQP_091,
     AMQP_10,
     MQTT,
-    KAFKA;
+    KAFKA,
+    EVENT_BUS;
 
     public Client connect(Client.Door door, String clientId) throws Exception {
         return switch (this) {
@@ -24,6 +25,7 @@ public enum Protocol {
             case AMQP_10 -> new AmqpClient(door);
             case MQTT -> new MqttClient(door, clientId);
             case KAFKA -> new KafkaClient(door);
+            case EVENT_BUS -> new EventBusClient(door);
         };
     }
 }

@@ -28,7 +28,7 @@ final class Worker {
         origin = operation;
         judge = stage.judge(operation);
         Protocol protocol = Protocol.valueOf(operation.text("protocol"));
-        boolean names = Set.of(Protocol.BINARY, Protocol.NAMED, Protocol.JSON, Protocol.HTTP)
+        boolean names = Set.of(Protocol.BINARY, Protocol.NAMED, Protocol.JSON, Protocol.HTTP, Protocol.EVENT_BUS)
                 .contains(protocol);
         String subscription =
                 names && !judge.formOf(operation.target()).equals("work") ? operation.text("subscription") : "";
