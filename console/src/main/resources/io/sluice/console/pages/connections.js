@@ -8,7 +8,12 @@ import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { givenNames } from "./names.js";
 
-const PROTOCOLS = { tcp: "binary", ws: "binary over WebSocket", "ws-json": "JSON over WebSocket" };
+const PROTOCOLS = {
+  tcp: "binary",
+  ws: "binary over WebSocket",
+  "ws-json": "JSON over WebSocket",
+  eventbus: "event-bus bridge",
+};
 
 const REASONS = {
   acks: "it does not ack: its consumers have all messages that they may have at once",
