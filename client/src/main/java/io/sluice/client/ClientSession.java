@@ -15,6 +15,7 @@ import io.sluice.protocol.frame.LeaderHint;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.Throttled;
+import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -95,9 +96,14 @@ final class ClientSession {
         }
     }
 
-    /** Any thread: whether the caller is the event loop. */
+    /** Any thread: whether the caller is the event loop's thread, which other contexts may share. */
     boolean isLoop() {
-        return Vertx.currentContext() == loop;
+        return VertxRuntime.isOnEventLoop(loop);
+    }
+
+    /** Any thread. */
+    Context loop() {
+        return loop;
     }
 
     /** Any thread. */
@@ -200,7 +206,7 @@ final class ClientSession {
                 ? known
                 : new SluiceException(ErrorCode.INTERNAL, String.valueOf(failure));
         boolean first = !firstConnection.future().isComplete();
-        if (dialer.isClosed() || isFinal(reason.code(), first) || (first && attemptsLeft <= 0)) {
+        if (isFinal(reason.code(), first) || (first && attemptsLeft <= 0)) {
             end(reason);
         } else if (first) {
             dial(attemptsLeft);

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consumes one queue until it is closed, over any number of connections.
@@ -34,7 +35,13 @@ public final class Consumer implements AutoCloseable {
     private final Map<Object, CompletableFuture<?>> commits = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> ended;
 
-    Consumer(ClientSession session, String queue, ConsumerOptions options, HandlerRunner.Handlers handlers) {
+    /** @param inbox takes what arrives, on the event loop, and calls {@link #dispatch} later; null: no such delay */
+    Consumer(
+            ClientSession session,
+            String queue,
+            ConsumerOptions options,
+            HandlerRunner.Handlers handlers,
+            java.util.function.@Nullable Consumer<DeliveredRun> inbox) {
         this.session = session;
         this.queue = queue;
         this.autoAck = options.autoAck();
@@ -46,7 +53,7 @@ public final class Consumer implements AutoCloseable {
                 session.callbacks(),
                 options.autoAck(),
                 session.options().maxFrameBytes());
-        this.channel = new ConsumerChannel(session, queue, options, settlements, this::deliver);
+        this.channel = new ConsumerChannel(session, queue, options, settlements, inbox == null ? this::deliver : inbox);
         this.returnedKeys = new ReturnedKeys();
         this.ended = channel.ended();
     }
@@ -61,7 +68,16 @@ public final class Consumer implements AutoCloseable {
     }
 
     private void deliver(DeliveredRun run) {
-        executor.execute(() -> dispatcher.dispatch(run));
+        executor.execute(() -> dispatch(run));
+    }
+
+    /** Calls the handler in this thread. Runs must come one after the other, in their order. */
+    void dispatch(DeliveredRun run) {
+        dispatcher.dispatch(run);
+    }
+
+    Settlements settlements() {
+        return settlements;
     }
 
     /** Runs a task on the handler's thread, behind the messages that have arrived so far. */

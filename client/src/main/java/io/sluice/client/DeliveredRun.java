@@ -25,18 +25,33 @@ record DeliveredRun(
         ByteBuffer messages,
         long firstOffset,
         int partition) {
+    /** Its first message, without the bytes of the others. */
+    DeliveredRun head() {
+        return part(0, 1, messages.slice(0, HandlerRunner.skip(messages, 1)));
+    }
+
+    /** All but its first message. */
+    DeliveredRun tail() {
+        int at = HandlerRunner.skip(messages, 1);
+        return part(1, count - 1, messages.slice(at, messages.limit() - at));
+    }
+
     /** The first of its messages. */
     DeliveredRun first(int good) {
+        return part(0, good, messages);
+    }
+
+    private DeliveredRun part(int skippedCount, int partCount, ByteBuffer bytes) {
         return new DeliveredRun(
                 generation,
-                firstTag,
-                good,
+                firstTag + skippedCount,
+                partCount,
                 deliveryCount,
                 timestampMs,
                 settledFrames,
                 deadLetter,
-                messages,
-                firstOffset,
+                bytes,
+                firstOffset == 0 ? 0 : firstOffset + skippedCount,
                 partition);
     }
 }

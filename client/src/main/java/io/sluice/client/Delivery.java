@@ -180,6 +180,16 @@ public final class Delivery {
         }
     }
 
+    /** Whether the server still takes a decision about it. */
+    boolean isHeld() {
+        return consumer.holds(run);
+    }
+
+    /** Done when the server has applied the decisions so far. */
+    CompletableFuture<Void> applied() {
+        return consumer.settlements().applied(run.generation());
+    }
+
     /** Of the subscription that the tag belongs to. */
     long generation() {
         return run.generation();

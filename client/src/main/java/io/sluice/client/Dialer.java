@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Makes one connection: TCP, TLS, CONNECT and its answer. <em>Confined to:</em> the client's event loop. */
 final class Dialer {
@@ -38,8 +39,9 @@ final class Dialer {
     private final Vertx vertx;
     private final Context loop;
     private final ClientOptions options;
-    private final NetClient net;
-    private boolean closed;
+    private final NetClientOptions netOptions;
+    /** Made on the event loop: Vert.x would else close it with the verticle that made the client. */
+    private @Nullable NetClient net;
 
     /** A connection that the server accepted. */
     record Dialed(NodeAddress endpoint, Link link, Connected connected) {}
@@ -48,7 +50,7 @@ final class Dialer {
         this.vertx = vertx;
         this.loop = loop;
         this.options = options;
-        this.net = vertx.createNetClient(netOptions(options));
+        this.netOptions = netOptions(options);
     }
 
     private static NetClientOptions netOptions(ClientOptions options) {
@@ -104,16 +106,13 @@ final class Dialer {
 
     private Future<NetSocket> connect(NodeAddress endpoint) {
         try {
+            if (net == null) {
+                net = vertx.createNetClient(netOptions);
+            }
             return net.connect(endpoint.port(), endpoint.host());
         } catch (IllegalStateException e) {
-            closed = true;
             return Future.failedFuture(e);
         }
-    }
-
-    /** Whether the application closed the Vert.x that it had given, and not the client. */
-    boolean isClosed() {
-        return closed;
     }
 
     /** With the cause, which alone says what a TLS handshake failed for. */
@@ -177,6 +176,8 @@ final class Dialer {
     }
 
     void close() {
-        net.close();
+        if (net != null) {
+            net.close();
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.sluice.protocol.frame.SendReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,13 @@ public final class Publisher implements AutoCloseable {
      *     the request is rejected, and with {@link SluiceException} if the connection ends first
      */
     public CompletableFuture<ReplyMessage> request(String queue, Message message, long timeoutMs) {
-        return requestMany(queue, message, 1, timeoutMs)
+        return request(queue, message, timeoutMs, (addressed, callback) -> publish(queue, addressed, callback));
+    }
+
+    /** @param publish publishes the request in place of this publisher, on the event loop */
+    CompletableFuture<ReplyMessage> request(
+            String queue, Message message, long timeoutMs, BiConsumer<Message, PublishCallback> publish) {
+        return ask(message, 1, timeoutMs, publish)
                 .thenCompose(replies -> replies.isEmpty()
                         ? CompletableFuture.failedFuture(
                                 new TimeoutException("no reply from " + queue + " within " + timeoutMs + " ms"))
@@ -92,12 +99,17 @@ public final class Publisher implements AutoCloseable {
 
     /** As {@link #request}, but completes with {@code count} replies, or with fewer or none when the time is over. */
     public CompletableFuture<List<ReplyMessage>> requestMany(String queue, Message message, int count, long timeoutMs) {
+        return ask(message, count, timeoutMs, (addressed, callback) -> publish(queue, addressed, callback));
+    }
+
+    private CompletableFuture<List<ReplyMessage>> ask(
+            Message message, int count, long timeoutMs, BiConsumer<Message, PublishCallback> publish) {
         Message toSend = compressed(message);
         return session.replies()
                 .ask(
                         count,
                         timeoutMs,
-                        (address, callback) -> publish(queue, toSend.withHeader(SendReply.HEADER, address), callback));
+                        (address, callback) -> publish.accept(toSend.withHeader(SendReply.HEADER, address), callback));
     }
 
     /** As {@link #requestMany}, with all replies that come in the time, up to 10,000. */

@@ -105,6 +105,27 @@ final class Settlements {
         return false;
     }
 
+    /** Done when the server has applied all that was decided so far. Fails as the receipt of an ack does. */
+    synchronized CompletableFuture<Void> applied(long ofGeneration) {
+        CompletableFuture<Void> receipt = new CompletableFuture<>();
+        if (ofGeneration != generation) {
+            receipt.completeExceptionally(new SluiceException(
+                    ErrorCode.NOT_FOUND, "the consumer has lost the message, which is delivered again"));
+        } else if (!acks.isEmpty() || !nacks.isEmpty()) {
+            receipts.add(receipt);
+        } else if (!kept.isEmpty()) {
+            kept.getLast().receipts().add(receipt);
+        } else {
+            receipt.complete(null);
+        }
+        return receipt;
+    }
+
+    /** As {@link #applied(long)}, for the current subscription. */
+    synchronized CompletableFuture<Void> applied() {
+        return applied(generation);
+    }
+
     /** As {@link #ack}. */
     synchronized boolean nack(long ofGeneration, long firstTag, long lastTag, Outcome outcome, long delayMs) {
         if (ofGeneration != generation) {

@@ -8,6 +8,8 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.Receive;
+import io.sluice.vertxaccess.VertxRuntime;
+import io.sluice.vertxaccess.VertxVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -20,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A connection to Sluice that restores itself: the place to get publishers and consumers from.
@@ -42,12 +45,16 @@ public final class SluiceClient implements AutoCloseable {
             group -> openPublisher(group, PublisherOptions.DEFAULT, OpenProducer.TRANSACTION_PREFIX));
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
-    private SluiceClient(ClientOptions options, Vertx vertx, boolean ownVertx) {
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    /** Reads the files for TLS, and does not connect yet. */
+    SluiceClient(ClientOptions options, ClientListener listener, Vertx vertx, boolean ownVertx) {
         this.options = options;
         this.vertx = vertx;
         this.ownVertx = ownVertx;
-        this.callbacks = new Callbacks(options.name(), options.listener());
-        Context loop = vertx.getOrCreateContext();
+        this.callbacks = new Callbacks(options.name(), listener);
+        Context loop = VertxRuntime.newDetachedContext(vertx);
         this.session = new ClientSession(options, vertx, loop, callbacks);
         this.receipts = new ReceiptChannel(session);
         this.pulls = new PullChannel(session, receipts);
@@ -64,10 +71,11 @@ public final class SluiceClient implements AutoCloseable {
      *     {@code FORBIDDEN}, …)
      */
     public static SluiceClient connect(ClientOptions options) {
+        VertxVersion.require();
         VertxOptions small = new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1);
         small.setInternalBlockingPoolSize(1).setPreferNativeTransport(true);
         small.setAddressResolverOptions(SeedLookup.options());
-        return new SluiceClient(options, Vertx.vertx(small), true).start();
+        return new SluiceClient(options, options.listener(), Vertx.vertx(small), true).start();
     }
 
     /** Connects to a {@link SluiceUrl}, with default options. */
@@ -75,22 +83,32 @@ public final class SluiceClient implements AutoCloseable {
         return connect(ClientOptions.builder().url(url).build());
     }
 
-    /** As {@link #connect}, on a Vert.x of the application's, which stays open when the client is closed. */
-    static SluiceClient connectOn(Vertx vertx, ClientOptions options) {
-        return new SluiceClient(options, vertx, false).start();
-    }
-
-    private SluiceClient start() {
-        CompletableFuture<Void> connected = new CompletableFuture<>();
-        session.start().future().onComplete(connected::complete, connected::completeExceptionally);
+    SluiceClient start() {
         try {
-            long rounds = options.seeds().size() + 1L;
-            await(connected, rounds * options.connectTimeoutMs(), "no seed answered");
+            await(connecting());
             return this;
         } catch (RuntimeException e) {
-            release();
+            abandon();
             throw e;
         }
+    }
+
+    /** Does not block. After a failure the caller must {@link #abandon} the client. */
+    CompletableFuture<Void> connecting() {
+        CompletableFuture<Void> connected = new CompletableFuture<>();
+        session.start().future().onComplete(connected::complete, connected::completeExceptionally);
+        return within(connected, (options.seeds().size() + 1L) * options.connectTimeoutMs(), "no seed answered");
+    }
+
+    /** Ends a client that never connected. Does not block. */
+    void abandon() {
+        if (closing.compareAndSet(false, true)) {
+            session.close().future().onComplete(ended -> release());
+        }
+    }
+
+    ClientSession session() {
+        return session;
     }
 
     public Publisher publisher(String group) {
@@ -111,6 +129,18 @@ public final class SluiceClient implements AutoCloseable {
     /** @param prefix of a generated producer name */
     private Publisher openPublisher(String group, PublisherOptions publisherOptions, String prefix) {
         requireOtherThread();
+        CompletableFuture<Publisher> opening = opening(group, publisherOptions, prefix);
+        try {
+            return await(opening);
+        } catch (SluiceException e) {
+            // The caller may have been interrupted.
+            var unused = opening.thenAccept(late -> session.onLoop(late::close));
+            throw e;
+        }
+    }
+
+    /** Does not block. */
+    CompletableFuture<Publisher> opening(String group, PublisherOptions publisherOptions, String prefix) {
         String problem = Partitions.problem(group);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
@@ -122,13 +152,13 @@ public final class SluiceClient implements AutoCloseable {
         PublisherOptions fitting = publisherOptions.withBatch(publisherOptions.batchMessages(), batchBytes);
         ProducerChannel channel = new ProducerChannel(session, group, name, fitting);
         session.onLoop(() -> session.register(channel));
-        try {
-            await(channel.opened(), options.connectTimeoutMs(), "the server did not open a publisher for " + group);
-        } catch (SluiceException e) {
-            session.onLoop(() -> channel.end(e.code(), "the publisher was never opened"));
-            throw e;
-        }
-        return new Publisher(session, channel, publisherOptions, open::remove);
+        return within(channel.opened(), options.connectTimeoutMs(), "the server did not open a publisher for " + group)
+                .whenComplete((opened, failure) -> {
+                    if (failure != null) {
+                        session.onLoop(() -> channel.end(ErrorCode.UNAVAILABLE, "the publisher was never opened"));
+                    }
+                })
+                .thenApply(opened -> new Publisher(session, channel, publisherOptions, open::remove));
     }
 
     /**
@@ -169,18 +199,28 @@ public final class SluiceClient implements AutoCloseable {
 
     private Consumer subscribe(String queue, ConsumerOptions consumerOptions, HandlerRunner.Handlers handlers) {
         String address = QueueAddress.of(queue).toString();
-        Consumer consumer = new Consumer(session, address, consumerOptions, handlers);
-        ConsumerChannel channel = consumer.channel();
-        session.onLoop(() -> session.register(channel));
+        requireOtherThread();
+        Consumer consumer = new Consumer(session, address, consumerOptions, handlers, null);
         try {
-            await(channel.subscribed(), options.connectTimeoutMs(), "the server did not subscribe to " + queue);
+            await(subscribing(consumer));
         } catch (SluiceException e) {
-            session.onLoop(channel::abandon);
+            // The caller may have been interrupted.
+            session.onLoop(consumer.channel()::abandon);
             throw e;
         }
         open.add(consumer);
         consumer.whenEnded(() -> open.remove(consumer));
         return consumer;
+    }
+
+    /** Does not block. After a failure the caller must abandon the consumer's channel. */
+    CompletableFuture<Void> subscribing(Consumer consumer) {
+        ConsumerChannel channel = consumer.channel();
+        session.onLoop(() -> session.register(channel));
+        return within(
+                channel.subscribed(),
+                options.connectTimeoutMs(),
+                "the server did not subscribe to " + consumer.queue());
     }
 
     /**
@@ -232,15 +272,26 @@ public final class SluiceClient implements AutoCloseable {
         session.replies().reply(address, reply);
     }
 
+    private static CompletableFuture<Void> within(CompletableFuture<Void> future, long timeoutMs, String late) {
+        return future.copy()
+                .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException
+                                ? new SluiceException(ErrorCode.UNAVAILABLE, late + " within " + timeoutMs + " ms")
+                                : failure));
+    }
+
     private void await(CompletableFuture<Void> future, long timeoutMs, String late) {
+        await(within(future, timeoutMs, late));
+    }
+
+    private <T> T await(CompletableFuture<T> future) {
         requireOtherThread();
         try {
-            future.get(timeoutMs, TimeUnit.MILLISECONDS);
+            return future.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SluiceException(ErrorCode.UNAVAILABLE, "interrupted");
-        } catch (TimeoutException e) {
-            throw new SluiceException(ErrorCode.UNAVAILABLE, late + " within " + timeoutMs + " ms");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof SluiceException refusal) {
                 throw refusal.again();
@@ -268,6 +319,34 @@ public final class SluiceClient implements AutoCloseable {
             return;
         }
         requireOtherThread();
+        if (!closing.compareAndSet(false, true)) {
+            // Not for long: the other caller may wait for this one's handler.
+            released.copy()
+                    .completeOnTimeout(null, CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)
+                    .join();
+            return;
+        }
+        try {
+            closeAll();
+        } finally {
+            release();
+        }
+    }
+
+    /** As {@link #close}, on a thread of its own. Never fails. */
+    CompletableFuture<Void> closeInBackground() {
+        if (!closing.get()) {
+            callbacks.serial(false).execute(this::close);
+        }
+        return released();
+    }
+
+    /** Done when the client is closed. */
+    CompletableFuture<Void> released() {
+        return released.copy();
+    }
+
+    private void closeAll() {
         for (AutoCloseable each : open) {
             if (each instanceof Consumer consumer) {
                 // All at once: without a connection each waits for the next one.
@@ -290,11 +369,7 @@ public final class SluiceClient implements AutoCloseable {
         }
         CompletableFuture<Void> closed = new CompletableFuture<>();
         session.close().future().onComplete(nothing -> closed.complete(null));
-        try {
-            await(closed, CLOSE_WAIT_MS, "the connection did not close");
-        } finally {
-            release();
-        }
+        await(closed, CLOSE_WAIT_MS, "the connection did not close");
     }
 
     /** Publishers and consumers that {@link #close} would close. */
@@ -307,5 +382,6 @@ public final class SluiceClient implements AutoCloseable {
         if (ownVertx) {
             vertx.close();
         }
+        released.complete(null);
     }
 }

@@ -1,8 +1,10 @@
 package io.sluice.vertxaccess;
 
 import io.vertx.core.Context;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
@@ -16,6 +18,29 @@ public final class VertxRuntime {
     /** A context whose blocking tasks do not wait behind those of the caller's context. */
     public static Context newEventLoopContext(Vertx vertx) {
         return ((VertxInternal) vertx).createEventLoopContext();
+    }
+
+    /** A context whose sockets Vert.x does not close by itself, so that their owner can use them while it closes. */
+    public static Context newDetachedContext(Vertx vertx) {
+        return ((VertxInternal) vertx)
+                .contextBuilder()
+                .withCloseFuture(new CloseFuture())
+                .build();
+    }
+
+    /** The context itself, or the one from which Vert.x derived it for a single request or message. */
+    public static Context rootOf(Context context) {
+        return ((ContextInternal) context).unwrap();
+    }
+
+    /** A promise whose listeners run on the context. */
+    public static <T> Promise<T> promise(Context context) {
+        return ((ContextInternal) context).promise();
+    }
+
+    /** Gives the failure to the exception handler of the context or of Vert.x. Without one, Vert.x logs it. */
+    public static void report(Context context, Throwable failure) {
+        ((ContextInternal) context).reportException(failure);
     }
 
     /** A context that runs its tasks in order on worker threads. */

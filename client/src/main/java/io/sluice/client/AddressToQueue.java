@@ -1,0 +1,140 @@
+package io.sluice.client;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Interchange;
+import io.sluice.protocol.Message;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes what arrives at an address of the event bus, and replies with the outcome.
+ *
+ * <p><em>Confined to:</em> the client's event loop. On the verticle's own context, Vert.x would unregister the address
+ * when undeploying begins, and discard the messages that were sent just before.
+ */
+final class AddressToQueue {
+    private static final long REPORT_MS = 1_000;
+
+    private final CallerContext loop;
+    private final String address;
+    private final VertxPublisher<?> publisher;
+    private final DurableAddress handle;
+    private @Nullable MessageConsumer<Object> registration;
+    private @Nullable SluiceException lastLoss;
+    private long unreportedCount;
+    private boolean reportDue;
+
+    AddressToQueue(CallerContext owner, CallerContext loop, String address, VertxPublisher<?> publisher) {
+        this.loop = loop;
+        this.address = address;
+        this.publisher = publisher;
+        this.handle = new DurableAddress(
+                owner, new OpenStreams.Closer(this::close, publisher.closer().ended()));
+    }
+
+    /** Any thread. */
+    CompletableFuture<DurableAddress> register(AddressOptions options) {
+        return onLoop(() -> {
+                    EventBus bus = loop.context().owner().eventBus();
+                    MessageConsumer<Object> made =
+                            options.localOnly() ? bus.localConsumer(address) : bus.consumer(address);
+                    registration = made;
+                    return made.handler(this::store).completion();
+                })
+                .whenComplete((registered, failure) -> {
+                    if (failure != null) {
+                        var unused = close();
+                    }
+                })
+                .thenApply(registered -> handle);
+    }
+
+    private CompletableFuture<Void> onLoop(Supplier<Future<Void>> step) {
+        return CompletableFuture.supplyAsync(step, loop::run).thenCompose(Future::toCompletionStage);
+    }
+
+    private void store(io.vertx.core.eventbus.Message<Object> sent) {
+        // Only the way back is kept until the confirm, not a second copy of a body that nobody asks about.
+        io.vertx.core.eventbus.Message<Object> request = sent.replyAddress() == null ? null : sent;
+        try {
+            publisher
+                    .writes()
+                    .add(
+                            message(sent),
+                            (sequence, rejection) -> loop.run(() -> {
+                                if (rejection != null) {
+                                    refuse(request, rejection.code(), rejection.reason());
+                                } else if (request != null) {
+                                    request.reply(JsonObject.of("sequence", sequence));
+                                }
+                            }));
+        } catch (RuntimeException wrongBody) {
+            refuse(request, ErrorCode.BAD_FRAME, String.valueOf(wrongBody.getMessage()));
+        }
+    }
+
+    private static Message message(io.vertx.core.eventbus.Message<Object> sent) {
+        Message message = VertxBodies.encode(sent.body());
+        MultiMap given = sent.headers();
+        Map<String, String> headers = new LinkedHashMap<>(message.headers());
+        for (String name : given.names()) {
+            String value = String.join(",", given.getAll(name));
+            if (name.equalsIgnoreCase(DurableAddress.KEY)) {
+                message = message.withKey(value);
+            } else if (name.equalsIgnoreCase(Interchange.CONTENT_TYPE)) {
+                headers.put(Interchange.CONTENT_TYPE, value);
+            } else if (!name.equalsIgnoreCase(DurableAddress.DELIVERY_COUNT)) {
+                headers.put(name, value);
+            }
+        }
+        return message.withHeaders(headers);
+    }
+
+    private void refuse(io.vertx.core.eventbus.@Nullable Message<Object> request, ErrorCode code, String reason) {
+        if (request != null) {
+            request.fail(code.wire(), code + ": " + reason);
+            return;
+        }
+        lastLoss = new SluiceException(code, reason);
+        unreportedCount++;
+        if (!reportDue) {
+            reportAndWait();
+        }
+    }
+
+    /** A fast sender can lose thousands of messages in a second, so they are reported together. */
+    private void reportAndWait() {
+        reportDue = unreportedCount > 0;
+        report();
+        if (reportDue) {
+            loop.context().owner().setTimer(REPORT_MS, id -> reportAndWait());
+        }
+    }
+
+    private void report() {
+        if (unreportedCount > 0 && lastLoss != null) {
+            handle.report(new SluiceException(
+                    lastLoss.code(),
+                    unreportedCount + " message(s) to the address " + address + " got no confirm, and were sent without"
+                            + " asking for a reply; the last because: " + lastLoss.reason()));
+            unreportedCount = 0;
+        }
+    }
+
+    /** Any thread. Messages that were sent before are ahead of this on the event loop. */
+    private CompletableFuture<Void> close() {
+        return onLoop(() -> registration == null ? Future.succeededFuture() : registration.unregister())
+                .exceptionally(busClosed -> null)
+                .thenCompose(unregistered -> publisher.closing())
+                .exceptionally(toldToItsSender -> null)
+                .thenRunAsync(this::report, loop::run);
+    }
+}

@@ -1,0 +1,107 @@
+package io.sluice.client;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.vertxaccess.VertxLifetime;
+import io.sluice.vertxaccess.VertxRuntime;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The Vert.x context of a caller: where its futures complete and its handlers run. Safe for any thread. */
+record CallerContext(Context context) {
+    static CallerContext of(Vertx vertx) {
+        return new CallerContext(vertx.getOrCreateContext());
+    }
+
+    static SluiceException ended() {
+        return new SluiceException(ErrorCode.UNAVAILABLE, "the verticle was undeployed, or Vert.x was closed");
+    }
+
+    /** For handlers, which outlive the request in which they were set. */
+    CallerContext root() {
+        return new CallerContext(VertxRuntime.rootOf(context));
+    }
+
+    /** Runs the task later, behind earlier ones. Returns false if the context has ended and runs nothing more. */
+    boolean run(Runnable task) {
+        try {
+            context.runOnContext(nothing -> task.run());
+            return true;
+        } catch (RejectedExecutionException ended) {
+            return false;
+        }
+    }
+
+    /** Done when the tasks that the context has now have run. */
+    CompletableFuture<Void> passed() {
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        if (!run(() -> passed.complete(null))) {
+            passed.complete(null);
+        }
+        return passed;
+    }
+
+    /** Starts an operation, and returns its outcome on this context. An operation that throws has failed. */
+    <T> Future<T> call(Supplier<CompletableFuture<T>> operation) {
+        Promise<T> promise = VertxRuntime.promise(context);
+        CompletableFuture<T> outcome;
+        try {
+            outcome = operation.get();
+        } catch (RuntimeException e) {
+            outcome = CompletableFuture.failedFuture(e);
+        }
+        var unused = outcome.whenComplete((value, failure) -> {
+            // Always as a task: listeners must not run inside the client's code, nor overtake earlier ones.
+            Runnable complete = () -> promise.complete(value, failure == null ? null : cause(failure));
+            if (!run(complete)) {
+                complete.run();
+            }
+        });
+        return promise.future();
+    }
+
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** Gives the failure to the exception handler of the context or of Vert.x. Without one, Vert.x logs it. */
+    void report(Throwable failure) {
+        run(() -> VertxRuntime.report(context, failure));
+    }
+
+    VertxLifetime lifetime() {
+        return VertxLifetime.of(context);
+    }
+
+    /** As {@link VertxLifetime#atEnd}. The context ends only after it has run what the hook gave it to run. */
+    @Nullable
+    Runnable atEnd(Supplier<CompletableFuture<Void>> hook) {
+        return lifetime().atEnd(() -> Future.fromCompletionStage(hook.get().thenCompose(closed -> passed())));
+    }
+
+    /** Passes the listener's calls to this context. */
+    ClientListener bind(ClientListener listener) {
+        return new ClientListener() {
+            @Override
+            public void onStateChange(ClientState state) {
+                run(() -> listener.onStateChange(state));
+            }
+
+            @Override
+            public void onThrottled(Throttle throttle) {
+                run(() -> listener.onThrottled(throttle));
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                run(() -> listener.onError(error));
+            }
+        };
+    }
+}

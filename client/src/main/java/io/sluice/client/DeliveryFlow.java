@@ -1,0 +1,168 @@
+package io.sluice.client;
+
+import io.vertx.core.Handler;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes a consumer's messages to a Vert.x context one by one, as far as there is demand.
+ *
+ * <p>Messages wait in front of the {@link HandlerRunner}. So it still knows which ones no handler has begun with, and
+ * which ones went back with an earlier message of their key. <em>Invariants:</em> no more wait than the prefetch
+ * allows, and one handler call runs at a time, also if a virtual thread suspends it. Safe for any thread.
+ */
+final class DeliveryFlow {
+    /** After this time the other tasks of the context get their turn. */
+    private static final long TURN_NS = 1_000_000;
+
+    private final CallerContext owner;
+    private final Consumer consumer;
+    private final ArrayDeque<DeliveredRun> waiting = new ArrayDeque<>();
+    private final CompletableFuture<Void> idle = new CompletableFuture<>();
+    private @Nullable Handler<VertxDelivery> handler;
+    /** For the message that is being dispatched, since the handler may be removed meanwhile. */
+    private Handler<VertxDelivery> chosen = delivery -> {};
+
+    private long demand = Long.MAX_VALUE;
+    private int busyCount;
+    private int maxBusyCount = Integer.MAX_VALUE;
+    private long generation;
+    /** Messages of that generation that the handler got and has not settled. */
+    private int unsettledCount;
+
+    private boolean draining;
+    private boolean stopped;
+    private boolean stopSeen;
+
+    DeliveryFlow(CallerContext owner, ClientSession session, String queue, ConsumerOptions options) {
+        this.owner = owner;
+        ConsumerOptions plain = options.withAutoAck(false).withCallbacksOnEventLoop(true);
+        this.consumer = new Consumer(session, queue, plain, HandlerRunner.Handlers.of(this::handle), this::arrived);
+    }
+
+    Consumer consumer() {
+        return consumer;
+    }
+
+    private synchronized void arrived(DeliveredRun run) {
+        while (!waiting.isEmpty() && !consumer.holds(waiting.getFirst())) {
+            waiting.removeFirst();
+        }
+        if (!stopped) {
+            waiting.add(run);
+            wake();
+        }
+    }
+
+    /** @param maxBusy most messages between {@link #busy} calls of 1 and -1 */
+    synchronized void handler(@Nullable Handler<VertxDelivery> value, int maxBusy) {
+        handler = value;
+        maxBusyCount = maxBusy;
+        wake();
+    }
+
+    synchronized void busy(int change) {
+        busyCount += change;
+        wake();
+    }
+
+    synchronized void pause() {
+        demand = 0;
+    }
+
+    synchronized void fetch(long amount) {
+        demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount;
+        wake();
+    }
+
+    private boolean mayDispatch() {
+        return handler != null && demand > 0 && busyCount < maxBusyCount && !waiting.isEmpty();
+    }
+
+    private void wake() {
+        if (!draining && mayDispatch()) {
+            draining = owner.run(this::drain);
+        }
+    }
+
+    private void drain() {
+        try {
+            long beganNs = System.nanoTime();
+            do {
+                DeliveredRun next = next();
+                if (next == null) {
+                    break;
+                }
+                consumer.dispatch(next);
+            } while (System.nanoTime() - beganNs < TURN_NS);
+        } finally {
+            synchronized (this) {
+                draining = false;
+                wake();
+            }
+        }
+    }
+
+    private synchronized @Nullable DeliveredRun next() {
+        if (handler == null || !mayDispatch()) {
+            return null;
+        }
+        chosen = handler;
+        DeliveredRun run = waiting.removeFirst();
+        if (run.count() > 1) {
+            waiting.addFirst(run.tail());
+        }
+        return run.head();
+    }
+
+    private void handle(Delivery delivery) {
+        Handler<VertxDelivery> target;
+        synchronized (this) {
+            if (demand > 0 && demand != Long.MAX_VALUE) {
+                demand--;
+            }
+            unsettledCount = generation == delivery.generation() ? unsettledCount + 1 : 1;
+            generation = delivery.generation();
+            target = chosen;
+        }
+        VertxDelivery message = new VertxDelivery(owner.context().owner(), delivery, this);
+        try {
+            target.handle(message);
+        } catch (Throwable thrown) {
+            message.finish(false);
+            owner.report(thrown);
+        }
+    }
+
+    synchronized void settled(Delivery delivery) {
+        if (delivery.generation() == generation && --unsettledCount == 0 && stopSeen) {
+            owner.run(() -> idle.complete(null));
+        }
+    }
+
+    synchronized boolean isStopped() {
+        return stopped;
+    }
+
+    /** Returns the waiting messages to the queue. Done when the handler has settled all others. */
+    CompletableFuture<Void> stop() {
+        synchronized (this) {
+            stopped = true;
+            waiting.clear();
+        }
+        consumer.stop();
+        // On the context, where a message that is just being dispatched has been counted.
+        var unused = owner.passed().thenRun(() -> {
+            boolean done;
+            synchronized (this) {
+                stopSeen = true;
+                done = unsettledCount == 0 || !consumer.settlements().isCurrent(generation);
+            }
+            if (done) {
+                idle.complete(null);
+            }
+        });
+        return idle.copy();
+    }
+}

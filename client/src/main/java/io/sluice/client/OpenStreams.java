@@ -1,0 +1,109 @@
+package io.sluice.client;
+
+import io.sluice.vertxaccess.VertxLifetime;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * What verticles have opened on one client, from the moment at which they asked for it.
+ *
+ * <p>Vert.x runs a verticle's close hooks all at once. This class orders them: sources close first, since the work that
+ * they finish may publish. Safe for any thread.
+ */
+final class OpenStreams {
+    enum Kind {
+        SOURCE,
+        PUBLISHER
+    }
+
+    /** How to close a stream. Closing twice is harmless. @param ended done when it has ended, for whatever reason */
+    record Closer(Supplier<CompletableFuture<Void>> close, CompletableFuture<Void> ended) {}
+
+    private static final class Entry {
+        final VertxLifetime owner;
+        final Kind kind;
+        final CompletableFuture<Closer> opened = new CompletableFuture<>();
+        volatile boolean closing;
+
+        Entry(VertxLifetime owner, Kind kind) {
+            this.owner = owner;
+            this.kind = kind;
+        }
+
+        CompletableFuture<Void> close() {
+            closing = true;
+            return opened.thenCompose(closer -> closer.close().get()).exceptionally(toldElsewhere -> null);
+        }
+    }
+
+    private final Set<Entry> entries = new HashSet<>();
+    private boolean closed;
+
+    /** Opens a stream that is closed when the caller's verticle is undeployed. */
+    <T> CompletableFuture<T> open(
+            CallerContext caller, Kind kind, Supplier<CompletableFuture<T>> opening, Function<T, Closer> closer) {
+        Entry entry = new Entry(caller.lifetime(), kind);
+        Runnable removeHook = add(caller, entry);
+        CompletableFuture<T> stream = CompletableFuture.completedFuture(opening).thenCompose(Supplier::get);
+        var unused = entry.opened.thenCompose(Closer::ended).whenComplete((ended, failure) -> {
+            remove(entry);
+            removeHook.run();
+        });
+        return stream.handle((opened, failure) -> {
+            if (failure != null) {
+                entry.opened.completeExceptionally(failure);
+                throw new CompletionException(CallerContext.cause(failure));
+            }
+            entry.opened.complete(closer.apply(opened));
+            if (entry.closing) {
+                throw ClientSession.closed();
+            }
+            return opened;
+        });
+    }
+
+    private synchronized Runnable add(CallerContext caller, Entry entry) {
+        if (closed) {
+            throw ClientSession.closed();
+        }
+        Runnable removeHook = caller.atEnd(() -> closeWith(entry));
+        if (removeHook == null) {
+            throw CallerContext.ended();
+        }
+        entries.add(entry);
+        return removeHook;
+    }
+
+    private synchronized void remove(Entry entry) {
+        entries.remove(entry);
+    }
+
+    private CompletableFuture<Void> closeWith(Entry entry) {
+        return entry.kind == Kind.SOURCE
+                ? entry.close()
+                : close(other -> other.kind == Kind.SOURCE && other.owner.equals(entry.owner))
+                        .thenCompose(sourcesClosed -> entry.close());
+    }
+
+    /** Closes all streams, and refuses new ones. Never fails. */
+    CompletableFuture<Void> close() {
+        synchronized (this) {
+            closed = true;
+        }
+        return close(entry -> entry.kind == Kind.SOURCE).thenCompose(sourcesClosed -> close(entry -> true));
+    }
+
+    private CompletableFuture<Void> close(Predicate<Entry> which) {
+        List<Entry> chosen;
+        synchronized (this) {
+            chosen = entries.stream().filter(which).toList();
+        }
+        return CompletableFuture.allOf(chosen.stream().map(Entry::close).toArray(CompletableFuture<?>[]::new));
+    }
+}

@@ -1,0 +1,86 @@
+package io.sluice.client;
+
+import io.sluice.protocol.Interchange;
+import io.sluice.protocol.Message;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the body types of Vert.x into messages with a content type, and back. Stateless. */
+final class VertxBodies {
+    private static final String JSON = "application/json";
+    private static final String TEXT = "text/plain; charset=utf-8";
+    private static final String BYTES = "application/octet-stream";
+    private static final Pattern CHARSET = Pattern.compile(";\\s*charset=\"?([a-z0-9][\\w.:+-]*)");
+
+    private VertxBodies() {}
+
+    /** Copies the body, unless it is a {@link Message} already. Null is JSON's null, as on the event bus. */
+    static Message encode(@Nullable Object body) {
+        if (body instanceof Message message) {
+            return message;
+        } else if (body instanceof VertxMessage received) {
+            return Message.of(received.bodyAsBuffer().getBytes())
+                    .withKey(received.key())
+                    .withHeaders(received.headers());
+        } else if (body instanceof Buffer buffer) {
+            return typed(buffer.getBytes(), BYTES);
+        } else if (body instanceof byte[] bytes) {
+            return typed(bytes.clone(), BYTES);
+        } else if (body instanceof CharSequence || body instanceof Character) {
+            return typed(body.toString().getBytes(StandardCharsets.UTF_8), TEXT);
+        } else if (body == null
+                || body instanceof JsonObject
+                || body instanceof JsonArray
+                || body instanceof Number
+                || body instanceof Boolean) {
+            return typed(Json.encodeToBuffer(body).getBytes(), JSON);
+        }
+        throw new IllegalArgumentException("a body of " + body.getClass().getName()
+                + " cannot be stored: convert it to a JsonObject, a JsonArray, a Buffer or a String");
+    }
+
+    private static Message typed(byte[] body, String contentType) {
+        return Message.of(body).withHeaders(Map.of(Interchange.CONTENT_TYPE, contentType));
+    }
+
+    static @Nullable Object decode(Buffer body, String contentType) {
+        String lower = contentType.toLowerCase(Locale.ROOT);
+        String type = lower.split(";", 2)[0].strip();
+        if (type.equals(JSON) || type.endsWith("+json")) {
+            return Json.decodeValue(body);
+        } else if (!type.startsWith("text/")) {
+            return body;
+        }
+        Matcher charset = CHARSET.matcher(lower);
+        boolean named = charset.find() && Charset.isSupported(charset.group(1));
+        return body.toString(named ? Charset.forName(charset.group(1)) : StandardCharsets.UTF_8);
+    }
+
+    static VertxMessage of(ReplyMessage reply) {
+        return new VertxMessage() {
+            @Override
+            public String key() {
+                return reply.key();
+            }
+
+            @Override
+            public Map<String, String> headers() {
+                return reply.headers();
+            }
+
+            @Override
+            public Buffer bodyAsBuffer() {
+                return Buffer.buffer(reply.body());
+            }
+        };
+    }
+}

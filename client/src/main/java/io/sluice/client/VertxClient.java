@@ -1,0 +1,174 @@
+package io.sluice.client;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.vertxaccess.VertxRuntime;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * A {@link SluiceClient} for verticles, made by {@link VertxSluice#connectAsync}: no method blocks, and each future
+ * completes on its caller's context.
+ *
+ * <p>Verticles may share a client. Undeploying one closes the publishers, consumers and addresses that it opened, and
+ * the client if it connected it. Safe for any thread.
+ */
+public final class VertxClient {
+    private final Vertx vertx;
+    private final SluiceClient client;
+    private final OpenStreams streams = new OpenStreams();
+
+    private VertxClient(Vertx vertx, SluiceClient client) {
+        this.vertx = vertx;
+        this.client = client;
+    }
+
+    static Future<VertxClient> connect(Vertx vertx, ClientOptions options) {
+        CallerContext caller = CallerContext.of(vertx);
+        return caller.call(() -> {
+            CompletableFuture<VertxClient> made = new CompletableFuture<>();
+            Runnable removeHook =
+                    caller.atEnd(() -> made.thenCompose(VertxClient::closing).exceptionally(never -> null));
+            if (removeHook == null) {
+                throw CallerContext.ended();
+            }
+            var unused =
+                    made.thenCompose(each -> each.client.released()).whenComplete((done, failure) -> removeHook.run());
+            ClientListener listener = caller.root().bind(options.listener());
+            // The constructor reads files. The caller's context may be busy, or may end meanwhile.
+            VertxRuntime.newDetachedContext(vertx)
+                    .executeBlocking(
+                            () -> new VertxClient(vertx, new SluiceClient(options, listener, vertx, false)), false)
+                    .onComplete(made::complete, made::completeExceptionally);
+            return made.thenCompose(VertxClient::connecting);
+        });
+    }
+
+    private CompletableFuture<VertxClient> connecting() {
+        return client.connecting()
+                .whenComplete((connected, failure) -> {
+                    if (failure != null) {
+                        client.abandon();
+                    }
+                })
+                .thenApply(connected -> this);
+    }
+
+    /** As {@link #publisher(String, PublisherOptions)}, with default options. */
+    public <T> Future<VertxPublisher<T>> publisher(String queue) {
+        return publisher(queue, PublisherOptions.DEFAULT);
+    }
+
+    /**
+     * Opens a publisher for one queue.
+     *
+     * @param queue {@code group/queue}; whether the queue exists in its group shows with the first message
+     * @param options {@code blockWhenFull} and {@code callbacksOnEventLoop} have no effect
+     * @param <T> the type of the bodies, see {@link VertxPublisher#write}
+     */
+    public <T> Future<VertxPublisher<T>> publisher(String queue, PublisherOptions options) {
+        CallerContext caller = CallerContext.of(vertx);
+        return caller.call(() -> streams.open(
+                caller,
+                OpenStreams.Kind.PUBLISHER,
+                () -> this.<T>openPublisher(queue, options),
+                VertxPublisher::closer));
+    }
+
+    private <T> CompletableFuture<VertxPublisher<T>> openPublisher(String queue, PublisherOptions options) {
+        QueueAddress address = QueueAddress.of(queue);
+        return client.opening(address.group(), options.withBlockWhenFull(false).withCallbacksOnEventLoop(true), "auto-")
+                .thenApply(opened -> new VertxPublisher<>(client.session().loop(), opened, address.queue(), options));
+    }
+
+    /** As {@link #consumer(String, ConsumerOptions)}, with default options. */
+    public Future<VertxConsumer> consumer(String queue) {
+        return consumer(queue, ConsumerOptions.DEFAULT);
+    }
+
+    /**
+     * Subscribes to a queue. Messages wait until the consumer has a handler, which runs on the caller's context.
+     *
+     * @param queue {@code group/queue}
+     * @param options {@code callbacksOnEventLoop} has no effect
+     */
+    public Future<VertxConsumer> consumer(String queue, ConsumerOptions options) {
+        CallerContext caller = CallerContext.of(vertx);
+        return caller.call(() -> streams.open(
+                caller,
+                OpenStreams.Kind.SOURCE,
+                () -> subscribe(caller.root(), queue, options),
+                VertxConsumer::closer));
+    }
+
+    private CompletableFuture<VertxConsumer> subscribe(CallerContext owner, String queue, ConsumerOptions options) {
+        ClientSession session = client.session();
+        DeliveryFlow flow =
+                new DeliveryFlow(owner, session, QueueAddress.of(queue).toString(), options);
+        return client.subscribing(flow.consumer())
+                .whenComplete((subscribed, failure) -> {
+                    if (failure != null) {
+                        session.onLoop(flow.consumer().channel()::abandon);
+                    }
+                })
+                .thenApply(subscribed -> new VertxConsumer(owner, flow, options.autoAck()));
+    }
+
+    /** As {@link #addressToQueue(String, String, AddressOptions)}, with default options. */
+    public Future<DurableAddress> addressToQueue(String address, String queue) {
+        return addressToQueue(address, queue, AddressOptions.DEFAULT);
+    }
+
+    /**
+     * Publishes what is sent to an address of the event bus. The reply to a request is the confirm, and a failure has
+     * the {@linkplain ErrorCode#wire() number} of its error code.
+     */
+    public Future<DurableAddress> addressToQueue(String address, String queue, AddressOptions options) {
+        CallerContext caller = CallerContext.of(vertx);
+        CallerContext loop = new CallerContext(client.session().loop());
+        Supplier<CompletableFuture<DurableAddress>> opening = () -> openPublisher(queue, options.publisher())
+                .thenCompose(
+                        publisher -> new AddressToQueue(caller.root(), loop, address, publisher).register(options));
+        return caller.call(() -> {
+            Objects.requireNonNull(address, "address");
+            // With the publishers, since a consumer's last handlers may still send to the address.
+            return streams.open(caller, OpenStreams.Kind.PUBLISHER, opening, DurableAddress::closer);
+        });
+    }
+
+    /** As {@link #queueToAddress(String, String, AddressOptions)}, with default options. */
+    public Future<DurableAddress> queueToAddress(String queue, String address) {
+        return queueToAddress(queue, address, AddressOptions.DEFAULT);
+    }
+
+    /**
+     * Sends the messages of a queue to an address of the event bus, as requests. A reply acks the message. After a
+     * failure or a timeout it has failed, and comes again. While the address has no handler, messages wait.
+     */
+    public Future<DurableAddress> queueToAddress(String queue, String address, AddressOptions options) {
+        CallerContext caller = CallerContext.of(vertx);
+        Supplier<CompletableFuture<DurableAddress>> opening = () -> subscribe(caller.root(), queue, options.consumer())
+                .thenApply(consumer -> new QueueToAddress(caller.root(), consumer, address, options).start());
+        return caller.call(() -> {
+            Objects.requireNonNull(address, "address");
+            return streams.open(caller, OpenStreams.Kind.SOURCE, opening, DurableAddress::closer);
+        });
+    }
+
+    /** The blocking client on the same connection, for transactions, pull receives and new keys. Not for event loops. */
+    public SluiceClient unwrap() {
+        return client;
+    }
+
+    /** Closes consumers, then publishers, each as its own {@code close} does, and then the connection. */
+    public Future<Void> close() {
+        return CallerContext.of(vertx).call(this::closing);
+    }
+
+    private CompletableFuture<Void> closing() {
+        return streams.close().thenCompose(closed -> client.closeInBackground());
+    }
+}

@@ -1,0 +1,213 @@
+package io.sluice.client;
+
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.streams.Pipe;
+import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of a queue as a {@link ReadStream}, over any number of connections.
+ *
+ * <p>A {@link #handler} settles each message itself. {@link #process} and the pipes settle it by the outcome of a
+ * future. While the stream is paused or has no handler, the prefetched messages wait, and the server sends no more.
+ * All handlers run on the context that opened the consumer. Safe for any thread.
+ */
+public final class VertxConsumer implements ReadStream<VertxDelivery> {
+    private static final long SETTLE_WAIT_MS = 5_000;
+
+    private final CallerContext owner;
+    private final DeliveryFlow flow;
+    private final boolean autoAck;
+    private final CompletableFuture<Void> ended;
+    private volatile boolean piped;
+    private @Nullable Handler<Throwable> exceptionHandler;
+    private @Nullable Handler<Void> endHandler;
+    private boolean endTold;
+    private @Nullable Throwable failure;
+
+    VertxConsumer(CallerContext owner, DeliveryFlow flow, boolean autoAck) {
+        this.owner = owner;
+        this.flow = flow;
+        this.autoAck = autoAck;
+        this.ended = flow.consumer().ended().whenComplete((done, reason) -> {
+            var unused = flow.stop();
+            owner.run(() -> tellEnd(reason == null ? null : CallerContext.cause(reason)));
+        });
+    }
+
+    /**
+     * The handler must settle each message, now or later. With {@link ConsumerOptions#autoAck}, a message is acked when
+     * the handler returns. If the handler throws, the message has failed, and the context's exception handler is told.
+     */
+    @Override
+    public VertxConsumer handler(@Nullable Handler<VertxDelivery> handler) {
+        if (handler == null || !autoAck || piped) {
+            flow.handler(handler, Integer.MAX_VALUE);
+        } else {
+            flow.handler(
+                    message -> {
+                        handler.handle(message);
+                        message.finish(true);
+                    },
+                    Integer.MAX_VALUE);
+        }
+        return this;
+    }
+
+    /** As {@link #process(int, Function)}, one message after the other. */
+    public VertxConsumer process(Function<VertxDelivery, Future<?>> work) {
+        return process(1, work);
+    }
+
+    /**
+     * In place of a handler: acks each message when the future of its work succeeds. If that fails, the message has
+     * failed, and the context's exception handler is told.
+     *
+     * @param concurrency most messages whose futures are not complete; the prefetch bounds it too
+     */
+    public VertxConsumer process(int concurrency, Function<VertxDelivery, Future<?>> work) {
+        if (concurrency < 1) {
+            throw new IllegalArgumentException("concurrency: must be at least 1, is " + concurrency);
+        }
+        Objects.requireNonNull(work, "work");
+        flow.handler(message -> begin(message, work), concurrency);
+        return this;
+    }
+
+    private void begin(VertxDelivery message, Function<VertxDelivery, Future<?>> work) {
+        Future<?> outcome = Objects.requireNonNull(work.apply(message), "process: the function must return a future");
+        flow.busy(1);
+        outcome.onComplete(result -> {
+            message.finish(result.succeeded());
+            flow.busy(-1);
+            if (result.failed()) {
+                owner.report(result.cause());
+            }
+        });
+    }
+
+    @Override
+    public VertxConsumer pause() {
+        flow.pause();
+        return this;
+    }
+
+    @Override
+    public VertxConsumer resume() {
+        return fetch(Long.MAX_VALUE);
+    }
+
+    @Override
+    public VertxConsumer fetch(long amount) {
+        if (amount < 0) {
+            throw new IllegalArgumentException("amount: must not be negative, is " + amount);
+        }
+        flow.fetch(amount);
+        return this;
+    }
+
+    /**
+     * Told why the consumer has ended, for example because its queue was deleted. A lost connection is no failure.
+     * Without this handler, the context's exception handler is told.
+     */
+    @Override
+    public synchronized VertxConsumer exceptionHandler(@Nullable Handler<Throwable> handler) {
+        exceptionHandler = handler;
+        Throwable reason = failure;
+        if (handler != null && reason != null) {
+            owner.run(() -> handler.handle(reason));
+        }
+        return this;
+    }
+
+    /** Called when the consumer has ended: after {@link #close}, or after the exception handler. */
+    @Override
+    public synchronized VertxConsumer endHandler(@Nullable Handler<Void> handler) {
+        endHandler = handler;
+        if (handler != null && endTold) {
+            owner.run(() -> handler.handle(null));
+        }
+        return this;
+    }
+
+    private synchronized void tellEnd(@Nullable Throwable reason) {
+        endTold = true;
+        failure = reason;
+        if (reason != null && exceptionHandler == null) {
+            owner.report(reason);
+        }
+        exceptionHandler(exceptionHandler);
+        endHandler(endHandler);
+    }
+
+    /** A pipe that settles messages as {@link #pipeTo(WriteStream, Function)} does. */
+    @Override
+    public Pipe<VertxDelivery> pipe() {
+        piped = true;
+        return new SettlingPipe(this, ReadStream.super.pipe());
+    }
+
+    /** As {@link #pipeTo(WriteStream, Function)}, with the messages as they are. */
+    @Override
+    public Future<Void> pipeTo(WriteStream<VertxDelivery> destination) {
+        return pipe().to(destination);
+    }
+
+    /**
+     * Writes each message to the destination, and acks it when that write has succeeded. If a write fails, its message
+     * has failed, and so has the pipe. The consumer is closed when the pipe ends.
+     *
+     * @param convert for example {@code VertxDelivery::bodyAsBuffer}; if it throws, only that message has failed
+     */
+    public <T> Future<Void> pipeTo(WriteStream<T> destination, Function<VertxDelivery, T> convert) {
+        piped = true;
+        return new SettlingPipe(this, ReadStream.super.pipe()).to(destination, convert);
+    }
+
+    /** As {@link #close(long)}, with 5 s. */
+    public Future<Void> close() {
+        return close(SETTLE_WAIT_MS);
+    }
+
+    /**
+     * Takes no further message, waits until the handler has settled those that it got, and unsubscribes. All other
+     * messages return to the queue, without a failure.
+     *
+     * @return fails if the connection is lost, and acks could not be sent within another 8 s
+     */
+    public Future<Void> close(long waitMs) {
+        return CallerContext.of(owner.context().owner()).call(() -> closing(waitMs));
+    }
+
+    private CompletableFuture<Void> closing(long waitMs) {
+        Consumer consumer = flow.consumer();
+        if (ended.isDone()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var unused = flow.stop()
+                .thenCompose(idle -> consumer.settlements().applied())
+                .orTimeout(waitMs, TimeUnit.MILLISECONDS)
+                .handle((done, late) -> late)
+                .thenCompose(waited -> consumer.beginClose());
+        // The end handlers are two tasks away.
+        return ended.thenCompose(done -> owner.passed());
+    }
+
+    OpenStreams.Closer closer() {
+        return new OpenStreams.Closer(() -> closing(SETTLE_WAIT_MS), ended);
+    }
+
+    void pipeClosed() {
+        piped = false;
+    }
+
+    boolean isStopped() {
+        return flow.isStopped();
+    }
+}

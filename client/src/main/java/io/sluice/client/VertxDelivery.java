@@ -1,0 +1,144 @@
+package io.sluice.client;
+
+import io.sluice.protocol.DeadLetter;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message that a {@link VertxConsumer} has until it is settled: acked, or given back. The first decision counts.
+ *
+ * <p>The future of a decision completes when the server has applied it, and fails as {@link Delivery#ackConfirmed}
+ * does. Safe for any thread.
+ */
+public final class VertxDelivery implements VertxMessage {
+    private final Vertx vertx;
+    private final Delivery delivery;
+    private final DeliveryFlow flow;
+    private @Nullable String decision;
+
+    VertxDelivery(Vertx vertx, Delivery delivery, DeliveryFlow flow) {
+        this.vertx = vertx;
+        this.delivery = delivery;
+        this.flow = flow;
+    }
+
+    @Override
+    public String key() {
+        return delivery.key();
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return delivery.headers();
+    }
+
+    @Override
+    public Buffer bodyAsBuffer() {
+        return Buffer.buffer(delivery.body());
+    }
+
+    /** As {@link Delivery#deliveryCount}. */
+    public int deliveryCount() {
+        return delivery.deliveryCount();
+    }
+
+    /** As {@link Delivery#timestampMs}. */
+    public long timestampMs() {
+        return delivery.timestampMs();
+    }
+
+    /** As {@link Delivery#offset}. */
+    public long offset() {
+        return delivery.offset();
+    }
+
+    /** As {@link Delivery#partition}. */
+    public int partition() {
+        return delivery.partition();
+    }
+
+    /** As {@link Delivery#priority}. */
+    public int priority() {
+        return delivery.priority();
+    }
+
+    /** As {@link Delivery#deadLetter}. */
+    public @Nullable DeadLetter deadLetter() {
+        return delivery.deadLetter();
+    }
+
+    /** The message is done. */
+    public Future<Void> ack() {
+        return settle("acked", Delivery::ack);
+    }
+
+    /** The message has failed, and comes again after the queue's back-off. */
+    public Future<Void> nack() {
+        return settle("nacked", Delivery::nack);
+    }
+
+    /** As {@link Delivery#nack(boolean, long)}. */
+    public Future<Void> nack(boolean requeue, long delayMs) {
+        return settle("nacked", each -> each.nack(requeue, delayMs));
+    }
+
+    /** The message was not processed, and returns to the queue at once. That is no failure. */
+    public Future<Void> release() {
+        return settle("released", Delivery::release);
+    }
+
+    /**
+     * Answers a request, at most once. This does not ack it.
+     *
+     * @param body as for {@link VertxPublisher#write}
+     * @return completes when the client has taken the reply; fails if this message is no request
+     */
+    public Future<Void> reply(Object body) {
+        return CallerContext.of(vertx).call(() -> {
+            delivery.reply(VertxBodies.encode(body));
+            return CompletableFuture.<Void>completedFuture(null);
+        });
+    }
+
+    private Future<Void> settle(String wanted, java.util.function.Consumer<Delivery> action) {
+        return CallerContext.of(vertx).call(() -> {
+            CompletableFuture<Void> applied;
+            synchronized (this) {
+                if (decision != null && !decision.equals(wanted)) {
+                    throw new IllegalStateException("the message was " + decision + " already");
+                }
+                decide(wanted, action);
+                applied = delivery.applied();
+            }
+            return applied;
+        });
+    }
+
+    /** Settles it by the outcome of its work, unless the application has done so. */
+    void finish(boolean succeeded) {
+        if (succeeded) {
+            decide("acked", Delivery::ack);
+        } else if (flow.isStopped()) {
+            // Undeploying also closes the timers and clients that the work needs, which is not the message's fault.
+            decide("released", Delivery::release);
+        } else {
+            decide("nacked", Delivery::nack);
+        }
+    }
+
+    private synchronized void decide(String wanted, java.util.function.Consumer<Delivery> action) {
+        if (decision == null) {
+            decision = wanted;
+            action.accept(delivery);
+            flow.settled(delivery);
+        }
+    }
+
+    boolean isHeld() {
+        return delivery.isHeld();
+    }
+}

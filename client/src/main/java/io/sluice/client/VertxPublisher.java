@@ -1,0 +1,196 @@
+package io.sluice.client;
+
+import io.sluice.protocol.Message;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.streams.WriteStream;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue as a {@link WriteStream}. The future of a write is the confirm: the message is on disk on a majority.
+ *
+ * <p>It has the guarantees of a {@link Publisher}, and never blocks. The write queue holds the messages without an
+ * outcome. A writer may ignore {@link #writeQueueFull} until 64 MiB wait behind the publisher's window; further writes
+ * fail with {@code THROTTLED}. Each handler runs on the context that set it. Safe for any thread.
+ *
+ * @param <T> the type of the bodies, see {@link #write}
+ */
+public final class VertxPublisher<T> implements WriteStream<T> {
+    private static final long CLOSE_WAIT_MS = 30_000;
+
+    private final CallerContext loop;
+    private final Vertx vertx;
+    private final Publisher publisher;
+    private final String queue;
+    private final WriteQueue writes;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile @Nullable Bound<Throwable> exceptionHandler;
+    private volatile @Nullable Bound<Void> drainHandler;
+    /** Whether the application saw a full queue. It may have drained before the application sets its handler. */
+    private boolean drainDue;
+
+    private record Bound<E>(CallerContext context, Handler<E> handler) {}
+
+    VertxPublisher(Context loop, Publisher publisher, String queue, PublisherOptions options) {
+        this.loop = new CallerContext(loop);
+        this.vertx = loop.owner();
+        this.publisher = publisher;
+        this.queue = queue;
+        this.writes = new WriteQueue(publisher, queue, options, this::drained);
+    }
+
+    /**
+     * Publishes a message.
+     *
+     * @param body a {@code JsonObject}, a {@code JsonArray}, a number or a boolean (JSON), a {@code String} (text), a
+     *     {@code Buffer} or bytes, a {@link VertxMessage} with its key and headers, or a whole {@link Message}
+     * @return fails with {@link PublishRejectedException}, or {@link IllegalArgumentException} for another type
+     */
+    @Override
+    public Future<Void> write(T body) {
+        return confirmed(() -> VertxBodies.encode(Objects.requireNonNull(body, "body")))
+                .mapEmpty();
+    }
+
+    /** As {@link #write}, for a message with a key, headers or a delay; see {@link VertxSluice#message}. */
+    public Future<Confirmation> publish(Message message) {
+        return confirmed(() -> message);
+    }
+
+    private Future<Confirmation> confirmed(Supplier<Message> message) {
+        CompletableFuture<Confirmation> outcome = new CompletableFuture<>();
+        // Before the write is queued, so that futures complete in the order of the outcomes.
+        Future<Confirmation> future = CallerContext.of(vertx).call(() -> outcome);
+        try {
+            writes.add(message.get(), (sequence, rejection) -> {
+                if (rejection == null) {
+                    outcome.complete(new Confirmation(sequence));
+                } else {
+                    fail(outcome, rejection);
+                }
+            });
+        } catch (RuntimeException wrongBody) {
+            fail(outcome, wrongBody);
+        }
+        return future;
+    }
+
+    private void fail(CompletableFuture<Confirmation> outcome, Throwable failure) {
+        outcome.completeExceptionally(failure);
+        Bound<Throwable> bound = exceptionHandler;
+        if (bound != null) {
+            bound.context().run(() -> bound.handler().handle(failure));
+        }
+    }
+
+    /** Publishes a request, and completes with the first reply. Fails as {@link Publisher#request} does. */
+    public Future<VertxMessage> request(T body, long timeoutMs) {
+        return CallerContext.of(vertx)
+                .call(() -> publisher
+                        .request(
+                                queue, VertxBodies.encode(Objects.requireNonNull(body, "body")), timeoutMs, writes::add)
+                        .thenApply(VertxBodies::of));
+    }
+
+    /** @param maxSize messages without an outcome at which the queue is full; by default the publisher's window */
+    @Override
+    public VertxPublisher<T> setWriteQueueMaxSize(int maxSize) {
+        if (maxSize < 1) {
+            throw new IllegalArgumentException("maxSize: must be at least 1, is " + maxSize);
+        }
+        writes.maxCount(maxSize);
+        return this;
+    }
+
+    /** True from when the limit or the bytes of the window are reached, until half of them have their outcomes. */
+    @Override
+    public boolean writeQueueFull() {
+        synchronized (writes) {
+            drainDue = writes.isFull();
+            return drainDue;
+        }
+    }
+
+    @Override
+    public VertxPublisher<T> drainHandler(@Nullable Handler<Void> handler) {
+        synchronized (writes) {
+            drainHandler = bind(handler);
+            if (drainDue && !writes.isFull() && handler != null) {
+                drainDue = false;
+                drained();
+            }
+        }
+        return this;
+    }
+
+    private void drained() {
+        Bound<Void> bound = drainHandler;
+        if (bound != null) {
+            bound.context().run(() -> bound.handler().handle(null));
+        }
+    }
+
+    /** Told of each write that fails, as its future is. */
+    @Override
+    public VertxPublisher<T> exceptionHandler(@Nullable Handler<Throwable> handler) {
+        exceptionHandler = bind(handler);
+        return this;
+    }
+
+    private <E> @Nullable Bound<E> bind(@Nullable Handler<E> handler) {
+        return handler == null ? null : new Bound<>(CallerContext.of(vertx).root(), handler);
+    }
+
+    /** The same as {@link #close}. */
+    @Override
+    public Future<Void> end() {
+        return close();
+    }
+
+    /**
+     * Takes no further message, and waits up to 30 s for the outcomes of the others.
+     *
+     * @return fails if a write that it waited for has failed. So a pipe succeeds only if all was stored.
+     */
+    public Future<Void> close() {
+        return CallerContext.of(vertx).call(this::closing);
+    }
+
+    CompletableFuture<Void> closing() {
+        if (closing.compareAndSet(false, true)) {
+            var unused = writes.close()
+                    .completeOnTimeout(null, CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)
+                    // It does not wait on the event loop, and ends in a task of its own.
+                    .thenRun(() -> loop.run(publisher::close))
+                    .thenCompose(begun -> loop.passed())
+                    .thenCompose(closed -> loop.passed())
+                    .thenRun(this::finishClose);
+        }
+        return ended.copy();
+    }
+
+    private void finishClose() {
+        PublishRejectedException failure = writes.lateFailure();
+        if (failure == null) {
+            ended.complete(null);
+        } else {
+            ended.completeExceptionally(failure);
+        }
+    }
+
+    WriteQueue writes() {
+        return writes;
+    }
+
+    OpenStreams.Closer closer() {
+        return new OpenStreams.Closer(this::closing, ended);
+    }
+}

@@ -1,0 +1,161 @@
+package io.sluice.client;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of a {@link VertxPublisher} that have no outcome yet. Those that do not fit into the publisher's window
+ * wait here, where a blocking caller would wait itself.
+ *
+ * <p><em>Invariants:</em> writes reach the publisher in their order. Safe for any thread.
+ */
+final class WriteQueue {
+    static final long MAX_WAITING_BYTES = 64 << 20;
+
+    /** The objects around a waiting message. */
+    private static final int OVERHEAD_BYTES = 512;
+
+    private final Publisher publisher;
+    private final String queue;
+    private final long maxBytes;
+    private final Runnable drained;
+    private final ArrayDeque<Write> waiting = new ArrayDeque<>();
+    private final CompletableFuture<Void> empty = new CompletableFuture<>();
+    private long waitingBytes;
+    private int maxCount;
+    private int count;
+    private long bytes;
+    private boolean full;
+    private boolean closed;
+    private @Nullable PublishRejectedException lateFailure;
+
+    /** @param drained called when a full queue has become half empty; must not block */
+    WriteQueue(Publisher publisher, String queue, PublisherOptions options, Runnable drained) {
+        this.publisher = publisher;
+        this.queue = queue;
+        this.maxCount = options.windowMessages();
+        this.maxBytes = options.windowBytes();
+        this.drained = drained;
+    }
+
+    private final class Write implements PublishCallback {
+        final PublishCallback outcome;
+        final int sizeBytes;
+        /** Null once the publisher has taken it. */
+        @Nullable
+        Message message;
+
+        boolean offering;
+        boolean noRoom;
+
+        Write(Message message, PublishCallback outcome) {
+            this.message = message;
+            this.outcome = outcome;
+            this.sizeBytes = MessageWriter.sizeBytes(message);
+        }
+
+        /** Returns false if the window has no room. */
+        boolean offer() {
+            offering = true;
+            noRoom = false;
+            publisher.publish(queue, Objects.requireNonNull(message), this);
+            offering = false;
+            message = noRoom ? message : null;
+            return !noRoom;
+        }
+
+        @Override
+        public void onOutcome(long sequence, @Nullable PublishRejectedException rejection) {
+            synchronized (WriteQueue.this) {
+                if (offering && rejection != null && rejection.code() == ErrorCode.THROTTLED) {
+                    noRoom = true;
+                    return;
+                }
+                finish(this, sequence, rejection);
+                if (!offering) {
+                    offerWaiting();
+                }
+            }
+        }
+    }
+
+    /** @param outcome is told once, under this queue's lock, and must not block */
+    synchronized void add(Message message, PublishCallback outcome) {
+        Write write = new Write(message, outcome);
+        if (closed) {
+            outcome.onOutcome(0, new PublishRejectedException(ErrorCode.UNAVAILABLE, "the publisher was closed", 0));
+            return;
+        } else if (waitingBytes >= MAX_WAITING_BYTES) {
+            outcome.onOutcome(
+                    0,
+                    new PublishRejectedException(
+                            ErrorCode.THROTTLED,
+                            count + " messages for " + queue
+                                    + " have no confirm yet: wait for confirms, or for the drain handler",
+                            1));
+            return;
+        }
+        count++;
+        bytes += write.sizeBytes;
+        full |= count >= maxCount || bytes >= maxBytes;
+        if (!waiting.isEmpty() || !write.offer()) {
+            waiting.add(write);
+            waitingBytes += write.sizeBytes + OVERHEAD_BYTES;
+        }
+    }
+
+    private void offerWaiting() {
+        while (!waiting.isEmpty() && waiting.getFirst().offer()) {
+            waitingBytes -= waiting.removeFirst().sizeBytes + OVERHEAD_BYTES;
+        }
+    }
+
+    private void finish(Write write, long sequence, @Nullable PublishRejectedException rejection) {
+        write.outcome.onOutcome(sequence, rejection);
+        if (closed && lateFailure == null) {
+            lateFailure = rejection;
+        }
+        count--;
+        bytes -= write.sizeBytes;
+        checkDrained();
+        if (closed && count == 0) {
+            empty.complete(null);
+        }
+    }
+
+    private void checkDrained() {
+        if (full && count <= maxCount / 2 && bytes <= maxBytes / 2) {
+            full = false;
+            drained.run();
+        }
+    }
+
+    synchronized boolean isFull() {
+        return full;
+    }
+
+    synchronized void maxCount(int value) {
+        maxCount = value;
+        full |= count >= maxCount;
+        checkDrained();
+    }
+
+    /** The first rejection since {@link #close}. */
+    synchronized @Nullable PublishRejectedException lateFailure() {
+        return lateFailure;
+    }
+
+    /** Takes no further write. Done when all have their outcomes. */
+    synchronized CompletableFuture<Void> close() {
+        closed = true;
+        if (count == 0) {
+            empty.complete(null);
+        }
+        return empty.copy();
+    }
+}

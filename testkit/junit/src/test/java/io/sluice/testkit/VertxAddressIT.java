@@ -1,0 +1,138 @@
+package io.sluice.testkit;
+
+import static io.sluice.testkit.VertxRig.await;
+import static io.sluice.testkit.VertxRig.failure;
+import static io.sluice.testkit.VertxRig.next;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.client.AddressOptions;
+import io.sluice.client.DurableAddress;
+import io.sluice.client.PublisherOptions;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(SluiceExtension.class)
+final class VertxAddressIT {
+    private VertxRig rig;
+    private EventBus bus;
+
+    @BeforeEach
+    void connect(Tenant tenant) throws Exception {
+        rig = new VertxRig(tenant);
+        bus = rig.vertx.eventBus();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        rig.close();
+    }
+
+    @Test
+    void bodyKeyAndHeadersTravelFromAddressToAddress() throws Exception {
+        await(rig.client.addressToQueue("first", "g/in"));
+        DeliveryOptions options =
+                new DeliveryOptions().addHeader("region", "eu").addHeader(DurableAddress.KEY, "k");
+        assertThat(await(bus.<JsonObject>request("first", JsonObject.of("id", 1), options))
+                        .body()
+                        .getLong("sequence"))
+                .isOne();
+        BlockingQueue<io.vertx.core.eventbus.Message<Object>> got = new LinkedBlockingQueue<>();
+        bus.consumer("second", got::add);
+        DurableAddress second = await(rig.client.queueToAddress("g/in", "second"));
+        var message = next(got);
+        assertThat(message.body()).isEqualTo(JsonObject.of("id", 1));
+        assertThat(List.of("region", DurableAddress.KEY, DurableAddress.DELIVERY_COUNT))
+                .map(message.headers()::get)
+                .containsExactly("eu", "k", "1");
+        message.reply(null);
+        await(second.close());
+        assertThat(rig.rest("g/in", 0)).isEmpty();
+    }
+
+    @Test
+    void aRefusalReachesTheSenderOrTheExceptionHandler() throws Exception {
+        await(rig.client.addressToQueue("lost", "g/missing"));
+        assertThat(((ReplyException) failure(bus.request("lost", "text"))).failureCode())
+                .isEqualTo(ErrorCode.NOT_FOUND.wire());
+        assertThat(failure(bus.request("lost", java.time.Duration.ZERO)))
+                .hasMessageContaining("BAD_FRAME: a body of java.time.Duration");
+        bus.send("lost", "text");
+        assertThat(next(rig.reported)).hasMessageContaining("NOT_FOUND: 1 message(s) to the address lost");
+    }
+
+    @Test
+    void whatAVerticleSendsWhileItStopsIsStoredInOrder() throws Exception {
+        AddressOptions narrow = AddressOptions.DEFAULT.withPublisher(PublisherOptions.DEFAULT.withWindow(200, 1 << 20));
+        String id = await(rig.vertx.deployVerticle(new VerticleBase() {
+            @Override
+            public Future<?> start() {
+                return rig.connect().compose(client -> client.addressToQueue("last", "g/in", narrow));
+            }
+
+            @Override
+            public Future<?> stop() {
+                VertxRig.numbers(0, 2_000).forEach(text -> bus.send("last", text));
+                return Future.succeededFuture();
+            }
+        }));
+        await(rig.vertx.undeploy(id));
+        assertThat(rig.texts("g/in", 2_000)).isEqualTo(VertxRig.numbers(0, 2_000));
+        assertThat(((ReplyException) failure(bus.request("last", "late"))).failureType())
+                .isEqualTo(ReplyFailure.NO_HANDLERS);
+    }
+
+    @Test
+    void messagesWaitInOrderForAHandlerThatComesLate() throws Exception {
+        rig.publish("g/in", VertxRig.numbers(0, 3));
+        BlockingQueue<String> attempts = new LinkedBlockingQueue<>();
+        bus.addOutboundInterceptor(sending -> {
+            attempts.add(sending.message().address());
+            sending.next();
+        });
+        await(rig.client.queueToAddress("g/in", "late"));
+        assertThat(List.of(next(attempts), next(attempts), next(attempts))).containsOnly("late");
+        BlockingQueue<String> got = new LinkedBlockingQueue<>();
+        bus.consumer("late", message -> {
+            got.add(message.body() + "/" + message.headers().get(DurableAddress.DELIVERY_COUNT));
+            message.reply(null);
+        });
+        assertThat(List.of(next(got), next(got), next(got))).containsExactly("0/1", "1/1", "2/1");
+        assertThat(rig.reported).isEmpty();
+    }
+
+    @Test
+    void aFailureATimeoutAndABrokenBodyFailTheirMessages() throws Exception {
+        rig.publish("g/in", List.of("fail", "silent", Message.of("{").withHeader("content-type", "application/json")));
+        bus.consumer("picky", message -> {
+            if (message.body().equals("fail")) {
+                message.fail(1, "no");
+            }
+        });
+        await(rig.client.queueToAddress("g/in", "picky", AddressOptions.DEFAULT.withTimeoutMs(100)));
+        assertThat(rig.texts("g/out", 3)).containsExactly("fail", "silent", "{");
+        assertThat(rig.reported).hasSize(3);
+    }
+
+    @Test
+    void theReplyOfAnAddressAnswersARequest() throws Exception {
+        bus.consumer("echo", message -> message.reply("re: " + message.body()));
+        await(rig.client.queueToAddress("g/in", "echo"));
+        assertThat(await(rig.client.publisher("g/in").compose(asking -> asking.request("hello", 60_000)))
+                        .body())
+                .isEqualTo("re: hello");
+    }
+}
