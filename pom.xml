@@ -40,6 +40,7 @@
     <module>app</module>
     <module>testkit/junit</module>
     <module>testkit/example</module>
+    <module>testkit/vertx-example</module>
     <module>connectors/connect</module>
     <module>connectors/jet</module>
     <module>connectors/spring</module>

@@ -15,7 +15,7 @@ rm -rf "$folder" "$archive"
 mkdir -p "$folder/lib"
 for module in "${modules[@]}"; do cp -p "$module"/target/dist/lib/*.jar "$folder/lib"; done
 contents=(sluice README.md CHANGELOG.md CONTRIBUTING.md LICENSE docs examples clients
-  connectors/example connectors/spring-example testkit/example)
+  connectors/example connectors/spring-example testkit/example testkit/vertx-example)
 tar -cf - --exclude={target,node_modules,__pycache__} "${contents[@]}" | tar -xpf - -C "$folder"
 rm -rf "$folder"/clients/*/{test,tests}
 if [ "${1:-}" = connect ]; then

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Installs the clients and the Spring starter outside the checkout, as the manual says, and runs a worker with each.
+# Also builds and tests a copy of the Vert.x example, with the test kit that the build has left.
 # Usage: run.sh [--after LOCK] [FOLDER]
 # The folder has the jars of a node. The default is the one that `./mvnw verify` leaves.
 # With --after, it installs at once, and needs the jars only when the build that holds this file's lock has ended.
@@ -17,6 +18,7 @@ need_jars() { [ -d "$JARS" ] || { echo "there is no folder $JARS: run ./mvnw -B 
 [ -n "$LOCK" ] || need_jars
 # Maven installs here, and only reads the user's own repository.
 REPOSITORY=$PWD/target/installed-repository
+KIT=$PWD/testkit/junit/target
 WORK=$(mktemp -d)
 SOURCE=$WORK/checkout
 JAVA=(java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m)
@@ -76,6 +78,19 @@ install_clients() {
   venv/bin/pip install --quiet --no-index --no-build-isolation "$SOURCE/clients/python"
 }
 
+# Building the test kit again would compile the whole node.
+test_vertx_example() {
+  local version kit
+  version=$(element version bom/pom.xml)
+  kit=$REPOSITORY/io/sluice/sluice-testkit/$version/sluice-testkit-$version
+  mkdir -p "$(dirname "$kit")"
+  cp "$KIT/sluice-testkit-$version.jar" "$kit.jar"
+  cp "$SOURCE/testkit/junit/pom.xml" "$kit.pom"
+  cp -R "$SOURCE/testkit/vertx-example" .
+  maven -f vertx-example/pom.xml verify >"$WORK/vertx.log" 2>&1
+  grep -q '<completed>[1-9]' vertx-example/target/failsafe-reports/failsafe-summary.xml
+}
+
 start_node() {
   local ready http key
   start server "${JAVA[@]}" -cp "$JARS/*" io.sluice.app.Main up --data "$WORK/data" --{tcp,http,raft,bus,grid}-port=0
@@ -114,6 +129,7 @@ cd "$WORK/application"
 )
 [ -z "$LOCK" ] || flock "$LOCK" true
 need_jars
+test_vertx_example
 start_node
 run_workers
-echo 'the installed clients for Java, Spring, Node.js and Python work'
+echo 'the installed clients for Java, Vert.x, Spring, Node.js and Python work'
