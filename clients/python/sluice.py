@@ -882,7 +882,7 @@ class Client:
         elif op == "reject" and producer:
             producer.rejected(int(number), error, message.get("overRate") == "reject")
         elif op == "producerOpened" and producer:
-            producer.opened(message["lastSeq"], message.get("overRate") == "reject")
+            producer.opened(message["lastSeq"])
         elif op == "producerClosed" and producer:
             producer.closed(error)
         elif op == "subscribed" and consumer:
@@ -1148,8 +1148,6 @@ class _Producer:
         self.lost_opens = 0
         self.failures = 0
         self.failure = None
-        # Whether the tenant's limits ask for an error in place of a wait.
-        self.rejects_over_rate = False
 
     def publish(self, fields, timeout_ms, done):
         if self.failure:
@@ -1183,9 +1181,8 @@ class _Producer:
         self.lost_opens += self.state == "opening"
         self.state = "closed"
 
-    def opened(self, last_sequence, rejects_over_rate):
+    def opened(self, last_sequence):
         self.state = "open"
-        self.rejects_over_rate = rejects_over_rate
         if self.last_sequence is None:
             self.last_sequence = last_sequence
         first_sent = next(iter(self.sent), self.last_sequence + 1)
@@ -1281,14 +1278,15 @@ class _Producer:
             _finish(item.done, sequence)
         self.client._progress()
 
-    def rejected(self, sequence, error, rejects_over_rate):
+    def rejected(self, sequence, error, tenant_rejects):
+        """:param tenant_rejects: whether the tenant's limits ask for an error in place of a wait"""
         if error.code in ("OUT_OF_SEQUENCE", "UNKNOWN_PRODUCER", "UNAVAILABLE"):
             # The sequence is still free: all that has no outcome is sent again once the producer is open again.
             if self.state == "open" and sequence in self.sent:
                 self.open_later(error, MOST_PUBLISH_PAUSE_S if error.retry_after_ms else math.inf)
             return
         for item in self.take([sequence]):
-            final = rejects_over_rate or self.rejects_over_rate or item.fields.get("overRate") == "reject"
+            final = tenant_rejects or item.fields.get("overRate") == "reject"
             if error.code == "THROTTLED" and not final:
                 self.throttled(item, error)
             else:

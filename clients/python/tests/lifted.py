@@ -19,10 +19,11 @@ async def serve(socket, *_):
     """Refuses each producer's first publish. A group is named after what its tenant's limits ask for."""
     async for text in socket:
         request = json.loads(text)
+        refusal = {**AN_HOUR, "overRate": "reject"} if request.get("queue") == "reject/q" else AN_HOUR
         answer = {
             "connect": CONNECTED,
-            "openProducer": {"op": "producerOpened", "lastSeq": 0, "overRate": request.get("group")},
-            "publish": AN_HOUR if request.get("seq") == 1 else {"op": "confirm"},
+            "openProducer": {"op": "producerOpened", "lastSeq": 0},
+            "publish": refusal if request.get("seq") == 1 else {"op": "confirm"},
             "close": {"op": "closed"},
         }.get(request["op"])
         if answer:
