@@ -1,4 +1,5 @@
 // Refused publishes go on, although timers fire early. ClientsIT of system-tests runs it, with a plan that rejects.
+import assert from "node:assert/strict";
 import { connect } from "../sluice.js";
 import { tapped } from "./support.js";
 
@@ -18,3 +19,9 @@ globalThis.setTimeout = (task, ms) => onTime(task, ms * 0.8);
 await Promise.all(Array.from({ length: 40 }, (_, i) => client.publish("orders/created", `burst ${i}`)));
 console.log([...refusals].join());
 await client.close();
+
+// A client that learns it fails them.
+const plain = await connect({ url, tenant, key });
+const burst = Array.from({ length: 200 }, () => plain.publish("orders/created", "over the rate"));
+await assert.rejects(Promise.all(burst), { code: "THROTTLED" });
+await plain.close();

@@ -21,6 +21,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ final class JsonLink implements JsonClient {
     /** What the client calls the message that is served now. */
     @Nullable
     Object serving;
+
+    /** Whether the tenant's limits ask for errors over a rate. Its clients then do not repeat such a publish. */
+    BooleanSupplier tenantRejects = () -> false;
 
     private final Wire wire;
     private final LinkMeters meters;
@@ -162,7 +166,9 @@ final class JsonLink implements JsonClient {
 
     @Override
     public void rejected(HeldPublish publish, Refusal refusal) {
-        write(JsonFrames.refused("reject", publish.id(), refusal));
+        JsonObject json = JsonFrames.refused("reject", publish.id(), refusal);
+        boolean isFinal = refusal.code == ErrorCode.THROTTLED && tenantRejects.getAsBoolean();
+        write(isFinal ? json.put("overRate", "reject") : json);
     }
 
     @Override

@@ -65,6 +65,10 @@ public final class JsonProtocol implements GatewayProtocol {
 
         JsonLink link = new JsonLink(wire, meters);
         ClientConnection connection = services.connect(link);
+        link.tenantRejects = () -> {
+            var tenant = connection.tenant();
+            return tenant != null && tenant.limits().rejectOverRate();
+        };
         HeldPublishers publishers = services.publishers(connection, wire, link, HELD);
         MessagePace pace = new MessagePace(services.backlog(), wire);
         wire.open(connection, new JsonRequests(connection, link, publishers, meters, pace));
