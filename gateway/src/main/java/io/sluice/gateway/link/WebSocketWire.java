@@ -45,6 +45,7 @@ public final class WebSocketWire extends ChannelWire {
     private final Inflow messages;
 
     private @Nullable BytesBeforeLogin beforeLogin;
+    private boolean closeSent;
 
     public WebSocketWire(
             ServerWebSocket socket,
@@ -142,6 +143,12 @@ public final class WebSocketWire extends ChannelWire {
      */
     private void leave(ClientConnection connection) {
         connection.leaving();
+        if (closeSent) {
+            // It answers the node's close frame, and a second one would be an error.
+            var unused = context.close();
+            return;
+        }
+        closeSent = true;
         var unused = context.writeAndFlush(new CloseWebSocketFrame(NORMAL, "")).addListener(sent -> {
             var unusedToo = context.close();
         });
@@ -208,7 +215,8 @@ public final class WebSocketWire extends ChannelWire {
     @Override
     public void close(String reason) {
         accepted.logout();
-        if (!socket.isClosed()) {
+        if (!socket.isClosed() && !closeSent) {
+            closeSent = true;
             // Where there is one, Vert.x leaves even this close to the handler.
             socket.shutdownHandler(null);
             socket.close(reason.isEmpty() ? NORMAL : POLICY_VIOLATION, shortened(reason));

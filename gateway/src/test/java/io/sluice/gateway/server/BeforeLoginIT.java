@@ -67,6 +67,24 @@ final class BeforeLoginIT {
     }
 
     @Test
+    void answerToTheCloseFrameOfTheNodeGetsNoSecondOne() throws Exception {
+        int close = 0x88;
+        Socket socket = http(UPGRADE.formatted("sluice.v1"));
+        InputStream in = socket.getInputStream();
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            head.append((char) in.readNBytes(1)[0]);
+        }
+        // An empty text message, which this subprotocol refuses.
+        socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x80, 0, 0, 0, 0});
+        for (int type = 0; type != close; in.readNBytes(in.read())) {
+            type = in.readNBytes(1)[0] & 0xFF;
+        }
+        socket.getOutputStream().write(new byte[] {(byte) close, (byte) 0x80, 0, 0, 0, 0});
+        assertThat(untilClosed(socket)).isEmpty();
+    }
+
+    @Test
     void httpClientsThatNeverSendAWholeRequestAreClosed() throws Exception {
         node = node.restart(TestSettings.impatient("", ""), 1);
         assertThat(untilClosed(http(""))).isEmpty();
