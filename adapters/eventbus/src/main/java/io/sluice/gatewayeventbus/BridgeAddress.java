@@ -1,8 +1,7 @@
 package io.sluice.gatewayeventbus;
 
-import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
@@ -23,9 +22,9 @@ final class BridgeAddress {
     }
 
     /** A queue that the directory lacks is taken for a work queue. The core knows whether it exists. */
-    static GroupForm formOf(QueueAddress queue, @Nullable TenantView tenant) {
+    static QueueOptions optionsOf(QueueAddress queue, @Nullable TenantView tenant) {
         GroupView group = tenant == null ? null : tenant.group(queue.group());
         QueueView view = group == null ? null : group.queues().get(queue.queue());
-        return view == null ? GroupForm.WORK : view.options().get(QueueOption.FORM);
+        return view == null ? QueueOptions.DEFAULT : view.options();
     }
 }

@@ -40,7 +40,10 @@ final class BridgeConnection extends WiredClient {
 
     private final BridgeLogin login = new BridgeLogin(this);
     private @Nullable BridgeParts parts;
-    private String closeReason = "";
+
+    /** Why the node ends the connection. */
+    private @Nullable BridgeFailure farewell;
+
     private boolean pinged;
     private boolean paused;
     private boolean stopped;
@@ -237,7 +240,7 @@ final class BridgeConnection extends WiredClient {
     @Override
     public void refused(ErrorCode code, String reason) {
         // The core says what our own protocol lacks.
-        boolean stranger = parts == null && reason.contains("CONNECT");
+        boolean stranger = parts == null && code == ErrorCode.BAD_FRAME && reason.contains("CONNECT");
         end(
                 stranger
                         ? BridgeFailure.of(
@@ -248,8 +251,9 @@ final class BridgeConnection extends WiredClient {
     @Override
     public void sentAway(ErrorCode code, String reason) {
         stopReading();
-        Future<Void> idle = core.tenant() == null ? Future.succeededFuture() : gateway.publisher.idle();
-        gateway.finish(idle, () -> end(BridgeFailure.of(code, reason)));
+        BridgeFailure why = BridgeFailure.of(code, reason);
+        farewell = why;
+        gateway.finish(gateway.publisher.idle(), () -> end(why));
     }
 
     /** Tells the client why, and closes. */
@@ -259,7 +263,7 @@ final class BridgeConnection extends WiredClient {
                 parts.awaited().failAll(why);
             }
             out.error(null, null, why);
-            closeReason = String.valueOf(why.getMessage());
+            farewell = why;
             stop();
             gateway.linger(this::close);
         }
@@ -275,12 +279,11 @@ final class BridgeConnection extends WiredClient {
 
     @Override
     public void close() {
-        if (closeReason.isEmpty() && parts != null) {
-            parts.awaited()
-                    .failAll(BridgeFailure.of(ErrorCode.UNAVAILABLE, "the node closes the connection: connect again"));
-        }
-        stop();
-        out.close(closeReason);
+        BridgeFailure why = farewell == null
+                ? BridgeFailure.of(ErrorCode.UNAVAILABLE, "the node closes the connection: connect again")
+                : farewell;
+        end(why);
+        out.close(String.valueOf(why.getMessage()));
     }
 
     @Override
@@ -300,6 +303,10 @@ final class BridgeConnection extends WiredClient {
         core.permitSilence(0);
         if (parts != null) {
             parts.deliveries().end();
+            if (input.hasWaiting()) {
+                // Its acks may be among the frames that wait.
+                parts.handlers().stopAll();
+            }
         }
         return true;
     }

@@ -42,7 +42,11 @@ final class BridgeFailure extends RuntimeException {
     /** For a message that was not stored. */
     static BridgeFailure ofSend(String address, Refusal refusal) {
         return switch (refusal.code) {
-            case NOT_FOUND -> noHandlers(address, refusal.reason + "; make the queue first");
+            case NOT_FOUND ->
+                noHandlers(
+                        address,
+                        refusal.reason
+                                + (address.startsWith(BridgeMessage.REPLY_PREFIX) ? "" : "; make the queue first"));
             case NO_ROUTE -> noHandlers(address, "the topic has no subscription for it; register a handler first");
             default -> of(refusal);
         };

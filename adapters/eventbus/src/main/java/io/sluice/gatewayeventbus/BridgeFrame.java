@@ -141,7 +141,10 @@ final class BridgeFrame {
     /** Removes a header that is a number from 1 to {@code most}. @throws Refusal for any other value */
     int takeNumber(String name, int usual, int most) {
         String value = headers.remove(name);
-        int number = value == null ? usual : value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : 0;
+        if (value == null) {
+            return usual;
+        }
+        int number = value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : 0;
         if (number < 1 || number > most) {
             throw malformed("the header " + name + " must be a whole number from 1 to " + most);
         }

@@ -3,6 +3,8 @@ package io.sluice.gatewayeventbus;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -34,9 +36,10 @@ final class BridgeHandler {
 
     /** Completes when all its subscriptions exist, or one is refused. */
     Future<?> open() {
-        form = BridgeAddress.formOf(queue, client.core.tenant());
+        QueueOptions settings = BridgeAddress.optionsOf(queue, client.core.tenant());
+        form = settings.get(QueueOption.FORM);
         Future<?> opened = Future.succeededFuture();
-        for (SubscriptionSpec spec : options.subscriptions(form)) {
+        for (SubscriptionSpec spec : options.subscriptions(settings)) {
             opened = opened.compose(previous -> subscribe(spec));
         }
         return opened;
@@ -46,7 +49,8 @@ final class BridgeHandler {
         if (ended || client.hasHungUp()) {
             return Future.succeededFuture();
         }
-        int prefetch = options.acks() ? options.prefetch() : client.core.firstPrefetch();
+        int prefetch =
+                options.prefetchFor(BridgeAddress.optionsOf(queue, client.core.tenant()), client.core.firstPrefetch());
         return client.gateway.subscribe(queue.toString(), spec, prefetch, 0).andThen(result -> {
             if (result.cause() instanceof Refusal refusal) {
                 fail(refusal);
@@ -80,14 +84,17 @@ final class BridgeHandler {
 
     /** Completes when no further message is given to its consumers, or after a limited time. */
     Future<?> unregister() {
-        ended = true;
         Promise<Void> done = Promise.promise();
-        client.gateway.finish(
-                Future.join(List.copyOf(consumers).stream()
-                        .map(each -> each.closeWhenSettled(GRACE_MS))
-                        .toList()),
-                done::tryComplete);
+        client.gateway.finish(stop(), done::tryComplete);
+        client.gateway.after(GRACE_MS, this::close);
         return done.future();
+    }
+
+    Future<?> stop() {
+        ended = true;
+        return Future.join(List.copyOf(consumers).stream()
+                .map(HandlerConsumer::closeWhenSettled)
+                .toList());
     }
 
     void close() {

@@ -8,8 +8,6 @@ import java.util.Map;
 
 /** Serves {@code register} and {@code unregister}. Neither has an answer, so later frames wait until it has its effect. */
 final class BridgeHandlers {
-    static final int MAX_COUNT = 1_000;
-
     private final BridgeConnection client;
     private final Map<String, BridgeHandler> byAddress = new HashMap<>(0);
 
@@ -26,10 +24,6 @@ final class BridgeHandlers {
                         ErrorCode.ALREADY_EXISTS, "the address has a handler with other headers: unregister it first");
             }
             return;
-        }
-        if (byAddress.size() >= MAX_COUNT) {
-            throw BridgeFailure.of(
-                    "max_handlers_reached", "a connection may have " + MAX_COUNT + " handlers: unregister some");
         }
         BridgeHandler handler = new BridgeHandler(client, address, options);
         byAddress.put(address, handler);
@@ -48,12 +42,22 @@ final class BridgeHandlers {
     /** The handler could not be opened, or has lost its queue. */
     void failed(BridgeHandler handler, Refusal why) {
         if (byAddress.remove(handler.address, handler)) {
-            String remedy = why.code == ErrorCode.NOT_FOUND ? "make the queue, and register again" : "register again";
+            String remedy = switch (why.code) {
+                case NOT_FOUND -> "make the queue, and register again";
+                case FORBIDDEN -> "use a key that may consume it";
+                case QUOTA_EXCEEDED -> "unregister others, and register again";
+                default -> "register again";
+            };
             client.out.error(
                     handler.address,
                     null,
                     BridgeFailure.of(why.code, why.reason + "; the address has no handler now: " + remedy));
         }
+    }
+
+    /** They get no further message, and end with their last ack. */
+    void stopAll() {
+        List.copyOf(byAddress.values()).forEach(BridgeHandler::stop);
     }
 
     /** Unacked messages return to their queues. */

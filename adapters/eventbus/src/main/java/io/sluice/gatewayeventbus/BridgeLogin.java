@@ -24,7 +24,7 @@ final class BridgeLogin {
     /** Clients repeat the header in each frame. Only a new value is checked. */
     private String checked = "";
 
-    /** Of the URL, for a JWT that comes without one. */
+    /** Of the URL, for a Bearer token or a certificate. */
     private String tenant = "";
 
     BridgeLogin(BridgeConnection client) {
@@ -51,9 +51,8 @@ final class BridgeLogin {
     /** @throws BridgeFailure if the frame must not be served in the name of this connection's login */
     void byFrame(BridgeFrame frame) {
         String header = frame.authorization;
-        boolean isNew = header != null && !header.equals(checked);
         if (client.gateway.isLoggedIn()) {
-            if (header != null && isNew) {
+            if (header != null && !header.equals(checked)) {
                 renew(header);
             }
         } else if (header != null) {
@@ -73,6 +72,10 @@ final class BridgeLogin {
     private void open(Credential.@Nullable Key key) {
         if (key == null) {
             client.refuseLogin("the authorization is neither Basic nor Bearer: " + REMEDY);
+            return;
+        }
+        if (key.tenant().isEmpty() && !key.secret().isEmpty()) {
+            client.refuseLogin("the login names no tenant; a JWT takes the place of the key: " + REMEDY);
             return;
         }
         // A WebSocket answers the node's pings by itself, also in a hidden tab.

@@ -6,6 +6,7 @@ import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.frame.Publish;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,7 @@ final class BridgeSends {
     }
 
     private void publish(BridgeFrame frame, QueueAddress queue, boolean send, Outcome outcome) {
-        if (send && BridgeAddress.formOf(queue, client.core.tenant()) == GroupForm.TOPIC) {
+        if (send && BridgeAddress.optionsOf(queue, client.core.tenant()).get(QueueOption.FORM) == GroupForm.TOPIC) {
             frame.headers.put(BridgeMessage.SEND_HEADER, "true");
         }
         int flags = send ? Publish.MANDATORY : 0;

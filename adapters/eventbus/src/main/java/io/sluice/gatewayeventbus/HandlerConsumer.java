@@ -77,13 +77,12 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
     }
 
     /** Completes when it gets no further message. */
-    Future<?> closeWhenSettled(int graceMs) {
+    Future<?> closeWhenSettled() {
         if (unackedAddresses.isEmpty()) {
             close();
         } else {
             stopping = true;
             source.stop().onComplete(done -> stopped.tryComplete());
-            client.gateway.after(graceMs, this::close);
         }
         return stopped.future();
     }

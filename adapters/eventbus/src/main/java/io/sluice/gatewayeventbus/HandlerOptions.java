@@ -4,6 +4,8 @@ import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
 import java.util.List;
 
@@ -42,20 +44,32 @@ record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscrip
         }
         return acks
                 ? new HandlerOptions(
-                        true,
-                        frame.takeTimeoutMs(),
-                        frame.takeNumber("prefetch", USUAL_ACK_PREFETCH, MAX_PREFETCH),
-                        subscription)
+                        true, frame.takeTimeoutMs(), frame.takeNumber("prefetch", 0, MAX_PREFETCH), subscription)
                 : new HandlerOptions(false, 0, 0, subscription);
     }
 
+    /**
+     * In an ordered queue, a failed message takes the later ones of its key back, and the client would not know.
+     *
+     * @param usual what the node gives a consumer that names none
+     */
+    int prefetchFor(QueueOptions queue, int usual) {
+        if (prefetch > 0) {
+            return prefetch;
+        }
+        return acks ? Math.min(queue.get(QueueOption.ORDER_BY_KEY) ? 1 : USUAL_ACK_PREFETCH, usual) : usual;
+    }
+
     /** One for each consumer that the handler needs. */
-    List<SubscriptionSpec> subscriptions(GroupForm form) {
+    List<SubscriptionSpec> subscriptions(QueueOptions queue) {
+        GroupForm form = queue.get(QueueOption.FORM);
         if (form == GroupForm.WORK) {
             return List.of(SubscriptionSpec.NONE);
         } else if (!subscription.isEmpty()) {
             return List.of(new SubscriptionSpec(subscription, "", true));
         }
-        return form == GroupForm.TOPIC ? List.of(PUBLISHES, SENDS) : List.of(SubscriptionSpec.NONE);
+        boolean fansOut = form == GroupForm.TOPIC
+                && queue.get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
+        return fansOut ? List.of(PUBLISHES, SENDS) : List.of(SubscriptionSpec.NONE);
     }
 }

@@ -189,7 +189,10 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof AcceptedSocket.Late late && gathered.isReadable() && gathered.getByte(0) == 0) {
+        if (event instanceof AcceptedSocket.Late late
+                && gathered.isReadable()
+                && gathered.getByte(0) == 0
+                && !BridgeGreeting.begins(gathered)) {
             var unused = context.writeAndFlush(BinaryGreeting.tooLate(late.firstMs()));
         }
         if (event instanceof ChannelInputShutdownEvent && !hungUp) {

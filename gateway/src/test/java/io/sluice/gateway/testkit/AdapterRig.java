@@ -194,6 +194,12 @@ public final class AdapterRig {
             settle();
         }
 
+        /** Sends and closes within one turn of the event loop. */
+        public void sendAndClose(ByteBuf bytes) {
+            wire.receiver.read(bytes);
+            close();
+        }
+
         public void close() {
             wire.receiver.closed();
             settle();
