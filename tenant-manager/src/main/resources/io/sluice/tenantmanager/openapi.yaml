@@ -5358,7 +5358,7 @@ components:
         address:
           type: string
         protocol:
-          description: As in `sluice_gateway_bytes_total`, for example `tcp`, `ws` or `ws-json`.
+          description: As in `sluice_gateway_bytes_total`, for example `tcp`, `ws`, `ws-json` or `eventbus`.
           type: string
         since:
           $ref: "#/components/schemas/Time"
