@@ -8,15 +8,24 @@ import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Connection;
 import jakarta.jms.Session;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
@@ -97,6 +106,59 @@ class HeapChargesIT {
                 session.createProducer(session.createQueue("g/q0"));
             }
         });
+    }
+
+    @Test
+    void bridgeConnections() throws Exception {
+        scale.assertCharged(300, (tenant, count) -> {
+            for (int i = 0; i < count; i++) {
+                bridge(tenant, List.of(), 0);
+            }
+        });
+    }
+
+    @Test
+    void bridgeHandlers() throws Exception {
+        scale.assertCharged(1_000, (tenant, count) -> {
+            define(tenant, 50, JsonObject.of());
+            for (int i = 0; i < count / 50; i++) {
+                bridge(tenant, frames(50, n -> JsonObject.of("type", "register", "address", "g/q" + n)), 0);
+            }
+        });
+    }
+
+    /** Each is awaited by its sender, and has an unused reply address at its handler. */
+    @Test
+    void openBridgeRequests() throws Exception {
+        scale.assertCharged(6_000, (tenant, count) -> {
+            define(tenant, 1, JsonObject.of());
+            JsonObject send = JsonObject.of("type", "send", "address", "g/q0", "headers", Map.of("timeout", HOUR_MS));
+            List<JsonObject> frames = new ArrayList<>(List.of(JsonObject.of("type", "register", "address", "g/q0")));
+            frames.addAll(frames(count, n -> send.copy().put("replyAddress", new UUID(0, n).toString())));
+            bridge(tenant, frames, count);
+        });
+    }
+
+    private static List<JsonObject> frames(int count, IntFunction<JsonObject> frame) {
+        return IntStream.range(0, count).mapToObj(frame).toList();
+    }
+
+    /** Sends the frames to the TCP bridge after a login, and awaits so many messages. An empty frame marks the end. */
+    private static void bridge(Account tenant, List<JsonObject> frames, int messageCount) throws IOException {
+        Socket socket = scale.keep(new Socket(Account.HOST, tenant.port("tcp")));
+        String login = Base64.getEncoder()
+                .encodeToString((tenant.name() + ":" + tenant.key()).getBytes(StandardCharsets.UTF_8));
+        JsonObject ping = JsonObject.of("type", "ping", "headers", Map.of("authorization", "Basic " + login));
+        Buffer out = Buffer.buffer();
+        Stream.of(List.of(ping), frames, List.of(JsonObject.of()))
+                .flatMap(List::stream)
+                .map(JsonObject::toBuffer)
+                .forEach(frame -> out.appendInt(frame.length()).appendBuffer(frame));
+        socket.getOutputStream().write(out.getBytes());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        for (int i = 0; i < messageCount + 2; i++) {
+            assertThat(in.readNBytes(in.readInt())).asString().containsAnyOf("pong", "\"send\":true", "missing_type");
+        }
     }
 
     @Test
