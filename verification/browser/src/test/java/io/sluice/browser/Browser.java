@@ -114,9 +114,21 @@ final class Browser implements BeforeEachCallback {
     }
 
     void open(String address) {
-        origins.add(address.substring(0, address.indexOf("/console/")));
+        origins.add(address.substring(0, address.indexOf('/', "https://".length())));
         driver.get("about:blank");
         driver.get(address);
+    }
+
+    /** Opens the address in a new tab, and returns the former tab. */
+    String openTab(String address) {
+        String former = driver.getWindowHandle();
+        driver.switchTo().newWindow(WindowType.TAB);
+        open(address);
+        return former;
+    }
+
+    void toTab(String tab) {
+        driver.switchTo().window(tab);
     }
 
     /** Goes to another page of the console, as a link would. */
