@@ -2,11 +2,12 @@ package com.example.orders;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.sluice.client.ClientOptions;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.Timeout;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
 import java.io.IOException;
@@ -16,10 +17,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith({SluiceExtension.class, VertxExtension.class})
 class BillingVerticleIT {
     @Test
+    @Timeout(120_000)
     void anOrderWaitsUntilBillingIsDeployed(Tenant shop, Vertx vertx, VertxTestContext test) throws IOException {
         shop.createQueue("shop/orders");
         shop.createQueue("shop/invoices");
-        DeploymentOptions options = new DeploymentOptions().setConfig(JsonObject.of("sluice", shop.url()));
+        ClientOptions options = shop.options().build();
         vertx.eventBus()
                 .<JsonObject>consumer(
                         "invoices",
@@ -30,9 +32,9 @@ class BillingVerticleIT {
                         }));
 
         JsonObject order = JsonObject.of("id", 4711, "count", 3, "priceCents", 250);
-        vertx.deployVerticle(new ShopVerticle(), options)
+        vertx.deployVerticle(new ShopVerticle(options))
                 .compose(deployed -> vertx.eventBus().request("orders", order))
-                .compose(onDisk -> vertx.deployVerticle(new BillingVerticle(), options))
+                .compose(onDisk -> vertx.deployVerticle(new BillingVerticle(options)))
                 .onFailure(test::failNow);
     }
 }
