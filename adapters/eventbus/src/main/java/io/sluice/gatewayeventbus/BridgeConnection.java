@@ -41,7 +41,7 @@ final class BridgeConnection extends WiredClient {
     private final BridgeLogin login = new BridgeLogin(this);
     private @Nullable BridgeParts parts;
 
-    /** Why the node ends the connection. */
+    /** Why the node ends the connection; null until that is known. */
     private @Nullable BridgeFailure farewell;
 
     private boolean pinged;

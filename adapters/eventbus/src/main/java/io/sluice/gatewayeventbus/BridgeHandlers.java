@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Serves {@code register} and {@code unregister}. Neither has an answer, so later frames wait until it has its effect. */
+/** Serves {@code register} and {@code unregister}. Neither has an answer, so later frames wait for its effect. */
 final class BridgeHandlers {
     private final BridgeConnection client;
     private final Map<String, BridgeHandler> byAddress = new HashMap<>(0);
