@@ -85,7 +85,10 @@ export interface ConsumeOptions {
   handlerTimeoutMs?: number;
   /** Most messages that the server sends ahead, 100 if not given. */
   prefetch?: number;
-  /** Handlers at once, 1 if not given. Messages with the same key are always handled one after the other. */
+  /**
+   * Handlers at once, 1 if not given. Messages with the same key are handled one after the other, except that a call
+   * which is over `handlerTimeoutMs` may still run when the next one begins.
+   */
   concurrency?: number;
   /**
    * Of a topic: shares this subscription with all consumers that name it. Without it the consumer has one of its own.
@@ -164,7 +167,7 @@ export interface ReceiveOptions
  * before, perhaps by the same call over a lost connection, or if somebody else has it by now.
  */
 export interface ReceivedMessage extends Message {
-  /** Lets another process settle it. Once the receipt is read, `close` does not wait for the message. */
+  /** Lets another process settle it. Once it is read, also by a copy, `close` does not wait for the message. */
   readonly receipt: string;
   ack(): Promise<boolean>;
   nack(options?: { delayMs?: number }): Promise<boolean>;
@@ -177,7 +180,8 @@ export interface ReceivedMessage extends Message {
 export interface Consumer {
   /**
    * Begins with no further message, and leaves once the program has finished and settled those that it has. The rest
-   * goes back to the queue. What is unfinished after the time has failed: 30 s with `autoAck: false`, else no limit.
+   * goes back to the queue. So does what is unsettled after the time: 30 s with `autoAck: false`, else no limit.
+   * By default it waits 30 s for a handler that has settled its message. Do not await it in the handler.
    */
   close(options?: { timeoutMs?: number }): Promise<void>;
   /** As `close`, and deletes the durable subscription. Fails if that is declared, or others use it. */
@@ -253,8 +257,8 @@ export interface Client {
   receive(queue: string, options?: ReceiveOptions): Promise<ReceivedMessage[]>;
   /**
    * Lets the program finish and settle the messages that it has, waits for the outcome of each publish, and leaves.
-   * What is unfinished after the time (30 s if not given, Infinity for no limit) fails. A handler that awaits it goes
-   * on once the other handlers are through, and the client closes when that handler returns.
+   * After the time (30 s if not given, Infinity for no limit), publishes fail and a consumer's messages go back. It is
+   * fulfilled only once the client is closed, so do not await it in a handler, which it waits for.
    */
   close(options?: { timeoutMs?: number }): Promise<void>;
 }

@@ -31,14 +31,15 @@ const LEAST_ANSWER_MS = 2_000;
 const MOST_PAUSE_MS = 1_000;
 /** How long `close` waits for the program by default. */
 const CLOSING_MS = 30_000;
-/** A handler that calls `close` may return without awaiting it. After this time it is taken to wait. */
-const OWN_CLOSE_MS = 250;
+/** A `close` that waits for the program for so long gets a warning. */
+const SLOW_CLOSE_MS = 2_000;
 /** A message that is in the program's hands for so long gets a warning. */
 const SLOW_MS = 60_000;
 
 // Limits of the protocol
 const MAX_KEY_BYTES = 1_024;
 const MAX_HEADERS = 64;
+const MAX_HEADERS_BYTES = 16_384;
 const MAX_TEXT_BYTES = 16_384;
 const MAX_BATCH = 1_024;
 const MAX_PREFETCH = 2 ** 31 - 1;
@@ -93,31 +94,6 @@ const warned = new Set();
 /** The errors of wrong arguments. */
 const mistakes = new WeakSet();
 
-/** Knows the delivery whose handler runs. This stand-in for AsyncLocalStorage loses it at the first `await`. */
-let handlerScope = {
-  current: undefined,
-  getStore() {
-    return this.current;
-  },
-  run(delivery, task) {
-    const outer = this.current;
-    this.current = delivery;
-    try {
-      return task();
-    } finally {
-      this.current = outer;
-    }
-  },
-};
-let handlerScopeLoaded;
-
-async function loadHandlerScope() {
-  // A variable hides the module from bundlers for browsers.
-  const name = "node:async_hooks";
-  const { AsyncLocalStorage } = await import(/* webpackIgnore: true */ /* @vite-ignore */ name);
-  handlerScope = new AsyncLocalStorage();
-}
-
 /** Something that Sluice refused, or that failed. `code` is one of the codes in docs/reference/protocol.md. */
 export class SluiceError extends Error {
   constructor(code, message, retryAfterMs = 0) {
@@ -147,7 +123,6 @@ export async function connect(where, more, list) {
     options = { ...options, url, tenant: options.tenant ?? tenant, key: options.key ?? key };
   }
   const client = new Client(options, options.WebSocket ?? globalThis.WebSocket ?? (await installedWebSocket()));
-  await (handlerScopeLoaded ??= inNode && loadHandlerScope().catch(doNothing));
   await client.start();
   return client;
 }
@@ -411,31 +386,33 @@ class Client {
   async close(options) {
     const { timeoutMs = CLOSING_MS } = closeOptions(options);
     this.closing ??= this.ended ? Promise.resolve() : this.leave(timeoutMs);
-    const published = () => [...this.producers.values()].every((producer) => producer.isDone());
-    await this.awaitClose(this.closing, [...this.consumers.values()], published);
+    await this.closing;
   }
 
-  /** Closing waits for handlers. So a handler that calls it goes on once only such handlers are left. */
-  async awaitClose(closing, consumers, isRestDone = () => true) {
-    const caller = handlerScope.getStore();
-    let closed = false;
-    const done = closing.then(() => (closed = true));
-    while (caller?.working && !closed && !this.ended) {
-      caller.closes = true;
-      await Promise.race([done, this.pause(OWN_CLOSE_MS)]);
-      const working = consumers.flatMap(({ held }) => [...held]).filter((delivery) => delivery.working);
-      if (caller.working && working.length && working.every(({ closes }) => closes) && isRestDone()) {
-        return;
+  /** Whether the program has a message that `close` waits for. */
+  isHeldUp() {
+    return this.pulls.held.size > 0 || [...this.consumers.values()].some(({ held }) => held.size > 0);
+  }
+
+  /** Nothing tells a long job from one that awaits `close`, and so itself. Returns a function that cancels. */
+  warnIfHeldUp(isHeldUp) {
+    return this.later(SLOW_CLOSE_MS, () => {
+      if (isHeldUp() && !this.warnedOfClose) {
+        this.warnedOfClose = true;
+        warn(
+          `close() has waited ${SLOW_CLOSE_MS} ms for a message that the program has. Unless the job is that long: ` +
+            "do not await close() in a handler, and in a loop or after a receive, settle the message first",
+        );
       }
-    }
-    await done;
+    });
   }
 
   async leave(timeoutMs) {
     const timeout = this.pause(timeoutMs);
-    await Promise.race([timeout, Promise.all([...this.consumers.values()].map((consumer) => consumer.stopTaking()))]);
+    this.warnIfHeldUp(() => this.isHeldUp());
+    const consumed = [...this.consumers.values()].map((consumer) => consumer.stopTaking());
+    await Promise.race([timeout, Promise.all([...consumed, this.pulls.drain()])]);
     this.consumers.forEach((consumer) => consumer.giveUp());
-    await Promise.race([timeout, this.pulls.drain()]);
     this.pulls.giveUp();
     await Promise.race([timeout, this.when((producer) => producer.isDone())]);
     await Promise.race([timeout, Promise.allSettled(this.pulls.settling)]);
@@ -800,22 +777,22 @@ class Pulls {
       }
       return messages.map((message) => this.leased({ ...message, queue: fields.queue }, fields.leaseMs));
     };
-    let messages;
-    do {
-      messages = await this.retry(() => this.unlessDraining(attempt), untilMs);
-    } while (!messages.length && (this.draining || performance.now() < untilMs));
-    return messages;
+    while (!this.draining) {
+      const messages = await this.retry(() => (this.draining ? [] : this.track(attempt())), untilMs);
+      if (messages.length || (!this.draining && performance.now() >= untilMs)) {
+        return messages;
+      }
+    }
+    // The error may end the process. So it waits for `close`, unless that may be waiting for the caller.
+    if (!this.client.isHeldUp()) {
+      await this.client.closing;
+    }
+    throw this.client.ended ?? closedError();
   }
 
-  /** A receive fails only once the client is closed, since its error may end a process that still has to ack. */
-  async unlessDraining(attempt) {
-    if (this.draining) {
-      await this.client.closing;
-      throw this.client.ended;
-    }
-    const outcome = attempt();
-    this.receiving.add(outcome);
-    return outcome.finally(() => this.receiving.delete(outcome));
+  track(attempt) {
+    this.receiving.add(attempt);
+    return attempt.finally(() => this.receiving.delete(attempt));
   }
 
   leased(fields, leaseMs) {
@@ -979,9 +956,8 @@ class Producer {
     this.state = "closed";
   }
 
-  opened({ lastSeq: lastSequence, overRate }) {
+  opened({ lastSeq: lastSequence }) {
     this.state = "open";
-    this.overRate = overRate;
     this.lastSequence ??= lastSequence;
     const [firstSent = this.lastSequence + 1] = this.sent.keys();
     if (lastSequence > this.lastSequence) {
@@ -998,7 +974,8 @@ class Producer {
 
   openLater(error) {
     this.state = "pausing";
-    this.client.laterHere(backoffMs(this.failures++, error), () => this.state === "pausing" && this.open());
+    const waitMs = Math.min(backoffMs(this.failures++, error), error?.retryAfterMs ? MOST_PAUSE_MS : Infinity);
+    this.client.laterHere(waitMs, () => this.state === "pausing" && this.open());
   }
 
   refused(error) {
@@ -1079,16 +1056,18 @@ class Producer {
   }
 
   /** @param overRate "reject" if the tenant's limits ask for errors instead of waiting */
-  rejected(sequence, error, overRate = this.overRate) {
+  rejected(sequence, error, overRate) {
     if (["OUT_OF_SEQUENCE", "UNKNOWN_PRODUCER", "UNAVAILABLE"].includes(error.code)) {
       // The sequence is still free: all that has no outcome is sent again once the producer is open again.
       if (this.state === "open" && this.sent.has(sequence)) {
-        this.openLater({ retryAfterMs: Math.min(error.retryAfterMs, MOST_PAUSE_MS) });
+        this.openLater(error);
       }
       return;
     }
     for (const item of this.take([sequence])) {
-      if (error.code === "THROTTLED" && item.fields.overRate !== "reject" && overRate !== "reject") {
+      // A transaction that failed would count a failure for each message that it acks.
+      const fails = item.fields.op === "publish" && [item.fields.overRate, overRate].includes("reject");
+      if (error.code === "THROTTLED" && !fails) {
         this.throttled(item, error);
       } else {
         item.reject(error);
@@ -1320,7 +1299,8 @@ class Consumer {
     const late = () => new SluiceError("TIMEOUT", `the handler of ${queue} took over ${limitMs} ms (handlerTimeoutMs)`);
     const cancel = limitMs === Infinity ? doNothing : this.client.later(limitMs, () => delivery.fail(late()));
     try {
-      const result = await handlerScope.run(delivery, async () => this.handler(delivery.message));
+      // As a promise also if it throws at once, or the next handler would begin within this call.
+      const result = await (async () => this.handler(delivery.message))();
       if (tagOf(result).endsWith("Generator")) {
         throw new TypeError(`the handler of ${queue} returned a generator, which nothing runs: use an async function`);
       }
@@ -1367,7 +1347,7 @@ class Consumer {
         delivery.finish();
       }
     } finally {
-      const closed = this.close();
+      const closed = this.closeWithin();
       this.autoAck ? delivery?.message.nack() : delivery?.finish();
       // The code after the loop may still settle messages.
       if (this.autoAck || !this.held.size) {
@@ -1445,11 +1425,18 @@ class Consumer {
 
   /** Begins with no further message, and leaves once the program is through. The rest goes back to the queue. */
   async close(options) {
-    const { timeoutMs = this.autoAck ? Infinity : CLOSING_MS } = closeOptions(options);
+    const { timeoutMs } = closeOptions(options);
+    void this.closed.then(this.client.warnIfHeldUp(() => this.held.size > 0));
+    await this.closeWithin(timeoutMs);
+  }
+
+  closeWithin(timeoutMs) {
+    // By default a job may take any time, but not once its message is settled: its handler may be awaiting this.
+    const onlySettled = timeoutMs === undefined && this.autoAck;
     if (timeoutMs !== Infinity) {
-      void this.closed.then(this.client.later(timeoutMs, () => this.giveUp()));
+      void this.closed.then(this.client.later(timeoutMs ?? CLOSING_MS, () => this.giveUp(onlySettled)));
     }
-    await this.client.awaitClose(this.stopTaking(), [this]);
+    return this.stopTaking();
   }
 
   stopTaking() {
@@ -1458,13 +1445,14 @@ class Consumer {
     return this.closed;
   }
 
-  /** The time to close is over: what the program has not finished has failed. */
-  giveUp() {
-    const unfinished = [...this.held].filter(({ working, settled }) => working || !settled);
-    unfinished.forEach((delivery) => delivery.fail());
+  /** The time to close is over: what the program has not settled goes back, without a failure. */
+  giveUp(onlySettled = false) {
+    const abandoned = [...this.held].filter(({ settled }) => settled || !onlySettled);
+    const unfinished = abandoned.filter(({ settled }) => !settled);
+    abandoned.forEach((delivery) => delivery.abandon());
     if (unfinished.length) {
       const problem = `close() gave up on ${unfinished.length} unfinished message(s) of ${this.queue}`;
-      const remedy = "settle each message (in a loop, before you await close), or raise its timeoutMs";
+      const remedy = "do not await it while you have an unsettled message, or raise its timeoutMs";
       this.client.onError(new SluiceError("TIMEOUT", `${problem}: ${remedy}`));
     }
   }
@@ -1474,13 +1462,9 @@ class Consumer {
     this.client.needs({ closeAndDelete: true });
     this.deleting = !this.leaving;
     await this.close();
-    const deleted = this.closed.then(() => {
-      if (this.lastAnswer?.code !== "NOT_FOUND") {
-        throw this.lastAnswer ?? new SluiceError("UNAVAILABLE", "the subscription may still exist: delete it again");
-      }
-    });
-    // Its own handler cannot wait for the outcome.
-    this.ended ? await deleted : deleted.catch(this.client.onError);
+    if (this.lastAnswer?.code !== "NOT_FOUND") {
+      throw this.lastAnswer ?? new SluiceError("UNAVAILABLE", "the subscription may still exist: delete it again");
+    }
   }
 
   leaveWhenDone() {
@@ -1526,8 +1510,6 @@ class Delivery {
     this.running = true;
     this.settled = false;
     this.committing = false;
-    /** Whether its handler has called `close`. */
-    this.closes = false;
     this.message = new Message(fields, (outcome, delayMs) => this.settle(outcome, delayMs));
     deliveries.set(this.message, this);
   }
@@ -1550,9 +1532,12 @@ class Delivery {
   fail(error) {
     this.working = false;
     this.settle("requeue");
-    if (error) {
-      this.client.onError(error);
-    }
+    this.client.onError(error);
+  }
+
+  abandon() {
+    this.working = false;
+    this.settle("release");
   }
 
   advance() {
@@ -1828,9 +1813,15 @@ function messageHeaders(name, given) {
   } else if (Object.hasOwn(value, "")) {
     throw mistake(RangeError, `${name} must have names, but one is empty`);
   }
-  return Object.fromEntries(
-    entries.map(([key, each]) => [text(`a name in ${name}`, key), text(`${name}.${key.slice(0, 80)}`, each)]),
-  );
+  const copy = entries.map(([key, each]) => [
+    text(`a name in ${name}`, key),
+    text(`${name}.${key.slice(0, 80)}`, each),
+  ]);
+  const bytes = copy.reduce((sum, [key, each]) => sum + 6 + utf8.encode(key + each).length, 2);
+  if (bytes > MAX_HEADERS_BYTES) {
+    throw wrongValue(name, `at most ${MAX_HEADERS_BYTES} bytes in all`, bytes);
+  }
+  return Object.fromEntries(copy);
 }
 
 function position(name, value) {

@@ -84,6 +84,8 @@ MAX_HANDLER_THREADS = 1_000
 MOST_PUBLISH_PAUSE_S = 1
 # How long ``close`` waits for unfinished work, unless it is given a timeout.
 CLOSING_S = 30
+# A ``close`` that waits for the program for so long gets a warning.
+SLOW_CLOSE_S = 2
 # Nothing signals that the program has dropped a message, or that a thread has ended. So ``close`` looks so often.
 POLL_S = 0.02
 # Limits of the protocol.
@@ -101,8 +103,6 @@ MAX_COUNT = 2**31 - 1
 log = logging.getLogger("sluice")
 # The thread for which a blocking client's loop makes the current call.
 _calling_thread: contextvars.ContextVar[threading.Thread | None] = contextvars.ContextVar("caller", default=None)
-# The message whose handler runs here, or has started this task.
-_handled: contextvars.ContextVar[Message | None] = contextvars.ContextVar("handled", default=None)
 
 
 class SluiceError(Exception):
@@ -202,6 +202,7 @@ class Client:
         # Whether the loop is that of a blocking client, and not the program's.
         self._owns_loop = False
         self._stall_warning = ""
+        self._warned_of_close = False
         self._left = None
         self._timers = set()
         self._tasks = set()
@@ -268,7 +269,8 @@ class Client:
 
         Messages go out in the order of the calls, whether the futures are awaited or not.
 
-        A wrong type raises TypeError at once. A wrong value fails the future with a ValueError.
+        A wrong type raises TypeError at once, and a queue that is not GROUP/QUEUE a ValueError. Any other wrong value
+        fails the future with a ValueError.
 
         :param body: str or bytes; a dict, list or dataclass goes as JSON
         :param key: str; an int or a UUID goes as its text
@@ -307,7 +309,8 @@ class Client:
 
         If it fails, the messages to ack come again: as released after CONFLICT, as failed after any other error.
         Those of ``receive`` stay leased. After a wrong argument they may be used in another transaction, and fail if
-        their handler returns without that.
+        their handler returns without that. A wrong type, an empty transaction and a message of another client raise at
+        once; any other wrong value fails the future.
 
         :param ack: messages that are not settled yet; they must be in one shard and partition
         :param publish: each with queue and body, and if wanted key, headers, ttl_ms, delay_ms and priority
@@ -581,9 +584,10 @@ class Client:
         """Lets handlers finish what they have begun, waits for the outcome of each publish, and leaves.
 
         What has no outcome after the timeout (in seconds, None for none) fails. Called by a handler or in a loop, it
-        returns at once: the client closes when that message is finished, and the timeout begins then.
+        returns at once: the client closes when that message is finished, and the timeout begins then. That holds only
+        for their own task or thread: through another task, as ``wait_for`` may make one, they wait until the timeout.
         """
-        timeout = math.inf if timeout is None else _number("timeout", timeout, 0, math.inf)
+        timeout = _close_timeout(timeout)
         self._pulls.drop(_caller())
         await self._close(timeout)
 
@@ -598,8 +602,7 @@ class Client:
             self._pulls.stop_receives()
             for consumer in [*self._consumers.values()]:
                 consumer._begin_close()
-        own = await _callers_message([*self._consumers.values()])
-        if own:
+        if own := _held_by(_caller(), self._consumers.values()):
             own._after.append(self._start_close_timer)
             return False
         if self._pulls.held_by(_caller()):
@@ -608,8 +611,20 @@ class Client:
         self._start_close_timer()
         if interrupts and any(consumer._settles_later() for consumer in self._consumers.values()):
             return False
-        await asyncio.wait([self._closing])
+        await self._await_close(self._closing, [*self._consumers.values()])
         return True
+
+    async def _await_close(self, closed: asyncio.Future, consumers: list[Consumer]) -> None:
+        """Nothing tells a long job from one that waits for ``close`` through another task, and so for itself."""
+        await asyncio.wait([closed], timeout=SLOW_CLOSE_S)
+        if not closed.done() and not self._warned_of_close and any(consumer._running for consumer in consumers):
+            self._warned_of_close = True
+            log.warning(
+                "close() has waited %s s for a handler or the body of a loop. Unless the job is that long: call close()"
+                " there directly, and not through wait_for, gather, or another task or thread",
+                SLOW_CLOSE_S,
+            )
+        await asyncio.wait([closed])
 
     def _start_close_timer(self):
         if self._close_timeout < math.inf and not self._ended:
@@ -622,8 +637,6 @@ class Client:
         for consumer in [*self._consumers.values()]:
             current = consumer._current
             if current and (current._owner is caller or not _is_alive(current._owner)):
-                if consumer._auto_ack:
-                    current.release()
                 consumer._leave()
 
     async def _leave(self):
@@ -1197,9 +1210,9 @@ class _Producer:
                 self.client._send(self.text(item, sequence))
         self.client._progress()
 
-    def open_later(self, error, most_s=math.inf):
+    def open_later(self, error):
         self.state = "pausing"
-        wait_s = min(_backoff_s(self.failures, error), most_s)
+        wait_s = min(_backoff_s(self.failures, error), MOST_PUBLISH_PAUSE_S if error.retry_after_ms else math.inf)
         self.failures += 1
         self.client._later_here(wait_s, lambda: self.open() if self.state == "pausing" else None)
 
@@ -1283,10 +1296,12 @@ class _Producer:
         if error.code in ("OUT_OF_SEQUENCE", "UNKNOWN_PRODUCER", "UNAVAILABLE"):
             # The sequence is still free: all that has no outcome is sent again once the producer is open again.
             if self.state == "open" and sequence in self.sent:
-                self.open_later(error, MOST_PUBLISH_PAUSE_S if error.retry_after_ms else math.inf)
+                self.open_later(error)
             return
         for item in self.take([sequence]):
-            final = tenant_rejects or item.fields.get("overRate") == "reject"
+            # A transaction that failed would count a failure for each message that it acks.
+            is_publish = item.fields.get("op") != "transaction"
+            final = is_publish and (tenant_rejects or item.fields.get("overRate") == "reject")
             if error.code == "THROTTLED" and not final:
                 self.throttled(item, error)
             else:
@@ -1296,9 +1311,7 @@ class _Producer:
     def throttled(self, item, error):
         """Waits for the outcome of what is under way, and then as long as the server asks for, up to a limit."""
         self.send_again([item])
-        if self.window > 1:
-            self.client._on_error(error)
-            self.window = 1
+        self.window = 1
         if not self.sent:
             wait_s = min(_backoff_s(self.failures, error), MOST_PUBLISH_PAUSE_S)
             self.failures += 1
@@ -1410,14 +1423,14 @@ class Consumer:
         With ``auto_ack=False`` it waits up to 30 s for the messages that the program still has to settle.
         """
         self._begin_close()
-        if await _callers_message([self]):
+        if _held_by(_caller(), [self]):
             return
         if own := _held_by(_caller(), self._client._consumers.values()):
             # Two handlers that close each other's consumer must not both wait.
             own._waits_for_close = True
             if any(message._waits_for_close for message in self._running):
                 return
-        await self.closed()
+        await self._client._await_close(self._closed, [self])
 
     def _begin_close(self) -> None:
         self._stopped = True
@@ -1530,7 +1543,8 @@ class Consumer:
     def _refused(self, error):
         # For a moment the quota also counts what a connection had that was just lost.
         if error.retryable or (self._was_accepted and error.code == "QUOTA_EXCEEDED"):
-            self._client._on_error(error)
+            if error.code != "THROTTLED":
+                self._client._on_error(error)
             self._ask_again(error)
         elif self._consumer_id:
             self._consumer_id = None
@@ -1603,7 +1617,6 @@ class Consumer:
     async def _run(self, message):
         if self._ended:
             return
-        _handled.set(message)
         _calling_thread.set(None)
         try:
             await self._call_handler(message)
@@ -2082,7 +2095,7 @@ class BlockingClient:
 
         If the caller has a message in hand, it returns first, and the client closes once that message is finished.
         """
-        self._close(math.inf if timeout is None else _number("timeout", timeout, 0, math.inf))
+        self._close(_close_timeout(timeout))
 
     def _close(self, timeout: float, through: bool = False) -> None:
         """:param through: whether the caller cannot come back to its messages, as it can after a signal handler"""
@@ -2299,20 +2312,6 @@ def _held_by(owner: object, consumers: Iterable[Consumer]) -> Message | None:
     return next((message for consumer in consumers for message in consumer._running if message._owner is owner), None)
 
 
-async def _callers_message(consumers: list[Consumer]) -> Message | None:
-    """Returns a message of these consumers that cannot be finished while the caller waits."""
-    if own := _held_by(_caller(), consumers):
-        return own
-    inherited = _handled.get()
-    if inherited and any(inherited in consumer._running for consumer in consumers):
-        # The caller is a task that a handler started. Only time shows whether the handler waits for it.
-        finished = asyncio.get_running_loop().create_future()
-        inherited._after.append(lambda: _finish(finished))
-        await asyncio.wait([finished], timeout=CLOSE_TIMEOUT_S)
-        return None if finished.done() else inherited
-    return None
-
-
 def _call_in_thread(handler: Callable[[Message], object], message: Message) -> tuple[object, BaseException | None]:
     message._owner = threading.current_thread()
     try:
@@ -2377,6 +2376,14 @@ def _optional_whole(name: str, value: object, least: int, most: int) -> int | No
     return None if value is None else _whole(name, value, least, most)
 
 
+def _close_timeout(value: Any) -> float:
+    """A deadline that has passed gives a negative timeout, which counts as 0."""
+    if value is None:
+        return math.inf
+    seconds = _number("timeout", value, -math.inf, math.inf, "a number of seconds, or None")
+    return seconds if value > 0 else 0
+
+
 def _flag(name: str, value: object) -> bool:
     if value is not None and not (isinstance(value, int) and value in (0, 1)):
         raise _wrong_type(name, value, "True or False")
@@ -2432,7 +2439,7 @@ def _headers(headers: object) -> dict[str, str]:
     for name, value in headers.items():
         name = _text("each name in headers", str(name) if type(name) is int else name, MAX_HEADERS_BYTES)
         copy[name] = _text(f"headers[{name[:80]!r}]", value, MAX_HEADERS_BYTES)
-    size = sum(6 + len(name.encode()) + len(value.encode()) for name, value in copy.items())
+    size = 2 + sum(6 + len(name.encode()) + len(value.encode()) for name, value in copy.items())
     if "" in copy or len(copy) > MAX_HEADERS or size > MAX_HEADERS_BYTES:
         raise _WrongValue(f"headers must be at most {MAX_HEADERS}, with names, of {MAX_HEADERS_BYTES} bytes in all")
     return copy

@@ -35,7 +35,7 @@ const REPLY = {
   key: [[...odd, true], [half, NaN, 1.5, 2 ** 53, Infinity, "ä".repeat(513), 10n ** 2_000n]],
   headers: [
     [...odd, "a", 1, 1n, { a: 1 }, { a: null }, { a: 1n }, { a: Symbol("s") }],
-    [{ a: half }, { [half]: "a" }, { "": "a" }, { a: TEXT[1][1] }, manyHeaders],
+    [{ a: half }, { [half]: "a" }, { "": "a" }, { a: TEXT[1][1] }, { a: "x".repeat(16_376) }, manyHeaders],
   ],
 };
 const MESSAGE = { ...REPLY, ttlMs: WHOLE, delayMs: WHOLE, priority: [WHOLE[0], [...WHOLE[1], 10]] };

@@ -1,7 +1,7 @@
 // close() in each style of consuming. NodeClientIT of system-tests runs it.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { finish, open, queueWith, sleep, take, tapped, texts, until } from "./support.js";
+import { finish, open, queueWith, sleep, take, tapped, texts, until, warnings } from "./support.js";
 
 const { client: observer } = await open();
 const FOREVER = { timeoutMs: Infinity };
@@ -45,39 +45,79 @@ for (const [name, style] of Object.entries(styles)) {
   await take(observer, results, 1);
 }
 
-async function handlersAwaitClose(close) {
+async function aCloseInAHandlerIsFulfilledAfterItsJob(close) {
   const { client, errors } = await open();
-  const queue = await queueWith(client, "a", "b", "slow", "prefetched");
-  let [begun, done] = [0, 0];
-  const handler = async ({ text }) => {
-    begun++;
-    await until(() => begun === 3);
-    await (text === "slow" ? sleep(300) : close(client, consumer));
-    done++;
-    assert.ok(text !== "slow" || done === 1, "close() did not wait for the other handler");
-  };
-  const consumer = await client.consume(queue, handler, { concurrency: 3 });
-  await consumer.closed;
+  const queue = await queueWith(client, "in hand", "prefetched");
+  const events = [];
+  const consumer = await client.consume(queue, async () => {
+    await sleep(0);
+    close(client, consumer).then(() => events.push("closed"));
+    await until(() => warnings.length >= 2);
+    events.push("done");
+  });
+  await until(() => events.length === 2);
   await client.close();
-  assert.deepEqual([done, errors], [3, []]);
+  assert.deepEqual([events, errors], [["done", "closed"], []]);
   assert.deepEqual(texts(await take(observer, queue, 1)), ["prefetched"]);
 }
 
+warnings.length = 0;
 await Promise.all([
-  handlersAwaitClose((client) => client.close(FOREVER)),
-  handlersAwaitClose((_, consumer) => consumer.close()),
+  aCloseInAHandlerIsFulfilledAfterItsJob((client) => client.close(FOREVER)),
+  aCloseInAHandlerIsFulfilledAfterItsJob((_, consumer) => consumer.close()),
 ]);
-await take(observer, "g/dead", 0);
+assert.deepEqual(warnings.map((text) => text.includes("do not await close() in a handler")), [true, true]);
 
-async function whatIsNeverFinishedFails() {
+async function aHandlerThatHasSettledAndAwaitsCloseGoesOn(close) {
+  const { client, errors } = await open();
+  const queue = await queueWith(client, "acked");
+  let closed = false;
+  const consumer = await client.consume(queue, async (message) => {
+    await sleep(0);
+    message.ack();
+    const onTime = globalThis.setTimeout;
+    globalThis.setTimeout = (task, ms) => onTime(task, ms === 30_000 ? 20 : ms);
+    const closing = close(client, consumer);
+    globalThis.setTimeout = onTime;
+    await closing;
+    closed = true;
+  });
+  await until(() => closed);
+  await client.close();
+  assert.deepEqual(errors, []);
+  await take(observer, queue, 0);
+}
+
+await aHandlerThatHasSettledAndAwaitsCloseGoesOn((client) => client.close());
+await aHandlerThatHasSettledAndAwaitsCloseGoesOn((_, consumer) => consumer.close());
+
+async function receivesEndWhenClosingBegins() {
+  const { client, errors } = await open();
+  const queue = await queueWith(client, "held", "next");
+  const [held] = await client.receive(queue, { waitMs: Infinity, leaseMs: 600_000 });
+  const waiting = assert.rejects(client.receive("g/dead", { waitMs: Infinity }), /closed/);
+  let finishJob;
+  await client.consume(await queueWith(client, "job"), () => new Promise((done) => (finishJob = done)));
+  await until(() => finishJob);
+  const closed = client.close(FOREVER);
+  await Promise.all([waiting, assert.rejects(client.receive(queue), /closed/)]);
+  finishJob();
+  assert.equal(await held.ack(), true);
+  await closed;
+  assert.deepEqual([texts(await take(observer, queue, 1)), errors], [["next"], []]);
+}
+
+await receivesEndWhenClosingBegins();
+
+async function whatIsNeverFinishedGoesBack() {
   const { client, errors } = await open();
   const queue = await queueWith(client, "stuck", "prefetched");
   await client.receive(await queueWith(client, "leased"), { waitMs: Infinity });
   await new Promise((begun) => client.consume(queue, () => new Promise(() => begun())));
   await client.close({ timeoutMs: 20 });
   assert.deepEqual(errors.map(({ message }) => /gave up on 1 (\w+)/.exec(message)[1]), ["unfinished", "received"]);
-  assert.deepEqual(texts(await take(observer, "g/dead", 1)), ["stuck"]);
-  assert.deepEqual(texts(await take(observer, queue, 1)), ["prefetched"]);
+  assert.deepEqual(texts(await take(observer, queue, 2)).sort(), ["prefetched", "stuck"]);
+  await take(observer, "g/dead", 0);
 }
 
 async function aReceiptThatWasPassedOnIsNotAwaited() {
@@ -98,7 +138,7 @@ async function closingEndsAnAttemptToConnect() {
   await waiting;
 }
 
-await whatIsNeverFinishedFails();
+await whatIsNeverFinishedGoesBack();
 await aReceiptThatWasPassedOnIsNotAwaited();
 await closingEndsAnAttemptToConnect();
 await observer.close();

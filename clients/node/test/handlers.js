@@ -84,8 +84,7 @@ async function aLoopAcksByHand() {
   kept[2].ack();
   await consumer.close({ timeoutMs: 20 });
   assert.match(errors.at(-1).message, /gave up on 1 unfinished/);
-  assert.deepEqual(texts(await take(client, queue, 2)), ["a", "prefetched"]);
-  assert.deepEqual(texts(await take(client, "g/dead", 1)), ["b"]);
+  assert.deepEqual(texts(await take(client, queue, 3)).sort(), ["a", "b", "prefetched"]);
 }
 
 async function aWrongTransactionDoesNotLetTheHandlerAck() {

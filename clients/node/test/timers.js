@@ -24,4 +24,6 @@ await client.close();
 const plain = await connect({ url, tenant, key });
 const burst = Array.from({ length: 200 }, () => plain.publish("orders/created", "over the rate"));
 await assert.rejects(Promise.all(burst), { code: "THROTTLED" });
+const publish = [{ queue: "orders/created", body: "repeated" }];
+await Promise.all(Array.from({ length: 5 }, () => plain.transaction({ publish })));
 await plain.close();

@@ -4,15 +4,15 @@ import { finish, open, queueWith, take, tapped, texts } from "./support.js";
 
 let silent = false;
 let refusals = 0;
-let overRate = "pace";
+let overRate;
 const WebSocket = tapped({
   outgoing: (frame) => (silent ? null : frame),
   incoming(frame) {
     if (frame.op === "confirm" && refusals > 0) {
       refusals--;
-      return { op: "reject", id: frame.id, code: "THROTTLED", message: "over a rate", retryAfterMs: 3_600_000 };
+      return { op: "reject", id: frame.id, code: "THROTTLED", message: "over", retryAfterMs: 3_600_000, overRate };
     }
-    return frame.op === "producerOpened" ? { ...frame, overRate } : frame;
+    return frame;
   },
 });
 const { client, errors } = await open({ WebSocket, maxInFlight: 2 });
@@ -38,9 +38,11 @@ assert.deepEqual([refusals, errors], [0, []]);
 
 // The tenant's limits ask for errors.
 overRate = "reject";
-client.lost("cut by the test");
 refusals = 1;
 await assert.rejects(client.publish(queue, "refused"), { code: "THROTTLED", retryAfterMs: 3_600_000 });
+refusals = 1;
+await client.transaction({ publish: [{ queue, body: "repeated" }] });
+assert.equal(refusals, 0);
 
 // Closing does not wait for what has timed out.
 silent = true;

@@ -34,7 +34,7 @@ BODY = [None, True, 1.5, -1, object(), {1}, {"a": b"x"}, {(1,): 2}], [HALF, [HAL
 KEY = [True, 1.5, math.nan, b"x", object(), ["x"]], [HALF, "é" * 513, 10**5000]
 HEADERS = (
     [True, 1.5, "x", b"x", object(), ["x"], {"a": 1}, {"a": None}, {"a": b"x"}, {None: "x"}],
-    [{"": "x"}, {"a": HALF}, {HALF: "x"}, {"a": "x" * 20_000}, {f"h{i}": "" for i in range(65)}],
+    [{"": "x"}, {"a": HALF}, {HALF: "x"}, {"a": "x" * 16_376}, {f"h{i}": "" for i in range(65)}],
 )
 MESSAGE = {"body": BODY, "key": KEY, "headers": HEADERS, "ttl_ms": WHOLE, "delay_ms": WHOLE, "priority": WHOLE}
 PUBLISH = {
@@ -122,7 +122,7 @@ async def one_mistake_costs_one_call(client, is_blocking):
     await refuses(client.messages, {"queue": "g/work"}, LOOP, works)
     await refuses(client.receive, {"queue": "g/work"}, RECEIVE, works)
     await refuses(client.durability, {"group": "g"}, {"group": TEXT}, works)
-    await refuses(client.close, {}, {"timeout": TIME}, works)
+    await refuses(client.close, {}, {"timeout": (NO_NUMBER, [math.nan])}, works)
 
     await outcome(client.publish, queue="g/work", body="request", headers={"reply-to": "nobody"})
     sequence += 1

@@ -17,6 +17,7 @@ import sluice
 raises = TestCase().assertRaisesRegex
 URL = os.environ["SLUICE_URL"]
 done = []
+sluice.SLOW_CLOSE_S = 60  # No warning on a slow machine.
 
 
 def terminate():
@@ -26,6 +27,8 @@ def terminate():
 def job(client, message, stop):
     for _ in range(2):
         stop()
+        while not client._client._closing:
+            time.sleep(0.005)
         time.sleep(0.02)
     client.publish("g/sink", "result")
     done.append(message.text)
@@ -34,6 +37,8 @@ def job(client, message, stop):
 async def async_job(client, message, stop):
     for _ in range(2):
         await (stop() or asyncio.sleep(0))
+        while not client._closing:
+            await asyncio.sleep(0.005)
         await asyncio.sleep(0.02)
     await client.publish("g/sink", "result")
     done.append(message.text)
@@ -110,7 +115,7 @@ def check(style, by_signal):
     done.clear()
 
 
-async def a_handler_that_never_ends_costs_only_the_timeout():
+async def a_handler_that_never_ends_costs_only_the_timeout(timeout):
     client = await sluice.connect(URL)
     begun = asyncio.Event()
 
@@ -121,9 +126,38 @@ async def a_handler_that_never_ends_costs_only_the_timeout():
     await client.consume("g/work", stuck)
     await client.publish("g/work", "stuck")
     await begun.wait()
-    await client.close(0.05)
+    await client.close(timeout)
     [again] = checker.receive("g/work", wait_ms=20_000)
     assert (again.text, again.ack()) == ("stuck", True)
+
+
+async def a_task_that_a_handler_starts_waits_for_its_job():
+    client = await sluice.connect(URL)
+    closing = asyncio.Queue()
+
+    async def handle(message):
+        closing.put_nowait(asyncio.create_task(client.close()))
+        while not logs.output:
+            await asyncio.sleep(0.005)
+        await asyncio.sleep(0.05)
+        done.append(message.text)
+
+    sluice.SLOW_CLOSE_S = sluice.CLOSE_TIMEOUT_S
+    await client.publish("g/work", "long")
+    with TestCase().assertLogs("sluice") as logs:
+        await client.consume("g/work", handle)
+        await (await closing.get())
+    assert done == ["long"] and "call close() there directly" in logs.output[0], (done, logs.output)
+
+
+async def an_exception_that_leaves_loop_and_client_fails_the_message():
+    with raises(KeyError, "poison"):
+        async with await sluice.connect(URL) as client:
+            await client.publish("g/work", "poison")
+            async for message in client.messages("g/work"):
+                raise KeyError(message.text)
+    [dead] = checker.receive("g/dead", wait_ms=20_000)
+    assert (dead.text, dead.ack()) == ("poison", True)
 
 
 with sluice.connect_blocking(URL) as checker:
@@ -131,5 +165,8 @@ with sluice.connect_blocking(URL) as checker:
         check(style, by_signal=True)
     for style in handler, loop, pull, async_handler, async_loop:
         check(style, by_signal=False)
-    asyncio.run(a_handler_that_never_ends_costs_only_the_timeout())
+    for timeout in 0.05, -1, -math.inf:
+        asyncio.run(a_handler_that_never_ends_costs_only_the_timeout(timeout))
+    asyncio.run(a_task_that_a_handler_starts_waits_for_its_job())
+    asyncio.run(an_exception_that_leaves_loop_and_client_fails_the_message())
 print("closed")

@@ -19,11 +19,13 @@ async def serve(socket, *_):
     """Refuses each producer's first publish. A group is named after what its tenant's limits ask for."""
     async for text in socket:
         request = json.loads(text)
-        refusal = {**AN_HOUR, "overRate": "reject"} if request.get("queue") == "reject/q" else AN_HOUR
+        refusal = {**AN_HOUR, "overRate": "reject"} if "reject" in text else AN_HOUR
+        outcome = refusal if request.get("seq") == 1 else {"op": "confirm"}
         answer = {
             "connect": CONNECTED,
             "openProducer": {"op": "producerOpened", "lastSeq": 0},
-            "publish": refusal if request.get("seq") == 1 else {"op": "confirm"},
+            "publish": outcome,
+            "transaction": outcome,
             "close": {"op": "closed"},
         }.get(request["op"])
         if answer:
@@ -33,12 +35,15 @@ async def serve(socket, *_):
 
 
 async def main():
+    errors = []
     async with websockets.serve(serve, "127.0.0.1", 0, subprotocols=[sluice.SUBPROTOCOL]) as server:
         url = f"ws://127.0.0.1:{next(iter(server.sockets)).getsockname()[1]}"
-        async with await sluice.connect(url, tenant="t", key="k", on_error=lambda error: None) as client:
+        async with await sluice.connect(url, tenant="t", key="k", on_error=errors.append) as client:
             assert await client.publish("pace/q", "", timeout_ms=60_000) == 2
             with TestCase().assertRaisesRegex(sluice.SluiceError, "THROTTLED"):
                 await client.publish("reject/q", "")
+            assert await client.transaction(publish=[{"queue": "reject2/q", "body": ""}]) == 2
+    assert not errors, errors
     print("closed")
 
 

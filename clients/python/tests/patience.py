@@ -14,7 +14,8 @@ import sluice
 
 raises = TestCase().assertRaisesRegex
 URL = os.environ["SLUICE_URL"]
-HEARTBEAT_MS = 1_000
+HEARTBEAT_MS = 1_500
+sluice.SLOW_CLOSE_S = 60  # The long job is meant to hold up close.
 
 
 async def timed_out_publishes_keep_order_and_do_not_pile_up():
@@ -49,16 +50,14 @@ async def a_long_job_in_a_thread_is_done_once():
     calls, states = [], []
     begun, loop = asyncio.Event(), asyncio.get_running_loop()
 
-    def compute(message):
+    def block(message):
         calls.append(message.delivery_count)
         loop.call_soon_threadsafe(begun.set)
-        until = time.monotonic() + 3.5 * HEARTBEAT_MS / 1000
-        while time.monotonic() < until:
-            sum(range(1_000))
+        time.sleep(3 * HEARTBEAT_MS / 1000)
 
     async with await sluice.connect(URL, heartbeat_ms=HEARTBEAT_MS, on_state_change=states.append) as client:
         assert client._heartbeat_s == HEARTBEAT_MS / 1000
-        await client.consume("g/work", compute)
+        await client.consume("g/work", block)
         await client.publish("g/work", "job")
         await begun.wait()
     assert (calls, states) == ([1], ["connected", "closed"]), (calls, states)
@@ -68,13 +67,16 @@ def a_blocked_loop_gets_a_warning():
     async def blocks(message):
         time.sleep(1.5 * HEARTBEAT_MS / 1000)
 
+    def warning():
+        return next((line for line in logs.output if "event loop was blocked" in line), "")
+
     with TestCase().assertLogs("sluice", logging.WARNING) as logs:
         with sluice.connect_blocking(URL, heartbeat_ms=HEARTBEAT_MS) as client:
             client.consume("g/sink", blocks)
             client.publish("g/sink", "job")
-            while not logs.output:
+            while not warning():
                 time.sleep(0.01)
-    assert "heartbeats" in logs.output[0] and "plain function" in logs.output[0], logs.output
+    assert "heartbeats" in warning() and "plain function" in warning(), logs.output
 
 
 async def main():
