@@ -38,7 +38,10 @@ public final class AddressOptions {
         return new AddressOptions(localOnly, value, concurrency, publisher, consumer);
     }
 
-    /** From a queue: most requests without a reply. Only the default, 1, keeps the order of the messages. */
+    /**
+     * From a queue: most requests without a reply. With the default, 1, messages come in their order, but later ones
+     * overtake one that failed or timed out. In a queue with {@code orderByKey}, those of its key do not.
+     */
     public AddressOptions withConcurrency(int value) {
         return new AddressOptions(localOnly, timeoutMs, value, publisher, consumer);
     }

@@ -45,6 +45,9 @@ final class ConsumerChannel implements Channel {
     private long lastTag;
     private long generation;
     private boolean stopped;
+    /** Holds the prefetch down for a while; -1: it never was. */
+    private int limit = -1;
+
     private volatile int grantedCount;
     private volatile int grantedBytes;
     private volatile boolean ordersByKey;
@@ -205,7 +208,7 @@ final class ConsumerChannel implements Channel {
         settle();
         if (closing) {
             on.send(new Unsubscribe(handle, deleting));
-        } else if (stopped) {
+        } else if (stopped || limit >= 0) {
             tellPrefetch();
         }
     }
@@ -233,9 +236,20 @@ final class ConsumerChannel implements Channel {
         tellPrefetch();
     }
 
+    /** Has the server send no more than so many, whatever the prefetch is. */
+    void limit(int count) {
+        if (count > 0) {
+            // What was given back must be in its place before the server sends again.
+            settle();
+        }
+        limit = count;
+        tellPrefetch();
+    }
+
     private void tellPrefetch() {
         if (link != null && handle >= 0) {
-            link.send(new SetPrefetch(handle, stopped ? 0 : prefetchCount.value(), prefetchBytes));
+            int count = limit < 0 ? prefetchCount.value() : Math.min(limit, prefetchCount.value());
+            link.send(new SetPrefetch(handle, stopped ? 0 : count, prefetchBytes));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.frame.Nack.Outcome;
 import io.vertx.core.Handler;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ final class DeliveryFlow {
     private static final long TURN_NS = 1_000_000;
 
     private final CallerContext owner;
+    private final ClientSession session;
     private final Consumer consumer;
     private final ArrayDeque<DeliveredRun> waiting = new ArrayDeque<>();
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
@@ -31,12 +33,14 @@ final class DeliveryFlow {
     /** Messages of that generation that the handler got and has not settled. */
     private int unsettledCount;
 
+    private boolean refusing;
     private boolean draining;
     private boolean stopped;
     private boolean stopSeen;
 
     DeliveryFlow(CallerContext owner, ClientSession session, String queue, ConsumerOptions options) {
         this.owner = owner;
+        this.session = session;
         ConsumerOptions plain = options.withAutoAck(false).withCallbacksOnEventLoop(true);
         this.consumer = new Consumer(session, queue, plain, HandlerRunner.Handlers.of(this::handle), this::arrived);
     }
@@ -49,10 +53,25 @@ final class DeliveryFlow {
         while (!waiting.isEmpty() && !consumer.holds(waiting.getFirst())) {
             waiting.removeFirst();
         }
-        if (!stopped) {
+        if (refusing) {
+            release(run);
+        } else if (!stopped) {
             waiting.add(run);
             wake();
         }
+    }
+
+    /** Takes no more than so many messages at once. With 0, those that wait or still arrive return to the queue. */
+    synchronized void limit(int count) {
+        refusing = count == 0;
+        session.onLoop(() -> consumer.channel().limit(count));
+        while (refusing && !waiting.isEmpty()) {
+            release(waiting.removeFirst());
+        }
+    }
+
+    private void release(DeliveredRun run) {
+        consumer.nack(run.generation(), run.firstTag(), run.firstTag() + run.count() - 1, Outcome.RELEASE, 0);
     }
 
     /** @param maxBusy most messages between {@link #busy} calls of 1 and -1 */

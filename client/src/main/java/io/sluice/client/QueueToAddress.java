@@ -21,14 +21,25 @@ import org.slf4j.LoggerFactory;
 final class QueueToAddress {
     private static final Logger LOG = LoggerFactory.getLogger(SluiceClient.class);
     private static final long MIN_RETRY_MS = 10;
-    private static final long MAX_RETRY_MS = 500;
+    private static final long MAX_RETRY_MS = 80;
+    private static final long MIN_REST_MS = 100;
+    private static final long MAX_REST_MS = 5_000;
 
     private final CallerContext owner;
     private final VertxConsumer consumer;
     private final String address;
     private final AddressOptions options;
     private final DurableAddress handle;
-    private boolean warned;
+    private final JitteredBackoff rests = new JitteredBackoff(MIN_REST_MS, MAX_REST_MS, Math::random);
+    private State state = State.FLOWING;
+
+    private enum State {
+        FLOWING,
+        /** The address has no handler, and the consumer takes no message. */
+        RESTING,
+        /** The consumer takes one message, to learn whether the address has a handler now. */
+        TRYING
+    }
 
     QueueToAddress(CallerContext owner, VertxConsumer consumer, String address, AddressOptions options) {
         this.owner = owner;
@@ -56,10 +67,14 @@ final class QueueToAddress {
         }
         Future.succeededFuture(message).compose(this::request).onComplete(result -> {
             if (result.cause() instanceof ReplyException failure && failure.failureType() == ReplyFailure.NO_HANDLERS) {
-                retry(message, retryMs, settled);
+                noHandler(message, retryMs, settled);
                 return;
             }
-            warned = false;
+            if (state == State.TRYING) {
+                state = State.FLOWING;
+                rests.reset();
+                consumer.limit(Integer.MAX_VALUE);
+            }
             if (result.failed()) {
                 handle.report(result.cause());
             } else {
@@ -82,15 +97,35 @@ final class QueueToAddress {
         return owner.context().owner().eventBus().request(address, message.body(), delivery.setHeaders(headers));
     }
 
-    /** The message stays in hand: giving it back would count its deliveries up, and let later ones overtake it. */
-    private void retry(VertxDelivery message, long retryMs, Promise<Void> settled) {
-        if (retryMs == MAX_RETRY_MS && !warned) {
-            warned = true;
-            LOG.warn("The address {} has no handler. Its messages wait until a verticle registers one.", address);
+    /** A verticle may be just about to register. After that moment, the queue's time for an ack must not run out. */
+    private void noHandler(VertxDelivery message, long retryMs, Promise<Void> settled) {
+        if (state == State.FLOWING && retryMs <= MAX_RETRY_MS) {
+            later(retryMs, () -> send(message, 2 * retryMs, settled));
+            return;
         }
-        // Not a timer of the verticle, which undeploying would cancel.
-        CompletableFuture.delayedExecutor(retryMs, TimeUnit.MILLISECONDS, owner::run)
-                .execute(() -> send(message, Math.min(MAX_RETRY_MS, 2 * retryMs), settled));
+        if (state == State.FLOWING) {
+            LOG.warn("The address {} has no handler. Its messages stay in their queue until it has one.", address);
+        }
+        if (state == State.RESTING) {
+            message.release();
+        } else {
+            state = State.RESTING;
+            consumer.limit(0);
+            // Once the server has applied it, no earlier delivery is on its way that could overtake the message.
+            message.release().onComplete(applied -> later(rests.nextMs(), this::tryAgain));
+        }
+        settled.complete();
+    }
+
+    private void tryAgain() {
+        state = State.TRYING;
+        consumer.limit(1);
+    }
+
+    /** Not a timer of the verticle, which undeploying would cancel. */
+    private void later(long delayMs, Runnable task) {
+        CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, owner::run)
+                .execute(task);
     }
 
     private void answer(VertxDelivery message, @Nullable Object body) {

@@ -25,6 +25,7 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     private final DeliveryFlow flow;
     private final boolean autoAck;
     private final CompletableFuture<Void> ended;
+    private volatile long closeWaitMs = SETTLE_WAIT_MS;
     private volatile boolean piped;
     private @Nullable Handler<Throwable> exceptionHandler;
     private @Nullable Handler<Void> endHandler;
@@ -170,9 +171,18 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         return new SettlingPipe(this, ReadStream.super.pipe()).to(destination, convert);
     }
 
-    /** As {@link #close(long)}, with 5 s. */
+    /** How long {@link #close()} and undeploying wait for the messages in hand, 5 s by default. */
+    public VertxConsumer setCloseWaitMs(long waitMs) {
+        if (waitMs < 0) {
+            throw new IllegalArgumentException("waitMs: must not be negative, is " + waitMs);
+        }
+        closeWaitMs = waitMs;
+        return this;
+    }
+
+    /** As {@link #close(long)}, with the time of {@link #setCloseWaitMs}. */
     public Future<Void> close() {
-        return close(SETTLE_WAIT_MS);
+        return close(closeWaitMs);
     }
 
     /**
@@ -200,7 +210,12 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     OpenStreams.Closer closer() {
-        return new OpenStreams.Closer(() -> closing(SETTLE_WAIT_MS), ended);
+        return new OpenStreams.Closer(() -> closing(closeWaitMs), ended);
+    }
+
+    /** As {@link DeliveryFlow#limit}. */
+    void limit(int count) {
+        flow.limit(count);
     }
 
     void pipeClosed() {

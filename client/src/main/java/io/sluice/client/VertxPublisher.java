@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.streams.WriteStream;
+import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,9 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     private final String queue;
     private final WriteQueue writes;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    /** Failed writes whose futures are not complete yet, so that their writers cannot know. Its own lock. */
+    private final IdentityHashMap<CompletableFuture<Confirmation>, Throwable> untold = new IdentityHashMap<>();
+
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile @Nullable Bound<Throwable> exceptionHandler;
     private volatile @Nullable Bound<Void> drainHandler;
@@ -69,6 +73,11 @@ public final class VertxPublisher<T> implements WriteStream<T> {
         CompletableFuture<Confirmation> outcome = new CompletableFuture<>();
         // Before the write is queued, so that futures complete in the order of the outcomes.
         Future<Confirmation> future = CallerContext.of(vertx).call(() -> outcome);
+        future.onFailure(told -> {
+            synchronized (untold) {
+                untold.remove(outcome);
+            }
+        });
         try {
             writes.add(message.get(), (sequence, rejection) -> {
                 if (rejection == null) {
@@ -84,6 +93,9 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     }
 
     private void fail(CompletableFuture<Confirmation> outcome, Throwable failure) {
+        synchronized (untold) {
+            untold.put(outcome, failure);
+        }
         outcome.completeExceptionally(failure);
         Bound<Throwable> bound = exceptionHandler;
         if (bound != null) {
@@ -91,13 +103,19 @@ public final class VertxPublisher<T> implements WriteStream<T> {
         }
     }
 
-    /** Publishes a request, and completes with the first reply. Fails as {@link Publisher#request} does. */
+    /**
+     * Publishes a request, and completes with the first reply. Fails as {@link Publisher#request} does. Later writes
+     * may overtake it. {@link #close} waits until it is stored, but not for its reply.
+     */
     public Future<VertxMessage> request(T body, long timeoutMs) {
-        return CallerContext.of(vertx)
-                .call(() -> publisher
-                        .request(
-                                queue, VertxBodies.encode(Objects.requireNonNull(body, "body")), timeoutMs, writes::add)
-                        .thenApply(VertxBodies::of));
+        return CallerContext.of(vertx).call(() -> {
+            Message message = VertxBodies.encode(Objects.requireNonNull(body, "body"));
+            WriteQueue.Announced write = writes.announce();
+            return CompletableFuture.completedFuture(message)
+                    .thenCompose(ready -> publisher.request(queue, ready, timeoutMs, write::add))
+                    .whenComplete((reply, failure) -> write.end(failure == null ? null : CallerContext.cause(failure)))
+                    .thenApply(VertxBodies::of);
+        });
     }
 
     /** @param maxSize messages without an outcome at which the queue is full; by default the publisher's window */
@@ -158,10 +176,20 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     /**
      * Takes no further message, and waits up to 30 s for the outcomes of the others.
      *
-     * @return fails if a write that it waited for has failed. So a pipe succeeds only if all was stored.
+     * @return fails if a write fails whose future was not complete at this call. So a pipe succeeds only if all
+     *     was stored.
      */
     public Future<Void> close() {
-        return CallerContext.of(vertx).call(this::closing);
+        return CallerContext.of(vertx).call(() -> {
+            // First, so that each failure is either a late one or among the untold.
+            CompletableFuture<Void> closed = closing();
+            synchronized (untold) {
+                return untold.values().stream()
+                        .findFirst()
+                        .map(failure -> closed.thenCompose(done -> CompletableFuture.<Void>failedFuture(failure)))
+                        .orElse(closed);
+            }
+        });
     }
 
     CompletableFuture<Void> closing() {
@@ -178,7 +206,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     }
 
     private void finishClose() {
-        PublishRejectedException failure = writes.lateFailure();
+        Throwable failure = writes.lateFailure();
         if (failure == null) {
             ended.complete(null);
         } else {

@@ -32,7 +32,7 @@ final class WriteQueue {
     private long bytes;
     private boolean full;
     private boolean closed;
-    private @Nullable PublishRejectedException lateFailure;
+    private @Nullable Throwable lateFailure;
 
     /** @param drained called when a full queue has become half empty; must not block */
     WriteQueue(Publisher publisher, String queue, PublisherOptions options, Runnable drained) {
@@ -69,6 +69,11 @@ final class WriteQueue {
             return !noRoom;
         }
 
+        void finish(long sequence, @Nullable PublishRejectedException rejection) {
+            outcome.onOutcome(sequence, rejection);
+            remove(sizeBytes, rejection);
+        }
+
         @Override
         public void onOutcome(long sequence, @Nullable PublishRejectedException rejection) {
             synchronized (WriteQueue.this) {
@@ -76,7 +81,7 @@ final class WriteQueue {
                     noRoom = true;
                     return;
                 }
-                finish(this, sequence, rejection);
+                finish(sequence, rejection);
                 if (!offering) {
                     offerWaiting();
                 }
@@ -84,24 +89,66 @@ final class WriteQueue {
         }
     }
 
+    /** A write that was asked for, and whose message is not ready yet. Closing waits for it too. */
+    final class Announced {
+        private boolean open = true;
+
+        /** As {@link WriteQueue#add}, also if the queue was closed meanwhile. */
+        void add(Message message, PublishCallback outcome) {
+            synchronized (WriteQueue.this) {
+                take(message, outcome);
+                end(null);
+            }
+        }
+
+        /** Without effect after {@link #add}. @param failure why there will be no message */
+        void end(@Nullable Throwable failure) {
+            synchronized (WriteQueue.this) {
+                if (open) {
+                    open = false;
+                    remove(0, failure);
+                }
+            }
+        }
+    }
+
+    /** @throws PublishRejectedException if the queue is closed */
+    synchronized Announced announce() {
+        if (closed) {
+            throw closedAlready();
+        }
+        count++;
+        full |= count >= maxCount;
+        return new Announced();
+    }
+
+    private static PublishRejectedException closedAlready() {
+        return new PublishRejectedException(ErrorCode.UNAVAILABLE, "the publisher was closed", 0);
+    }
+
     /** @param outcome is told once, under this queue's lock, and must not block */
     synchronized void add(Message message, PublishCallback outcome) {
-        Write write = new Write(message, outcome);
         if (closed) {
-            outcome.onOutcome(0, new PublishRejectedException(ErrorCode.UNAVAILABLE, "the publisher was closed", 0));
-            return;
-        } else if (waitingBytes >= MAX_WAITING_BYTES) {
-            outcome.onOutcome(
+            outcome.onOutcome(0, closedAlready());
+        } else {
+            take(message, outcome);
+        }
+    }
+
+    private void take(Message message, PublishCallback outcome) {
+        Write write = new Write(message, outcome);
+        count++;
+        bytes += write.sizeBytes;
+        if (waitingBytes >= MAX_WAITING_BYTES) {
+            write.finish(
                     0,
                     new PublishRejectedException(
                             ErrorCode.THROTTLED,
-                            count + " messages for " + queue
+                            (count - 1) + " messages for " + queue
                                     + " have no confirm yet: wait for confirms, or for the drain handler",
                             1));
             return;
         }
-        count++;
-        bytes += write.sizeBytes;
         full |= count >= maxCount || bytes >= maxBytes;
         if (!waiting.isEmpty() || !write.offer()) {
             waiting.add(write);
@@ -115,13 +162,12 @@ final class WriteQueue {
         }
     }
 
-    private void finish(Write write, long sequence, @Nullable PublishRejectedException rejection) {
-        write.outcome.onOutcome(sequence, rejection);
+    private void remove(int sizeBytes, @Nullable Throwable failure) {
         if (closed && lateFailure == null) {
-            lateFailure = rejection;
+            lateFailure = failure;
         }
         count--;
-        bytes -= write.sizeBytes;
+        bytes -= sizeBytes;
         checkDrained();
         if (closed && count == 0) {
             empty.complete(null);
@@ -145,9 +191,9 @@ final class WriteQueue {
         checkDrained();
     }
 
-    /** The first rejection since {@link #close}. */
-    synchronized @Nullable PublishRejectedException lateFailure() {
-        return lateFailure;
+    /** At the end of closing: the first failure since {@link #close}. A write without an outcome is one too. */
+    synchronized @Nullable Throwable lateFailure() {
+        return lateFailure == null && count > 0 ? closedAlready() : lateFailure;
     }
 
     /** Takes no further write. Done when all have their outcomes. */

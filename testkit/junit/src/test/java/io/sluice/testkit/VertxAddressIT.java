@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.client.AddressOptions;
 import io.sluice.client.DurableAddress;
 import io.sluice.client.PublisherOptions;
+import io.sluice.client.VertxSluice;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.vertx.core.Future;
@@ -17,7 +18,10 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -104,14 +108,58 @@ final class VertxAddressIT {
             sending.next();
         });
         await(rig.client.queueToAddress("g/in", "late"));
-        assertThat(List.of(next(attempts), next(attempts), next(attempts))).containsOnly("late");
+        // Five within the first moment, and two after a rest each.
+        for (int i = 0; i < 7; i++) {
+            assertThat(next(attempts)).isEqualTo("late");
+        }
         BlockingQueue<String> got = new LinkedBlockingQueue<>();
         bus.consumer("late", message -> {
-            got.add(message.body() + "/" + message.headers().get(DurableAddress.DELIVERY_COUNT));
+            got.add(message.body().toString());
             message.reply(null);
         });
-        assertThat(List.of(next(got), next(got), next(got))).containsExactly("0/1", "1/1", "2/1");
+        assertThat(List.of(next(got), next(got), next(got))).containsExactly("0", "1", "2");
         assertThat(rig.reported).isEmpty();
+    }
+
+    @Test
+    void anAddressWithoutAHandlerLeavesItsMessagesToOthersWithoutAFailure() throws Exception {
+        rig.publish("g/in", VertxRig.numbers(0, 3));
+        BlockingQueue<String> attempts = new LinkedBlockingQueue<>();
+        bus.addOutboundInterceptor(sending -> {
+            attempts.add(sending.message().address());
+            sending.next();
+        });
+        await(rig.client.queueToAddress("g/in", "nobody"));
+        next(attempts);
+        assertThat(rig.texts("g/in", 3)).containsExactlyInAnyOrder("0", "1", "2");
+        assertThat(rig.rest("g/out", 0)).isEmpty();
+    }
+
+    @Test
+    void withOrderByKeyNothingOvertakesAMessageThatFailedOrTimedOut() throws Exception {
+        rig.tenant.createQueue("g/keyed", "{\"orderByKey\": true}");
+        rig.publish(
+                "g/keyed",
+                VertxRig.numbers(0, 3).stream()
+                        .map(text -> VertxSluice.message(text).withKey("k"))
+                        .toList());
+        BlockingQueue<String> done = new LinkedBlockingQueue<>();
+        Set<String> seen = new HashSet<>();
+        bus.<String>consumer("keyed", message -> {
+            if (!seen.add(message.body()) || message.body().equals("2")) {
+                done.add(message.body());
+                message.reply(null);
+            } else if (message.body().equals("0")) {
+                message.fail(1, "not yet");
+            }
+        });
+        await(rig.client.queueToAddress("g/keyed", "keyed", AddressOptions.DEFAULT.withTimeoutMs(200)));
+        // On a slow machine a reply may be too late, and its message comes once more.
+        List<String> order = new ArrayList<>();
+        while (!order.contains("2")) {
+            order.add(next(done));
+        }
+        assertThat(order).isSorted().contains("0", "1");
     }
 
     @Test
@@ -124,7 +172,8 @@ final class VertxAddressIT {
         });
         await(rig.client.queueToAddress("g/in", "picky", AddressOptions.DEFAULT.withTimeoutMs(100)));
         assertThat(rig.texts("g/out", 3)).containsExactly("fail", "silent", "{");
-        assertThat(rig.reported).hasSize(3);
+        assertThat(List.of(next(rig.reported), next(rig.reported))).hasOnlyElementsOfType(ReplyException.class);
+        assertThat(next(rig.reported)).isInstanceOf(io.vertx.core.json.DecodeException.class);
     }
 
     @Test

@@ -136,7 +136,7 @@ final class VertxClientIT {
                         .<String>publisher("g/out")
                         .compose(out -> rig.client
                                 .consumer("g/in")
-                                .onSuccess(in -> in.process(message -> {
+                                .onSuccess(in -> in.setCloseWaitMs(600_000).process(message -> {
                                     begun.tryComplete();
                                     return mayFinish
                                             .future()
@@ -244,7 +244,7 @@ final class VertxClientIT {
             return message;
         });
         assertThat(rig.texts("g/out", 50)).isEqualTo(VertxRig.numbers(0, 50));
-        await(in.close());
+        await(in.close(600_000));
         await(piped);
         assertThat(wasFull).containsOnly(false);
         assertThat(failure(out.write(rigMessage()))).hasMessageContaining("closed");
@@ -278,6 +278,37 @@ final class VertxClientIT {
             publisher.write(new byte[1]).onComplete(last);
         });
         assertThat(failure(last.future())).hasMessageContaining("THROTTLED");
+    }
+
+    @Test
+    void endFailsWithWhatItsWriterCannotKnowYet() throws Exception {
+        for (Object refused : List.of(new Object(), new byte[32 << 20])) {
+            VertxPublisher<Object> publisher = await(rig.client.publisher("g/in"));
+            Promise<Void> ended = Promise.promise();
+            Promise<Void> written = Promise.promise();
+            // As a pipe does whose source ends with its last item.
+            vertx.runOnContext(now -> {
+                publisher.write(refused).onComplete(written);
+                publisher.end().onComplete(ended);
+            });
+            assertThat(failure(ended.future())).isSameAs(failure(written.future()));
+        }
+        VertxPublisher<Object> told = await(rig.client.publisher("g/in"));
+        await(told.write(new Object()).recover(known -> told.end()));
+    }
+
+    @Test
+    void closeWaitsUntilARequestIsStored() throws Exception {
+        VertxPublisher<String> asking = await(rig.client.publisher("g/in"));
+        assertThat(failure(asking.request("no time", 0))).isInstanceOf(IllegalArgumentException.class);
+        Promise<Void> closed = Promise.promise();
+        vertx.runOnContext(now -> {
+            asking.request("last", 600_000);
+            asking.close().onComplete(closed);
+        });
+        await(closed.future());
+        assertThat(failure(asking.request("late", 600_000))).hasMessageContaining("closed");
+        assertThat(rig.rest("g/in", 1)).containsExactly("last");
     }
 
     @Test
