@@ -153,7 +153,7 @@ final class RabbitConsumer {
 
     private void sendAndAwait(TagOutcome outcome, long delayMs, long firstTag, long lastTag) {
         if (!leaving) {
-            Future<Void> applied = source.nextApplied();
+            Future<Void> applied = source.allApplied();
             if (!awaiting) {
                 awaiting = true;
                 channel.pending(1);

@@ -1,6 +1,8 @@
 package io.sluice.gatewayeventbus;
 
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
@@ -23,8 +25,18 @@ final class BridgeAddress {
 
     /** A queue that the directory lacks is taken for a work queue. The core knows whether it exists. */
     static QueueOptions optionsOf(QueueAddress queue, @Nullable TenantView tenant) {
-        GroupView group = tenant == null ? null : tenant.group(queue.group());
-        QueueView view = group == null ? null : group.queues().get(queue.queue());
+        QueueView view = viewOf(queue, tenant);
         return view == null ? QueueOptions.DEFAULT : view.options();
+    }
+
+    /** True also for a queue that the directory lacks: it may be there when the message is sent on. */
+    static boolean mayBeTopic(QueueAddress queue, @Nullable TenantView tenant) {
+        QueueView view = viewOf(queue, tenant);
+        return view == null || view.options().get(QueueOption.FORM) == GroupForm.TOPIC;
+    }
+
+    private static @Nullable QueueView viewOf(QueueAddress queue, @Nullable TenantView tenant) {
+        GroupView group = tenant == null ? null : tenant.group(queue.group());
+        return group == null ? null : group.queues().get(queue.queue());
     }
 }

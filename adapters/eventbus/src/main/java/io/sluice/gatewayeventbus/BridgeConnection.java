@@ -27,6 +27,8 @@ final class BridgeConnection extends WiredClient {
     /** For the fields of a frame beside its message. */
     private static final int ENVELOPE_BYTES = 1024;
 
+    private static final int LOGIN_PATIENCE_MS = 20_000;
+    private static final int LEAST_RETRY_MS = 100;
     private static final int DRAIN_STEP_MS = 100;
     private static final int DRAIN_STEPS = 300;
 
@@ -46,6 +48,7 @@ final class BridgeConnection extends WiredClient {
 
     private boolean pinged;
     private boolean paused;
+    private boolean holdsFrame;
     private boolean stopped;
     private boolean hungUp;
     private boolean progressed;
@@ -107,9 +110,39 @@ final class BridgeConnection extends WiredClient {
             broken(malformed.reason);
             return;
         }
+        admit(frame, bytes.readableBytes(), LOGIN_PATIENCE_MS);
+    }
+
+    /** Returns whether the frame may be served now. One whose key cannot be checked yet waits, with all later ones. */
+    private boolean checkLogin(BridgeFrame frame, int bytes, long patienceMs) {
         try {
             login.byFrame(frame);
-            if (!stopped) {
+            return !stopped;
+        } catch (Refusal passing) {
+            long pauseMs = Math.max(LEAST_RETRY_MS, passing.retryAfterMs);
+            if (pauseMs > patienceMs) {
+                throw passing;
+            }
+            holdBack(true, bytes);
+            gateway.after(pauseMs, () -> {
+                holdBack(false, -bytes);
+                if (!stopped) {
+                    admit(frame, bytes, patienceMs - pauseMs);
+                }
+            });
+            return false;
+        }
+    }
+
+    private void holdBack(boolean on, int bytes) {
+        holdsFrame = on;
+        input.pause(on);
+        wire.inflow().hold(bytes);
+    }
+
+    private void admit(BridgeFrame frame, int bytes, long patienceMs) {
+        try {
+            if (checkLogin(frame, bytes, patienceMs)) {
                 serve(frame);
             }
         } catch (Refusal refusal) {
@@ -197,7 +230,7 @@ final class BridgeConnection extends WiredClient {
 
     /** Whether the node holds back frames that the client has sent. */
     boolean isBehind() {
-        return input.hasWaiting() || !wire.isRead();
+        return holdsFrame || input.hasWaiting() || !wire.isRead();
     }
 
     @Override
@@ -303,7 +336,7 @@ final class BridgeConnection extends WiredClient {
         core.permitSilence(0);
         if (parts != null) {
             parts.deliveries().end();
-            if (input.hasWaiting()) {
+            if (holdsFrame || input.hasWaiting()) {
                 // Its acks may be among the frames that wait.
                 parts.handlers().stopAll();
             }

@@ -1,6 +1,8 @@
 package io.sluice.gatewayeventbus;
 
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
@@ -10,6 +12,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** One registered address of a client, with its one or two consumers. */
 final class BridgeHandler {
@@ -25,6 +29,8 @@ final class BridgeHandler {
     private final QueueAddress queue;
     private final List<HandlerConsumer> consumers = new ArrayList<>(2);
     private GroupForm form = GroupForm.WORK;
+    private SubscriptionSpec attempted = SubscriptionSpec.NONE;
+    private boolean opening;
     private boolean ended;
 
     BridgeHandler(BridgeConnection client, String address, HandlerOptions options) {
@@ -34,45 +40,72 @@ final class BridgeHandler {
         this.queue = BridgeAddress.queueOf(address);
     }
 
-    /** Completes when all its subscriptions exist, or one is refused. */
+    /** Opens the consumers that it lacks, one by one. Completes when all exist, or one is refused. */
     Future<?> open() {
-        QueueOptions settings = BridgeAddress.optionsOf(queue, client.core.tenant());
-        form = settings.get(QueueOption.FORM);
-        Future<?> opened = Future.succeededFuture();
-        for (SubscriptionSpec spec : options.subscriptions(settings)) {
-            opened = opened.compose(previous -> subscribe(spec));
-        }
-        return opened;
-    }
-
-    private Future<?> subscribe(SubscriptionSpec spec) {
-        if (ended || client.hasHungUp()) {
+        if (ended || opening || client.hasHungUp() || lacking(settings()) == null) {
             return Future.succeededFuture();
         }
-        int prefetch =
-                options.prefetchFor(BridgeAddress.optionsOf(queue, client.core.tenant()), client.core.firstPrefetch());
-        return client.gateway.subscribe(queue.toString(), spec, prefetch, 0).andThen(result -> {
-            if (result.cause() instanceof Refusal refusal) {
-                fail(refusal);
-            } else if (ended) {
-                result.result().close(false);
-            } else {
-                consumers.add(new HandlerConsumer(this, spec, result.result()));
+        opening = true;
+        return client.gateway
+                .subscribe(this::attempt)
+                .andThen(result -> {
+                    opening = false;
+                    if (result.cause() instanceof Refusal refusal) {
+                        fail(refusal);
+                    } else if (ended) {
+                        result.result().close(false);
+                    } else {
+                        consumers.add(new HandlerConsumer(this, attempted, result.result()));
+                    }
+                })
+                .compose(opened -> open());
+    }
+
+    /** The queue may appear, or get another form, between two attempts. */
+    private Future<Operations.Grant> attempt(Operations core) {
+        QueueOptions settings = settings();
+        if (options.acksInVain(settings)) {
+            return Future.failedFuture(Refusal.of(
+                    ErrorCode.BAD_FRAME,
+                    "on a topic or stream, ack: reply needs the header subscription, which keeps unacked messages"
+                            + " when the connection closes: add it"));
+        }
+        form = settings.get(QueueOption.FORM);
+        for (HandlerConsumer consumer : List.copyOf(consumers)) {
+            if (!options.subscriptions(settings).contains(consumer.spec)) {
+                consumers.remove(consumer);
+                consumer.close();
             }
-        });
+        }
+        attempted = Objects.requireNonNull(lacking(settings));
+        return core.subscribe(
+                queue.toString(), attempted, options.prefetchFor(settings, client.core.firstPrefetch()), 0);
+    }
+
+    private QueueOptions settings() {
+        return BridgeAddress.optionsOf(queue, client.core.tenant());
+    }
+
+    private @Nullable SubscriptionSpec lacking(QueueOptions settings) {
+        return options.subscriptions(settings).stream()
+                .filter(spec -> consumers.stream().noneMatch(consumer -> consumer.spec.equals(spec)))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether one of the client's own handlers of this address is to get the message, and not all. */
     boolean isForOne(BridgeMessage message) {
-        return form == GroupForm.WORK || message.sentToOne();
+        return form == GroupForm.WORK || form == GroupForm.TOPIC && message.sentToOne();
     }
 
     /** The client cannot know that it would have to register again, so a passing cause is not told. */
-    void consumerEnded(HandlerConsumer consumer, SubscriptionSpec spec, Refusal why) {
-        consumers.remove(consumer);
-        if (!ended && why.code.retryable()) {
-            client.gateway.after(REOPEN_MS, () -> subscribe(spec));
-        } else if (!ended) {
+    void consumerEnded(HandlerConsumer consumer, Refusal why) {
+        if (!consumers.remove(consumer) || ended) {
+            return;
+        }
+        if (why.code.retryable()) {
+            client.gateway.after(REOPEN_MS, this::open);
+        } else {
             fail(why);
         }
     }

@@ -2,6 +2,7 @@ package io.sluice.gatewayeventbus;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Features;
@@ -48,7 +49,10 @@ final class BridgeLogin {
         }
     }
 
-    /** @throws BridgeFailure if the frame must not be served in the name of this connection's login */
+    /**
+     * @throws BridgeFailure if the frame must not be served in the name of this connection's login
+     * @throws Refusal if that cannot be checked now
+     */
     void byFrame(BridgeFrame frame) {
         String header = frame.authorization;
         if (client.gateway.isLoggedIn()) {
@@ -97,15 +101,17 @@ final class BridgeLogin {
             Principal own = client.gateway.caller().key();
             boolean foreign =
                     !key.tenant().isEmpty() && !key.tenant().split("/", 2)[0].equals(own.tenant());
-            ErrorCode refused = foreign
-                    ? ErrorCode.FORBIDDEN
-                    : client.core.renew(key.secret()) instanceof Verdict.Refused no ? no.code() : null;
-            if (refused == ErrorCode.FORBIDDEN) {
+            Verdict.Refused no = !foreign && client.core.renew(key.secret()) instanceof Verdict.Refused it ? it : null;
+            ErrorCode refused = no == null ? null : no.code();
+            if (foreign || refused == ErrorCode.FORBIDDEN) {
                 throw BridgeFailure.of(
-                        refused,
+                        ErrorCode.FORBIDDEN,
                         "this connection has the login '" + own.label() + "': open another one for another key");
-            } else if (refused != null && refused.retryable()) {
+            } else if (refused == ErrorCode.QUOTA_EXCEEDED) {
+                // It is of this login. The next frame tries again whether there is room for it.
                 return;
+            } else if (no != null && no.code().retryable()) {
+                throw Refusal.of(no);
             }
         }
         remember(header);

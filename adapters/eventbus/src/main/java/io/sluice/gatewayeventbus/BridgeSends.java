@@ -3,10 +3,8 @@ package io.sluice.gatewayeventbus;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
-import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.frame.Publish;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +36,7 @@ final class BridgeSends {
         Outcome outcome = new Outcome(address, request, confirms);
         try {
             if (send && address.startsWith(BridgeMessage.REPLY_PREFIX)) {
-                reply(frame, owed.take(address), outcome);
+                reply(frame, owed.find(address), outcome);
             } else {
                 publish(frame, BridgeAddress.queueOf(address), send, outcome);
             }
@@ -57,7 +55,7 @@ final class BridgeSends {
     }
 
     private void publish(BridgeFrame frame, QueueAddress queue, boolean send, Outcome outcome) {
-        if (send && BridgeAddress.optionsOf(queue, client.core.tenant()).get(QueueOption.FORM) == GroupForm.TOPIC) {
+        if (send && BridgeAddress.mayBeTopic(queue, client.core.tenant())) {
             frame.headers.put(BridgeMessage.SEND_HEADER, "true");
         }
         int flags = send ? Publish.MANDATORY : 0;
@@ -75,6 +73,12 @@ final class BridgeSends {
         String failure = frame.headers.computeIfPresent(
                 BridgeMessage.FAIL_HEADER,
                 (name, text) -> text.substring(0, Math.min(text.length(), Interchange.MAX_VALUE_BYTES)));
+        if (to.correlationId() != null) {
+            frame.headers.putIfAbsent(Interchange.CORRELATION_ID, to.correlationId());
+        }
+        // A reply that is refused here acks nothing, and leaves its address open.
+        ByteBuffer answer = to.replyTo() == null ? null : message(frame, outcome);
+        owed.forget(outcome.address);
         HandlerConsumer consumer = to.consumer();
         boolean confirmsAck = outcome.request != NO_REQUEST && (outcome.confirms || to.replyTo() == null);
         if (consumer != null) {
@@ -84,11 +88,8 @@ final class BridgeSends {
             }
             consumer.settle(outcome.address, to.tag(), failure == null);
         }
-        if (to.replyTo() != null) {
-            if (to.correlationId() != null) {
-                frame.headers.putIfAbsent(Interchange.CORRELATION_ID, to.correlationId());
-            }
-            replies.send(to.replyTo(), message(frame, outcome), refusal -> {
+        if (to.replyTo() != null && answer != null) {
+            replies.send(to.replyTo(), answer, refusal -> {
                 if (refusal != null || consumer == null) {
                     outcome.answered(refusal);
                 }

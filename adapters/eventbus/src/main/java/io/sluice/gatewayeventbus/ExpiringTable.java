@@ -52,6 +52,12 @@ final class ExpiringTable<K, V> {
         awaitFirst();
     }
 
+    @Nullable
+    V get(K key) {
+        Slot<K, V> slot = byKey.get(key);
+        return slot == null ? null : slot.value;
+    }
+
     /** A copy. */
     List<K> keys() {
         return List.copyOf(byKey.keySet());

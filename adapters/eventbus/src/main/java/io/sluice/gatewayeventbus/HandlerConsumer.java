@@ -15,6 +15,7 @@ import java.util.Set;
 /** One consumer of a handler, and the messages that the client has not acked. */
 final class HandlerConsumer implements BridgeDeliveries.Recipient {
     final BridgeHandler handler;
+    final SubscriptionSpec spec;
 
     private final BridgeConnection client;
     private final AdapterConsumer source;
@@ -25,6 +26,7 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
 
     HandlerConsumer(BridgeHandler handler, SubscriptionSpec spec, AdapterConsumer source) {
         this.handler = handler;
+        this.spec = spec;
         this.client = handler.client;
         this.source = source;
         source.listen(run -> client.parts().deliveries().add(this, run), why -> {
@@ -32,7 +34,7 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
             stopping = true;
             forgetUnacked();
             stopped.tryComplete();
-            handler.consumerEnded(this, spec, why);
+            handler.consumerEnded(this, why);
         });
     }
 

@@ -23,9 +23,11 @@ record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscrip
     /** Few, since the timeout of each message also runs while the handler works on those before it. */
     private static final int USUAL_ACK_PREFETCH = 16;
 
+    private static final String SENDS_NAME = "eventbus-send";
+
     /** Each handler of a topic has a subscription for publishes, and all share this one for sends. */
     private static final SubscriptionSpec SENDS =
-            new SubscriptionSpec("eventbus-send", "", false).withWhere(BridgeMessage.SEND_HEADER + " IS NOT NULL");
+            new SubscriptionSpec(SENDS_NAME, "", false).withWhere(BridgeMessage.SEND_HEADER + " IS NOT NULL");
 
     private static final SubscriptionSpec PUBLISHES =
             SubscriptionSpec.NONE.withWhere(BridgeMessage.SEND_HEADER + " IS NULL");
@@ -41,6 +43,11 @@ record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscrip
         String problem = subscription.isEmpty() ? null : Names.problem("subscription", subscription);
         if (problem != null) {
             throw Refusal.of(ErrorCode.BAD_FRAME, problem);
+        }
+        if (subscription.equals(SENDS_NAME)) {
+            throw Refusal.of(
+                    ErrorCode.BAD_FRAME,
+                    "the subscription " + SENDS_NAME + " is the bridge's own: choose another name");
         }
         return acks
                 ? new HandlerOptions(
@@ -58,6 +65,15 @@ record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscrip
             return prefetch;
         }
         return acks ? Math.min(queue.get(QueueOption.ORDER_BY_KEY) ? 1 : USUAL_ACK_PREFETCH, usual) : usual;
+    }
+
+    /** Whether unacked messages would end with the connection, although the handler acks. */
+    boolean acksInVain(QueueOptions queue) {
+        GroupForm form = queue.get(QueueOption.FORM);
+        return acks
+                && subscription.isEmpty()
+                && (form == GroupForm.TOPIC || form == GroupForm.STREAM)
+                && queue.get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
     }
 
     /** One for each consumer that the handler needs. */

@@ -87,10 +87,10 @@ final class OwedReplies {
         }
     }
 
-    /** Uses an address up. @throws BridgeFailure if it is not open */
-    Owed take(String address) {
-        Owed owed = unacked.remove(address);
-        owed = owed == null ? unanswered.remove(address) : owed;
+    /** @throws BridgeFailure if the address is not open */
+    Owed find(String address) {
+        Owed owed = unacked.get(address);
+        owed = owed == null ? unanswered.get(address) : owed;
         if (owed == null) {
             throw BridgeFailure.noHandlers(
                     address,
@@ -100,8 +100,9 @@ final class OwedReplies {
         return owed;
     }
 
-    /** The message has returned to its queue. */
+    /** The address is used up, or its message has returned to its queue. */
     void forget(String address) {
+        unanswered.remove(address);
         unacked.remove(address);
     }
 

@@ -20,7 +20,7 @@ record WebSocketMessages(BridgeConnection client, boolean sockJs) implements Wir
             // An empty frame is malformed too, and ends the connection after the frames before it.
             frames.writeInt(0);
         }
-        client.input.read(frames);
+        client.input.readMessage(frames);
     }
 
     @Override
@@ -30,7 +30,7 @@ record WebSocketMessages(BridgeConnection client, boolean sockJs) implements Wir
         } else {
             client.out.useBinary(true);
             int bytes = message.readableBytes();
-            client.input.read(
+            client.input.readMessage(
                     Unpooled.buffer(Integer.BYTES + bytes).writeInt(bytes).writeBytes(message));
         }
     }

@@ -12,6 +12,9 @@ import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Replied;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -332,5 +335,117 @@ final class BridgeMessagesTest {
                         .send("news", "'body':1")
                         .bodies())
                 .containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic", "stream"})
+    void acksNeedASubscriptionThatOutlastsTheConnection(String form) {
+        rig.admin.makeQueue("g/q", Map.of("form", form));
+        RigBridgeClient client = client();
+        assertThat(client.register("g/q", ACK).error()).contains("needs the header subscription");
+        client.register("g/q", "'headers':{'ack':'reply','subscription':'s'}");
+        assertThat(client.send("g/q", "'body':1").bodies()).containsExactly(1);
+    }
+
+    @Test
+    void subscriptionForSendsIsReserved() {
+        RigBridgeClient client = client().register("news", "'headers':{'subscription':'eventbus-send'}");
+        assertThat(client.error()).contains("choose another name");
+    }
+
+    @Test
+    void confirmOfAnAckDoesNotWaitForLaterAcks() {
+        RigBridgeClient handler = client().register(JOBS, ACK).send(JOBS).send(JOBS);
+        List<JsonObject> jobs = handler.all();
+        rig.shards.hold();
+        handler.reply(jobs.get(0), "'replyAddress':'first'");
+        rig.shards.drop(CommandType.SETTLE, 1);
+        handler.reply(jobs.get(1), "'replyAddress':'second'");
+        rig.release();
+        assertThat(handler.one().getString("address")).isEqualTo("first");
+        rig.time.pass(10_000);
+        assertThat(handler.one().getString("address")).isEqualTo("second");
+    }
+
+    @Test
+    void refusedReplyAcksNothingAndCanBeRepeated() {
+        RigBridgeClient handler = client().register(JOBS, ACK);
+        RigBridgeClient asker = client().send(JOBS, "'replyAddress':'r'");
+        JsonObject request = handler.one();
+        assertThat(handler.reply(request, "'headers':{'':'x'}").error()).startsWith("bad_frame");
+        assertThat(stored()).isEqualTo(1);
+        handler.reply(request, "'body':1");
+        assertThat(asker.bodies()).containsExactly(1);
+        assertThat(stored()).isZero();
+    }
+
+    @Test
+    void topicThatAppearsWhileARegisterWaitsIsTreatedAsOne() {
+        FakeGate gate = rig.tenants.gate(AdapterRig.ACME);
+        gate.operations = 0;
+        List<RigBridgeClient> handlers = List.of(client().register("late"), client().register("late"));
+        rig.admin.makeQueue("eventbus/late", Map.of("form", "topic"));
+        gate.operations = 100;
+        rig.time.pass(2_000);
+        client().write(frame("publish", "late", "'body':1"), frame("send", "late", "'body':2"));
+        assertThat(handlers.stream().flatMap(each -> each.all().stream()))
+                .extracting(each -> each.getValue("body") + " " + each.getValue("send"))
+                .containsExactlyInAnyOrder("1 false", "1 false", "2 true");
+    }
+
+    @Test
+    void queueThatTheDirectoryLacksMayBeATopic() {
+        TenantView tenant = rig.tenants.tenant(AdapterRig.ACME);
+        assertThat(List.of("work", "news", "late"))
+                .filteredOn(name -> BridgeAddress.mayBeTopic(BridgeAddress.queueOf(name), tenant))
+                .containsExactly("news", "late");
+    }
+
+    @Test
+    void frameWaitsUntilItsKeyCanBeChecked() {
+        FakeGate gate = rig.tenants.gate(AdapterRig.ACME);
+        RigBridgeClient client = client().register("work").send("work");
+        client.one();
+        gate.operations = 0;
+        client.send("work", keyed("key-of-acme-reader"), "'body':1")
+                .send("work", keyed(AdapterRig.KEY + "#2"), "'body':2");
+        assertThat(client.all()).isEmpty();
+        gate.operations = 100;
+        rig.time.pass(2_000);
+        assertThat(client.all())
+                .extracting(each -> each.getString("message", "body " + each.getValue("body"))
+                        .split(":", 2)[0])
+                .containsExactly("access_denied", "body 2");
+
+        gate.operations = 0;
+        client.send("work", keyed("key-of-acme-reader"));
+        rig.time.pass(21_000);
+        assertThat(client.error()).startsWith("throttled");
+        assertThat(client.socket.receivedBytes()).isZero();
+    }
+
+    private static String keyed(String key) {
+        return "'headers':{'authorization':'" + RigBridgeClient.basic("acme", key) + "'}";
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void largeMessageOfAWebSocketWaitsForARateWhileMemoryIsShort(boolean sockJs) {
+        String path = sockJs ? "/eventbus/1/a/websocket" : "/eventbus/websocket";
+        AdapterRig.Socket page =
+                rig.connectWebSocket(new EventBusProtocol(rig.tenants), path + "?tenant=acme&key=" + AdapterRig.KEY);
+        FakeGate gate = rig.tenants.gate(AdapterRig.ACME);
+        gate.operations = 0;
+        Runnable giveBack = rig.crowd();
+        for (String frame : List.of(frame("register", "work"), frame("send", JOBS, "'body':" + "9".repeat(700_000)))) {
+            String text = frame.replace('\'', '"');
+            page.sendText(sockJs ? JsonArray.of(text).encode() : text);
+        }
+        assertThat(stored()).isZero();
+        giveBack.run();
+        gate.operations = 100;
+        rig.time.pass(2_000);
+        assertThat(page.isClosedByNode()).isFalse();
+        assertThat(stored()).isEqualTo(1);
     }
 }

@@ -27,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The three transports on real sockets. */
@@ -200,5 +202,21 @@ final class BridgeSocketsIT {
                 .contains("WebSocket only");
         assertThat(request("GET", "/eventbus/iframe.html").statusCode()).isEqualTo(404);
         assertThat(request("GET", "/eventbusy").body()).startsWith("routes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"00000000,frame length is 0", "00010000,frame length is 65536", "0d0a,no CONNECT within"})
+    void clientWithFewerThanFiveBytesGetsTheErrorOfTheBinaryProtocol(String hex, String error) throws Exception {
+        if (hex.length() < 8) {
+            node.close();
+            node = new TestGateway(
+                    vertx, TestSettings.impatient("", ""), 1, List.of(new EventBusProtocol(new FakeTenants())));
+        }
+        try (Socket socket = new Socket("127.0.0.1", node.gateway.tcpPort())) {
+            socket.setSoTimeout(10_000);
+            socket.getOutputStream().write(HexFormat.of().parseHex(hex));
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            assertThat(in.readNBytes(in.readInt())).asString(UTF_8).contains(error);
+        }
     }
 }

@@ -29,6 +29,13 @@ public final class BinaryGreeting {
         return first[0] instanceof Connect connect ? new Credential.Key(connect.tenant(), connect.key()) : null;
     }
 
+    /** Whether the bytes cannot begin a frame that is allowed before the login. There must be one at least. */
+    public static boolean isWrongLength(ByteBuf bytes) {
+        return bytes.getByte(0) != 0
+                || bytes.readableBytes() >= Integer.BYTES
+                        && (bytes.getInt(0) == 0 || bytes.getInt(0) > Wire.MAX_BYTES_BEFORE_LOGIN);
+    }
+
     /** Tells a client that its CONNECT has not come in time. */
     public static ByteBuf tooLate(long limitMs) {
         ByteBuf out = Unpooled.buffer();

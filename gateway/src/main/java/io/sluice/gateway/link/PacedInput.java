@@ -31,6 +31,7 @@ public final class PacedInput implements FrameInput {
     private int postponedBytes;
     private int partialFrameBytes;
     private int pauseCount;
+    private boolean boundedByWire;
     private boolean scheduled;
     private boolean stopped;
     private boolean closed;
@@ -50,6 +51,12 @@ public final class PacedInput implements FrameInput {
         this.framing = framing;
         this.share = backlog.share(wire.memory());
         this.timers = timers;
+    }
+
+    @Override
+    public void readMessage(ByteBuf frames) {
+        boundedByWire = true;
+        read(frames);
     }
 
     @Override
@@ -131,7 +138,7 @@ public final class PacedInput implements FrameInput {
         if ((before == 0) != (bytes == 0)) {
             wire.read(bytes == 0);
         }
-        if (bytes <= before) {
+        if (bytes <= before || boundedByWire) {
             wire.inflow().hold(bytes - before);
         } else if (!wire.inflow().postpone(bytes - before, bytes)) {
             overloaded();

@@ -2,7 +2,13 @@ package io.sluice.gateway.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import io.netty.util.ReferenceCountUtil;
+import io.sluice.gateway.binary.BinaryGreeting;
+import io.sluice.gateway.binary.BinaryProtocol;
+import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.net.NetSocket;
@@ -14,7 +20,8 @@ final class HeaderChoice {
     private HeaderChoice() {}
 
     /**
-     * A client that sends fewer bytes is closed by the deadline of its socket.
+     * A client that sends fewer bytes is closed by the deadline of its socket. On the main port it gets the
+     * answer of the binary protocol: at once for a wrong length, or else at that deadline.
      *
      * @param chosen takes the protocol, and all bytes that were read; it replaces the socket's handlers
      */
@@ -27,6 +34,12 @@ final class HeaderChoice {
                 sharing.stream().mapToInt(Protocols.Tcp::headerBytes).max().orElseThrow();
         // Memory of the garbage collector: a client that leaves early needs no release.
         ByteBuf gathered = Unpooled.buffer(Long.BYTES);
+        boolean binary = sharing.get(0).endpoint().name().equals(BinaryProtocol.NAME);
+        ChannelPipeline pipeline = VertxSockets.handlerContext(socket).pipeline();
+        LateAnswer late = new LateAnswer();
+        if (binary) {
+            pipeline.addFirst(late);
+        }
         socket.exceptionHandler(reset -> {});
         VertxSockets.readUncopied(socket, bytes -> {
             try {
@@ -34,7 +47,11 @@ final class HeaderChoice {
             } finally {
                 ReferenceCountUtil.release(bytes);
             }
-            if (gathered.readableBytes() >= headerBytes) {
+            if (gathered.readableBytes() >= headerBytes
+                    || binary && gathered.isReadable() && BinaryGreeting.isWrongLength(gathered)) {
+                if (binary) {
+                    pipeline.remove(late);
+                }
                 chosen.accept(protocolOf(gathered.getLong(0), sharing), gathered);
             }
         });
@@ -46,5 +63,15 @@ final class HeaderChoice {
                 .findFirst()
                 .orElse(sharing.get(0))
                 .protocol();
+    }
+
+    private static final class LateAnswer extends ChannelInboundHandlerAdapter {
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof AcceptedSocket.Late late) {
+                var unused = context.channel().writeAndFlush(BinaryGreeting.tooLate(late.firstMs()));
+            }
+            context.fireUserEventTriggered(event);
+        }
     }
 }

@@ -52,6 +52,12 @@ public interface FrameInput extends WireReceiver {
         }
     }
 
+    /**
+     * Takes a whole message of a WebSocket. The wire has found memory for it, and ends a client that sends too much, so
+     * it may wait whatever its size is.
+     */
+    void readMessage(ByteBuf frames);
+
     /** Serves no frame after the present one, and stops reading. Each pause needs its own {@code pause(false)}. */
     void pause(boolean on);
 

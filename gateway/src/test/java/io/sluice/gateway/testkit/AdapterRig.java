@@ -112,6 +112,13 @@ public final class AdapterRig {
         return socket;
     }
 
+    public Socket connectWebSocket(GatewayProtocol protocol, String uri) {
+        Socket socket = new Socket();
+        socket.wire.uri = uri;
+        protocol.open(loop).accept(socket.wire);
+        return socket;
+    }
+
     /** The figures of {@link #JOBS}. */
     public QueueStats jobs() {
         GroupView group = admin.group("amqp", GroupForm.WORK);
@@ -191,6 +198,14 @@ public final class AdapterRig {
         /** Returns when the node has done all that needs no long timer. */
         public void send(ByteBuf bytes) {
             wire.receiver.read(bytes);
+            settle();
+        }
+
+        /** A message of a WebSocket. As on a real one, it is charged until the protocol has read it. */
+        public void sendText(String text) {
+            wire.memory().received().add(text.length());
+            wire.receiver.read(text);
+            wire.memory().received().give(text.length());
             settle();
         }
 

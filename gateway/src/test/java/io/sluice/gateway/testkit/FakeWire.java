@@ -33,6 +33,8 @@ public final class FakeWire implements Wire {
     @Nullable
     ByteBuf inbox;
 
+    String uri = "";
+
     public boolean reads = true;
     public boolean aborted;
 
@@ -57,6 +59,11 @@ public final class FakeWire implements Wire {
     @Override
     public String subprotocol() {
         return "";
+    }
+
+    @Override
+    public String uri() {
+        return uri;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Ranges;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +21,19 @@ public final class AdapterConsumer {
     private final AdapterSession session;
     private final int handle;
     private final UnackedBytes unackedBytes;
+    private final ArrayDeque<Awaited> awaited = new ArrayDeque<>(0);
     Consumer<ConsumerListener.Run> delivered = run -> {};
     private Consumer<Refusal> ended = end -> {};
     private @Nullable Promise<Refusal> closed;
-    private @Nullable Promise<Void> applied;
     private long writtenTag;
     private long settleCount;
-    private long awaitedCount;
     private int prefetchChanges;
     /** Adjacent acks that wait for the end of the turn; 0 for none. */
     private long firstAck;
 
     private long lastAck;
+
+    private record Awaited(long settleCount, Promise<Void> applied) {}
 
     AdapterConsumer(AdapterSession session, Operations.Grant granted) {
         this.session = session;
@@ -118,16 +120,22 @@ public final class AdapterConsumer {
 
     /** Completes when the next settlement is applied, or the consumer has ended. Needs the feature SETTLED. */
     public Future<Void> nextApplied() {
-        awaitedCount = settleCount + 1;
-        applied = applied == null ? Promise.promise() : applied;
+        return awaitNext(Promise.promise());
+    }
+
+    /** As {@link #nextApplied}, but calls share one future, which waits for the newest. Use only one of the two. */
+    public Future<Void> allApplied() {
+        return awaitNext(awaited.isEmpty() ? Promise.promise() : awaited.removeLast().applied);
+    }
+
+    private Future<Void> awaitNext(Promise<Void> applied) {
+        awaited.add(new Awaited(settleCount + 1, applied));
         return applied.future();
     }
 
     void appliedUpTo(long count) {
-        Promise<Void> waiting = applied;
-        if (waiting != null && count >= awaitedCount) {
-            applied = null;
-            waiting.complete();
+        while (!awaited.isEmpty() && awaited.element().settleCount <= count) {
+            awaited.remove().applied.complete();
         }
     }
 

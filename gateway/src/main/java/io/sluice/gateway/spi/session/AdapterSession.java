@@ -8,6 +8,7 @@ import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** One client of an adapter from its login to its end. Gives what the core tells to the part that it is for. */
 public final class AdapterSession {
@@ -79,12 +81,16 @@ public final class AdapterSession {
     /** Call {@link AdapterConsumer#listen} as soon as the future completes: deliveries follow at once. */
     public Future<AdapterConsumer> subscribe(
             String queue, SubscriptionSpec spec, int prefetchCount, int prefetchBytes) {
-        return requests.ask(session -> session.subscribe(queue, spec, prefetchCount, prefetchBytes))
-                .map(granted -> {
-                    AdapterConsumer consumer = new AdapterConsumer(this, granted);
-                    consumers.put(granted.handle(), consumer);
-                    return consumer;
-                });
+        return subscribe(session -> session.subscribe(queue, spec, prefetchCount, prefetchBytes));
+    }
+
+    /** For a subscription that depends on the queue's options, which may change between attempts. */
+    public Future<AdapterConsumer> subscribe(Function<Operations, Future<Operations.Grant>> attempt) {
+        return requests.ask(attempt).map(granted -> {
+            AdapterConsumer consumer = new AdapterConsumer(this, granted);
+            consumers.put(granted.handle(), consumer);
+            return consumer;
+        });
     }
 
     /** For a client that sends whole batches to streams. Call it once. */

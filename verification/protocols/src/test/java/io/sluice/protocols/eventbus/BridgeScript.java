@@ -30,6 +30,7 @@ final class BridgeScript implements AutoCloseable {
     private static final int STEP_COUNT = 150;
     private static final List<Wire> WIRES = List.of(Wire.TCP, Wire.WEBSOCKET, Wire.SOCKJS, Wire.TCP);
     private static final List<String> SHARED = List.of("news", "news.sport", "jobs");
+    private static final String PROBE = "is the handler gone?";
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
     private static final List<Object> BODIES = Arrays.asList(
             JsonObject.of("order", 4711, "items", JsonArray.of("a", 2.5, true, null), "none", null),
@@ -233,6 +234,7 @@ final class BridgeScript implements AutoCloseable {
             JsonObject answer = null;
             while (answer == null && System.nanoTime() - startNs < PATIENCE_NS) {
                 probe.send(frame("send", member.self, "authorization", login)
+                        .put("body", PROBE)
                         .put("replyAddress", "gone" + System.nanoTime()));
                 answer = probe.poll(20);
             }
@@ -292,6 +294,7 @@ final class BridgeScript implements AutoCloseable {
         final String self;
         final Set<String> addresses = new HashSet<>();
         BridgeSocket socket;
+        private int markerCount;
 
         Member(int index, Wire wire) throws Exception {
             this.wire = wire;
@@ -312,11 +315,18 @@ final class BridgeScript implements AutoCloseable {
         }
 
         JsonObject next() throws InterruptedException {
-            return socket.next();
+            JsonObject got = socket.next();
+            return isLateProbe(got) ? next() : got;
         }
 
         JsonObject poll() throws InterruptedException {
-            return socket.poll(1);
+            JsonObject got = socket.poll(1);
+            return got != null && isLateProbe(got) ? null : got;
+        }
+
+        /** A probe may still be on its way when the handler is back. */
+        private boolean isLateProbe(JsonObject got) {
+            return self.equals(got.getString("address")) && PROBE.equals(got.getValue("body"));
         }
 
         void answersNext(JsonObject answer) throws Exception {
@@ -332,8 +342,9 @@ final class BridgeScript implements AutoCloseable {
 
         /** Returns when the bridge has handled all its frames. It notes the frames that come meanwhile. */
         void settle() throws Exception {
-            socket.send(frame("publish", self));
-            for (JsonObject got = next(); !self.equals(got.getString("address")); got = next()) {
+            String marker = "marker " + ++markerCount;
+            socket.send(frame("publish", self).put("body", marker));
+            for (JsonObject got = next(); !marker.equals(got.getValue("body")); got = next()) {
                 note(got);
                 assertThat(got).isNotSameAs(BridgeSocket.CLOSED);
             }

@@ -7,9 +7,11 @@ import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.CuttingProxy;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.protocols.eventbus.BridgeSocket.Wire;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,12 +62,13 @@ class EventBusClientsIT {
         try (ClientScript script = scene("acks", wire, wire.port(account))) {
             finishWithAcks(script, 3);
         }
-        JsonObject used = account.admin("GET", "/usage-records", "")
-                .getJsonArray("records")
-                .getJsonObject(0);
-        assertThat(used.getLong("published")).as("%s", used).isEqualTo(3);
-        assertThat(used.getLong("delivered")).as("%s", used).isEqualTo(6);
-        assertThat(used.getLong("acked")).as("%s", used).isEqualTo(3);
+        JsonArray records = account.admin("GET", "/usage-records", "").getJsonArray("records");
+        Map.of("published", 3, "delivered", 6, "acked", 3)
+                .forEach((figure, count) -> assertThat(records.stream()
+                                .mapToLong(each -> ((JsonObject) each).getLong(figure))
+                                .sum())
+                        .as("%s of %s", figure, records)
+                        .isEqualTo((long) count));
     }
 
     @Test

@@ -96,7 +96,11 @@ class EventBusNeighboursIT {
         own.send(frame("publish", "news", "Authorization", BridgeSocket.login(one.name(), one.key()), "kept", "yes"));
         assertThat(own.next().getJsonObject("headers")).isEqualTo(JsonObject.of("kept", "yes"));
         own.send(frame("publish", "news", "authorization", BridgeSocket.login(other.name(), other.key())));
-        assertThat(own.next().encode()).doesNotContainIgnoringCase("basic");
+        JsonObject refusal = own.next();
+        assertThat(refusal.getString("type")).isEqualTo("err");
+        assertThat(refusal.getString("message")).startsWith("access_denied");
+        hearsItself(own, "the refused frame did not come");
+        assertThat(refusal.encode()).doesNotContainIgnoringCase("basic");
         hearsItself(stranger, "nothing else came");
     }
 
