@@ -246,6 +246,11 @@ final class ConsumerChannel implements Channel {
         tellPrefetch();
     }
 
+    /** One message may always be larger than the prefetch. */
+    boolean exceedsPrefetchTwice(int count, long bytes) {
+        return count > 1 && (count >= 2L * prefetchCount.value() || (grantedBytes > 0 && bytes >= 2L * grantedBytes));
+    }
+
     private void tellPrefetch() {
         if (link != null && handle >= 0) {
             int count = limit < 0 ? prefetchCount.value() : Math.min(limit, prefetchCount.value());

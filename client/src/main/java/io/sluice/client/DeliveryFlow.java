@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Passes a consumer's messages to a Vert.x context one by one, as far as there is demand.
  *
  * <p>Messages wait in front of the {@link HandlerRunner}. So it still knows which ones no handler has begun with, and
- * which ones went back with an earlier message of their key. <em>Invariants:</em> no more wait than the prefetch
- * allows, and one handler call runs at a time, also if a virtual thread suspends it. Safe for any thread.
+ * which ones went back with an earlier message of their key. <em>Invariants:</em> no more wait than twice
+ * the prefetch, and one handler call runs at a time, also if a virtual thread suspends it. Safe for any thread.
  */
 final class DeliveryFlow {
     /** After this time the other tasks of the context get their turn. */
@@ -33,7 +33,12 @@ final class DeliveryFlow {
     /** Messages of that generation that the handler got and has not settled. */
     private int unsettledCount;
 
-    private boolean refusing;
+    private int waitingCount;
+    private long waitingBytes;
+    /** The server does not tell of messages whose time for an ack ran out, and sends others in their place. */
+    private boolean overfull;
+
+    private int limit = Integer.MAX_VALUE;
     private boolean draining;
     private boolean stopped;
     private boolean stopSeen;
@@ -51,23 +56,48 @@ final class DeliveryFlow {
 
     private synchronized void arrived(DeliveredRun run) {
         while (!waiting.isEmpty() && !consumer.holds(waiting.getFirst())) {
-            waiting.removeFirst();
+            take();
         }
-        if (refusing) {
+        if (limit == 0) {
             release(run);
         } else if (!stopped) {
+            if (!overfull && consumer.channel().exceedsPrefetchTwice(waitingCount, waitingBytes)) {
+                overfull = true;
+                tellLimit();
+            }
             waiting.add(run);
+            count(run, 1);
             wake();
         }
     }
 
     /** Takes no more than so many messages at once. With 0, those that wait or still arrive return to the queue. */
     synchronized void limit(int count) {
-        refusing = count == 0;
-        session.onLoop(() -> consumer.channel().limit(count));
-        while (refusing && !waiting.isEmpty()) {
-            release(waiting.removeFirst());
+        limit = count;
+        tellLimit();
+        while (limit == 0 && !waiting.isEmpty()) {
+            release(take());
         }
+    }
+
+    private void tellLimit() {
+        int count = overfull ? 0 : limit;
+        session.onLoop(() -> consumer.channel().limit(count));
+    }
+
+    private DeliveredRun take() {
+        DeliveredRun run = waiting.removeFirst();
+        count(run, -1);
+        if (overfull && waiting.isEmpty()) {
+            overfull = false;
+            tellLimit();
+        }
+        return run;
+    }
+
+    private void count(DeliveredRun run, int sign) {
+        waitingCount += sign * run.count();
+        waitingBytes += (long) sign * run.messages().limit();
     }
 
     private void release(DeliveredRun run) {
@@ -128,9 +158,10 @@ final class DeliveryFlow {
             return null;
         }
         chosen = handler;
-        DeliveredRun run = waiting.removeFirst();
+        DeliveredRun run = take();
         if (run.count() > 1) {
             waiting.addFirst(run.tail());
+            count(waiting.getFirst(), 1);
         }
         return run.head();
     }

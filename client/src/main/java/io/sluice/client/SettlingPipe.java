@@ -79,7 +79,12 @@ final class SettlingPipe implements Pipe<VertxDelivery> {
 
         @Override
         public boolean writeQueueFull() {
-            return stream.writeQueueFull();
+            try {
+                return stream.writeQueueFull();
+            } catch (IllegalStateException closed) {
+                // The write before this has failed, and tells why.
+                return false;
+            }
         }
 
         @Override

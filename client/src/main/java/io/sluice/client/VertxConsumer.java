@@ -68,7 +68,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
 
     /**
      * In place of a handler: acks each message when the future of its work succeeds. If that fails, the message has
-     * failed, and the context's exception handler is told.
+     * failed, and the context's exception handler is told. In a queue with order by key, the messages of one key are
+     * processed one after the other.
      *
      * @param concurrency most messages whose futures are not complete; the prefetch bounds it too
      */
@@ -77,20 +78,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
             throw new IllegalArgumentException("concurrency: must be at least 1, is " + concurrency);
         }
         Objects.requireNonNull(work, "work");
-        flow.handler(message -> begin(message, work), concurrency);
+        flow.handler(new ConcurrentWork(owner, flow, work), concurrency);
         return this;
-    }
-
-    private void begin(VertxDelivery message, Function<VertxDelivery, Future<?>> work) {
-        Future<?> outcome = Objects.requireNonNull(work.apply(message), "process: the function must return a future");
-        flow.busy(1);
-        outcome.onComplete(result -> {
-            message.finish(result.succeeded());
-            flow.busy(-1);
-            if (result.failed()) {
-                owner.report(result.cause());
-            }
-        });
     }
 
     @Override

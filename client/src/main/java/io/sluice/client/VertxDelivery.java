@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.frame.Nack.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -19,6 +20,7 @@ public final class VertxDelivery implements VertxMessage {
     private final Delivery delivery;
     private final DeliveryFlow flow;
     private @Nullable String decision;
+    private Runnable onReturn = () -> {};
 
     VertxDelivery(Vertx vertx, Delivery delivery, DeliveryFlow flow) {
         this.vertx = vertx;
@@ -134,8 +136,31 @@ public final class VertxDelivery implements VertxMessage {
         if (decision == null) {
             decision = wanted;
             action.accept(delivery);
+            if (!wanted.equals("acked")) {
+                onReturn.run();
+            }
             flow.settled(delivery);
         }
+    }
+
+    /** The task runs when the message is given back, before the caller of that goes on. */
+    synchronized void onReturn(Runnable task) {
+        onReturn = task;
+    }
+
+    /** Whether it went back with an earlier message of its key. */
+    boolean wentBack() {
+        return flow.consumer().returnedKeys().include(delivery);
+    }
+
+    /**
+     * Releases a message that the application never saw, and that the server may have taken back already. Unlike {@link
+     * #release}, this says nothing of later deliveries of its key.
+     */
+    synchronized void letGo() {
+        decision = "released";
+        flow.consumer().nack(delivery.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
+        flow.settled(delivery);
     }
 
     boolean isHeld() {

@@ -35,9 +35,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -231,6 +234,88 @@ final class VertxClientIT {
             return first.getAndSet(false) ? message.nack(true, 0) : message.ack();
         });
         assertThat(List.of(next(seen), next(seen), next(seen), next(seen))).containsExactly("0", "0", "1", "2");
+    }
+
+    @Test
+    void concurrentWorkKeepsTheOrderOfEachKeyAndDoesNotHoldUpOthers() throws Exception {
+        rig.tenant.createQueue("g/keyed", "{\"orderByKey\": true}");
+        rig.publish(
+                "g/keyed",
+                Stream.of("a0", "a1", "a2", "a3", "b0")
+                        .map(text -> Message.of(text).withKey(text.substring(0, 1)))
+                        .toList());
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        Promise<Void> mayFinish = Promise.promise();
+        AtomicBoolean first = new AtomicBoolean(true);
+        await(rig.client.consumer("g/keyed")).process(8, message -> {
+            String text = message.bodyAsString();
+            seen.add(text);
+            boolean fails = text.equals("a1") && first.getAndSet(false);
+            return text.equals("a0") ? mayFinish.future() : fails ? message.nack(true, 0) : Future.succeededFuture();
+        });
+        assertThat(List.of(next(seen), next(seen))).containsExactly("a0", "b0");
+        mayFinish.complete();
+        assertThat(List.of(next(seen), next(seen), next(seen), next(seen))).containsExactly("a1", "a1", "a2", "a3");
+    }
+
+    @Test
+    void closingReturnsTheMessagesThatWaitForTheirKey() throws Exception {
+        rig.tenant.createQueue("g/keyed", "{\"orderByKey\": true}");
+        rig.publish(
+                "g/keyed",
+                Stream.of("a0", "a1", "a2", "b0")
+                        .map(text -> Message.of(text).withKey(text.substring(0, 1)))
+                        .toList());
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        Promise<Void> mayFinish = Promise.promise();
+        VertxConsumer consumer = await(rig.client.consumer("g/keyed")).process(8, message -> {
+            seen.add(message.bodyAsString());
+            return mayFinish.future();
+        });
+        assertThat(List.of(next(seen), next(seen))).containsExactly("a0", "b0");
+        Future<Void> closed = consumer.close(600_000);
+        mayFinish.complete();
+        await(closed);
+        assertThat(seen).isEmpty();
+        assertThat(rig.texts("g/keyed", 2)).containsExactly("a1", "a2");
+    }
+
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_21)
+    void workThatAwaitsOnVirtualThreadsIsConcurrent() throws Exception {
+        rig.publish("g/in", VertxRig.numbers(0, 3));
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        Promise<Void> mayFinish = Promise.promise();
+        deploy(
+                ThreadingModel.VIRTUAL_THREAD,
+                context -> rig.client
+                        .consumer("g/in")
+                        .onSuccess(in -> in.process(3, message -> {
+                            seen.add(message.bodyAsString());
+                            return Future.succeededFuture(mayFinish.future().await());
+                        })));
+        assertThat(List.of(next(seen), next(seen), next(seen))).containsExactly("0", "1", "2");
+        mayFinish.complete();
+    }
+
+    @Test
+    void aPausedConsumerWhoseMessagesTimeOutStopsTakingMoreAndGoesOnLater() throws Exception {
+        rig.tenant.createQueue(
+                "g/timed", "{\"ackTimeoutMs\": 100, \"maxDeliveries\": 1, \"deadLetterQueue\": \"out\"}");
+        rig.publish("g/timed", VertxRig.numbers(0, 20));
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        VertxConsumer consumer = await(rig.client.consumer("g/timed", ConsumerOptions.DEFAULT.withPrefetch(1, 0)));
+        consumer.pause().process(message -> Future.succeededFuture(seen.add(message.bodyAsString())));
+        assertThat(rig.texts("g/out", 3)).containsExactly("0", "1", "2");
+        VertxConsumer dead = await(rig.client.consumer("g/out"));
+        BlockingQueue<VertxDelivery> later = new LinkedBlockingQueue<>();
+        dead.handler(later::add);
+        await(vertx.timer(1_500));
+        assertThat(later).hasSizeLessThan(8);
+        consumer.resume();
+        for (String text : VertxRig.numbers(0, 20)) {
+            assertThat(next(seen)).isEqualTo(text);
+        }
     }
 
     @Test
