@@ -17,7 +17,7 @@ const orders = /** @type {HTMLElement} */ (document.getElementById("orders"));
 login.addEventListener("submit", (event) => {
   event.preventDefault();
   const { node, tenant, key } = Object.fromEntries(new FormData(login));
-  const bus = new EventBus(`${node}/eventbus`);
+  const bus = new EventBus(`${String(node).replace(/\/+$/, "")}/eventbus`);
   bus.defaultHeaders = { authorization: `Basic ${btoa(`${tenant}:${key}`)}` };
   let refusal = "";
   login.hidden = true;

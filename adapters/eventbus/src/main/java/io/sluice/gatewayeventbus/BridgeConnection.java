@@ -39,6 +39,7 @@ final class BridgeConnection extends WiredClient {
     final BridgeLoop loop;
     final BridgeTransport transport;
     final BridgeOutput out;
+    final ReadingClock clock;
 
     private final BridgeLogin login = new BridgeLogin(this);
     private @Nullable BridgeParts parts;
@@ -58,15 +59,23 @@ final class BridgeConnection extends WiredClient {
         this.loop = loop;
         this.transport = BridgeTransport.of(wire);
         this.out = new BridgeOutput(wire, transport, output, loop.meters());
+        this.clock = new ReadingClock(loop.services().timers());
     }
 
     void open() {
+        wire.whenReadingChanges(this::updateClock);
         if (transport == BridgeTransport.TCP) {
             start();
         } else {
             start(new WebSocketMessages(this, transport == BridgeTransport.SOCKJS));
             out.open();
-            login.byUrl(wire.uri());
+            if (BridgeTransport.pathOf(wire).equals(EventBusProtocol.PATH)) {
+                String remedy =
+                        "this path is for SockJS: open a plain WebSocket at " + EventBusProtocol.WEB_SOCKET_PATH;
+                end(BridgeFailure.of(ErrorCode.NOT_FOUND, remedy));
+            } else {
+                login.byUrl(wire.uri());
+            }
         }
     }
 
@@ -136,6 +145,7 @@ final class BridgeConnection extends WiredClient {
 
     private void holdBack(boolean on, int bytes) {
         holdsFrame = on;
+        updateClock();
         input.pause(on);
         wire.inflow().hold(bytes);
     }
@@ -228,9 +238,9 @@ final class BridgeConnection extends WiredClient {
         }
     }
 
-    /** Whether the node holds back frames that the client has sent. */
-    boolean isBehind() {
-        return holdsFrame || input.hasWaiting() || !wire.isRead();
+    /** The wire is not read while any frame waits in the input, whatever the reason. */
+    private void updateClock() {
+        clock.run(wire.isRead() && !holdsFrame);
     }
 
     @Override

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class BridgeHandler {
     private static final int REOPEN_MS = 200;
 
-    /** How long the replies of an unregistered handler still ack. Programs often unregister first. */
-    private static final int GRACE_MS = 2_000;
-
     final BridgeConnection client;
     final String address;
     final HandlerOptions options;
@@ -119,7 +116,6 @@ final class BridgeHandler {
     Future<?> unregister() {
         Promise<Void> done = Promise.promise();
         client.gateway.finish(stop(), done::tryComplete);
-        client.gateway.after(GRACE_MS, this::close);
         return done.future();
     }
 

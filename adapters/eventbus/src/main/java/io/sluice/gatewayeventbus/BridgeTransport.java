@@ -22,9 +22,14 @@ enum BridgeTransport {
         if (wire.uri().isEmpty()) {
             return TCP;
         }
-        return wire.uri().startsWith(EventBusProtocol.WEB_SOCKET_PATH + "?")
-                        || wire.uri().equals(EventBusProtocol.WEB_SOCKET_PATH)
+        String path = pathOf(wire);
+        return path.equals(EventBusProtocol.WEB_SOCKET_PATH) || path.equals(EventBusProtocol.PATH)
                 ? WEB_SOCKET
                 : SOCKJS;
+    }
+
+    static String pathOf(Wire wire) {
+        int query = wire.uri().indexOf('?');
+        return query < 0 ? wire.uri() : wire.uri().substring(0, query);
     }
 }

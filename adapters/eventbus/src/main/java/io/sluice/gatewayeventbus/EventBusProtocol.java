@@ -28,6 +28,8 @@ public record EventBusProtocol(Directory directory) implements GatewayProtocol {
                 new Endpoint.BesideBinary('{'),
                 new Endpoint.WebSocket(WEB_SOCKET_PATH, "", true),
                 new Endpoint.WebSocket(PATH + "/*/*/websocket", "", true),
+                // Only to name the right path: a page cannot read the answer to a refused handshake.
+                new Endpoint.WebSocket(PATH, "", true),
                 new Endpoint.Http(SockJsRequests::isFor, SockJsRequests.MAX_BODY_BYTES));
     }
 

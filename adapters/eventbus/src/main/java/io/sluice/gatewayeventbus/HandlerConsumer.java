@@ -78,12 +78,13 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
         }
     }
 
-    /** Completes when it gets no further message. */
+    /** Closes with the last ack, or after a grace period. Completes when it gets no further message. */
     Future<?> closeWhenSettled() {
         if (unackedAddresses.isEmpty()) {
             close();
-        } else {
+        } else if (!stopping) {
             stopping = true;
+            client.parts().owed().beginGrace(this);
             source.stop().onComplete(done -> stopped.tryComplete());
         }
         return stopped.future();
@@ -98,5 +99,6 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
     private void forgetUnacked() {
         unackedAddresses.forEach(client.parts().owed()::forget);
         unackedAddresses.clear();
+        client.parts().owed().endGrace(this);
     }
 }

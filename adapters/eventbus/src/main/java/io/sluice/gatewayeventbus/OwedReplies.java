@@ -1,6 +1,5 @@
 package io.sluice.gatewayeventbus;
 
-import io.sluice.gateway.spi.Timers;
 import io.sluice.protocol.Interchange;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +12,16 @@ final class OwedReplies {
     /** Of requests that need no ack. A handler may never reply, so the oldest address makes room. */
     static final int MAX_UNANSWERED = 10_000;
 
+    /** How long the replies to a stopped consumer still ack. Programs often unregister first. */
+    private static final int GRACE_MS = 2_000;
+
     private static final int ADDRESS_BYTES = 330;
+    private static final int GRACE_BYTES = 150;
 
     private final BridgeConnection client;
     private final ExpiringTable<String, Owed> unanswered;
     private final ExpiringTable<String, Owed> unacked;
+    private final ExpiringTable<HandlerConsumer, HandlerConsumer> inGrace;
 
     /** Random, since a client may send a reply of its last connection on the next one. */
     private final String prefix;
@@ -40,9 +44,9 @@ final class OwedReplies {
 
     OwedReplies(BridgeConnection client) {
         this.client = client;
-        Timers timers = client.loop.services().timers();
-        this.unanswered = new ExpiringTable<>(timers, client.core.heap(), (address, owed) -> {});
-        this.unacked = new ExpiringTable<>(timers, client.core.unackedHeap(), this::expired);
+        this.unanswered = new ExpiringTable<>(client.clock, client.core.heap(), (address, owed) -> {});
+        this.unacked = new ExpiringTable<>(client.clock, client.core.unackedHeap(), OwedReplies::expired);
+        this.inGrace = new ExpiringTable<>(client.clock, client.core.heap(), (consumer, same) -> consumer.close());
         this.prefix = BridgeMessage.REPLY_PREFIX
                 + Long.toUnsignedString(client.loop.random().nextLong(), 36) + ".";
     }
@@ -77,14 +81,17 @@ final class OwedReplies {
         return new Owed(message.replyTo(), correlationId, consumer, tag);
     }
 
-    private void expired(String address, Owed owed) {
-        HandlerConsumer consumer = Objects.requireNonNull(owed.consumer);
-        if (client.isBehind()) {
-            // The reply may wait behind frames that the node holds back.
-            unacked.put(address, owed, Math.max(1_000, consumer.handler.options.timeoutMs()), owed.bytes());
-        } else {
-            consumer.settle(address, owed.tag, false);
-        }
+    private static void expired(String address, Owed owed) {
+        Objects.requireNonNull(owed.consumer).settle(address, owed.tag, false);
+    }
+
+    /** Closes the consumer unless {@link #endGrace} comes in time. */
+    void beginGrace(HandlerConsumer consumer) {
+        inGrace.put(consumer, consumer, GRACE_MS, GRACE_BYTES);
+    }
+
+    void endGrace(HandlerConsumer consumer) {
+        inGrace.remove(consumer);
     }
 
     /** @throws BridgeFailure if the address is not open */
@@ -109,5 +116,6 @@ final class OwedReplies {
     void clear() {
         unanswered.clear();
         unacked.clear();
+        inGrace.clear();
     }
 }

@@ -11,8 +11,10 @@ import io.vertx.core.http.HttpServerResponse;
 final class SockJsRequests {
     static final int MAX_BODY_BYTES = 16 * 1024;
 
-    private static final String ONLY_WEB_SOCKET = "Sluice serves SockJS over WebSocket only: allow the transport"
-            + " 'websocket' in the client, and WebSocket upgrades in each proxy";
+    private static final String ONLY_WEB_SOCKET =
+            "Sluice serves SockJS over WebSocket only. The WebSocket may just have"
+                    + " been too slow: connect again. Otherwise allow the transport 'websocket' in the client, and WebSocket"
+                    + " upgrades in each proxy";
 
     private SockJsRequests() {}
 

@@ -281,6 +281,40 @@ final class BridgeMessagesTest {
         assertThat(client().register(JOBS).bodies()).containsExactlyInAnyOrder(2, 3);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void timeInWhichTheNodeDoesNotReadCountsForNoDeadlineOfAnAck(boolean unregisters) {
+        RigBridgeClient handler = client().register(JOBS, "'headers':{'ack':'reply','timeout':3000}");
+        JsonObject job = handler.send(JOBS, "'body':1").one();
+        if (unregisters) {
+            handler.write(frame("unregister", JOBS));
+        }
+        rig.time.pass(1_000);
+        rig.shards.hold();
+        handler.write(frame("register", "work"), frame("unregister", "work"));
+        rig.time.pass(1_900);
+        rig.release();
+        rig.time.pass(500);
+        assertThat(handler.reply(job).all()).isEmpty();
+        handler.socket.close();
+        assertThat(client().register(JOBS).all()).isEmpty();
+    }
+
+    @Test
+    void graceGoesOnWhenTheNodeReadsAgain() {
+        RigBridgeClient handler = client().register(JOBS, ACK).send(JOBS, "'body':1");
+        handler.write(frame("unregister", JOBS));
+        rig.shards.hold();
+        handler.write(frame("register", "work"), frame("unregister", "work"));
+        rig.time.pass(3_000);
+        rig.release();
+        RigBridgeClient next = client().register(JOBS);
+        rig.time.pass(1_900);
+        assertThat(next.all()).isEmpty();
+        rig.time.pass(200);
+        assertThat(next.bodies()).containsExactly(1);
+    }
+
     @Test
     void prefetchBoundsUnackedMessagesAndAnAckCanBeConfirmed() {
         RigBridgeClient handler = client().send(JOBS, "'body':1").send(JOBS, "'body':2");

@@ -159,6 +159,13 @@ final class BridgeSocketsIT {
     }
 
     @Test
+    void plainWebSocketAtThePathOfSockJsIsToldItsOwnPath() throws Exception {
+        Page page = new Page("/eventbus?tenant=acme");
+        assertThat(page.next()).startsWith(json("{'type':'err'")).contains("/eventbus/websocket");
+        assertThat(page.next()).startsWith("closed not_found").contains("/eventbus/websocket");
+    }
+
+    @Test
     void webSocketIsAnsweredInTheKindOfItsMessages() throws Exception {
         Page page = new Page("/eventbus/websocket").send(json(frame("register", "orders/paid", LOGIN)));
         page.send(json(frame("send", "orders/paid", "'body':1")));
@@ -199,7 +206,7 @@ final class BridgeSocketsIT {
         }
         assertThat(request("POST", "/eventbus/1/a/xhr_streaming").body())
                 .startsWith("c[3000,")
-                .contains("WebSocket only");
+                .contains("WebSocket only", "connect again");
         assertThat(request("GET", "/eventbus/iframe.html").statusCode()).isEqualTo(404);
         assertThat(request("GET", "/eventbusy").body()).startsWith("routes");
     }

@@ -20,6 +20,7 @@ abstract class ChannelWire implements Wire {
     final Inflow inflow;
     final Outflow outflow;
     private final ConnectionMemory memory;
+    private Runnable readingChanged = () -> {};
     private int stopCount;
 
     ChannelWire(ChannelHandlerContext context, ConnectionMemory memory, LongSupplier nowNs, GatewaySettings settings) {
@@ -62,6 +63,12 @@ abstract class ChannelWire implements Wire {
     public void read(boolean on) {
         stopCount += on ? -1 : 1;
         channel.config().setAutoRead(stopCount == 0);
+        readingChanged.run();
+    }
+
+    @Override
+    public void whenReadingChanges(Runnable listener) {
+        readingChanged = listener;
     }
 
     @Override

@@ -65,6 +65,9 @@ public interface Wire extends Peer {
      */
     void read(boolean on);
 
+    /** Sets the one listener that runs when {@link #isRead} may have changed. It must not call {@link #read}. */
+    void whenReadingChanges(Runnable listener);
+
     /** Closes after what was written. @param reason what the client did wrong, told where there is a way; or empty */
     void close(String reason);
 

@@ -44,6 +44,7 @@ public final class FakeWire implements Wire {
     private final ConnectionMemory memory;
     private final Inflow inflow;
     private final Outflow outflow;
+    private Runnable readingChanged = () -> {};
     private int stopCount;
 
     public FakeWire() {
@@ -128,6 +129,12 @@ public final class FakeWire implements Wire {
     public void read(boolean on) {
         stopCount += on ? -1 : 1;
         reads = stopCount == 0;
+        readingChanged.run();
+    }
+
+    @Override
+    public void whenReadingChanges(Runnable listener) {
+        readingChanged = listener;
     }
 
     @Override

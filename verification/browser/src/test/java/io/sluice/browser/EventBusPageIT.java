@@ -77,7 +77,7 @@ class EventBusPageIT {
     }
 
     private void connect(String key) {
-        browser.type("node", node.http());
+        browser.type("node", node.http() + "/");
         browser.type("tenant", shop.name());
         browser.type("key", key);
         browser.click("Connect");
