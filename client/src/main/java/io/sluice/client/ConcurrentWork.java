@@ -51,11 +51,17 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
             message.letGo();
         } else if (line != null) {
             line.add(message);
+            flow.waits(message, 1);
         } else {
             lines.put(key, new ArrayDeque<>());
             return true;
         }
         return false;
+    }
+
+    private void resume(String key, VertxDelivery message) {
+        flow.waits(message, -1);
+        begin(key, message);
     }
 
     private void begin(String key, VertxDelivery message) {
@@ -67,7 +73,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
             if (next == null) {
                 flow.busy(-1);
             } else {
-                owner.run(() -> begin(key, next));
+                flow.unlessPaused(() -> resume(key, next));
             }
             if (result.failed()) {
                 owner.report(result.cause());
@@ -97,10 +103,13 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         return next;
     }
 
-    /** A message that returns to its queue takes the later ones of its key with it. */
+    /** A message that returns takes the later ones of its key with it, but not those of a newer subscription. */
     private synchronized void letLineGo(String key) {
         ArrayDeque<VertxDelivery> line = lines.get(key);
-        while (line != null && !line.isEmpty()) {
+        while (line != null
+                && !line.isEmpty()
+                && (line.getFirst().wentBack() || !line.getFirst().isHeld())) {
+            flow.waits(line.getFirst(), -1);
             line.removeFirst().letGo();
         }
     }

@@ -3,6 +3,8 @@ package io.sluice.client;
 import io.sluice.protocol.frame.Nack.Outcome;
 import io.vertx.core.Handler;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Passes a consumer's messages to a Vert.x context one by one, as far as there is demand.
  *
  * <p>Messages wait in front of the {@link HandlerRunner}. So it still knows which ones no handler has begun with, and
- * which ones went back with an earlier message of their key. <em>Invariants:</em> no more wait than twice
- * the prefetch, and one handler call runs at a time, also if a virtual thread suspends it. Safe for any thread.
+ * which ones went back with an earlier message of their key. <em>Invariants:</em> no more wait than three
+ * times the prefetch, and one handler call runs at a time, also if a virtual thread suspends it. Safe for any thread.
  */
 final class DeliveryFlow {
     /** After this time the other tasks of the context get their turn. */
@@ -33,7 +35,11 @@ final class DeliveryFlow {
     /** Messages of that generation that the handler got and has not settled. */
     private int unsettledCount;
 
+    private boolean paused;
+    private final List<Runnable> afterPause = new ArrayList<>();
+    /** With those that wait for their key in a {@link ConcurrentWork}. */
     private int waitingCount;
+
     private long waitingBytes;
     /** The server does not tell of messages whose time for an ack ran out, and sends others in their place. */
     private boolean overfull;
@@ -66,7 +72,7 @@ final class DeliveryFlow {
                 tellLimit();
             }
             waiting.add(run);
-            count(run, 1);
+            count(run.count(), run.messages().limit());
             wake();
         }
     }
@@ -87,17 +93,37 @@ final class DeliveryFlow {
 
     private DeliveredRun take() {
         DeliveredRun run = waiting.removeFirst();
-        count(run, -1);
-        if (overfull && waiting.isEmpty()) {
-            overfull = false;
-            tellLimit();
-        }
+        count(-run.count(), -run.messages().limit());
         return run;
     }
 
-    private void count(DeliveredRun run, int sign) {
-        waitingCount += sign * run.count();
-        waitingBytes += (long) sign * run.messages().limit();
+    private void count(int messages, int bytes) {
+        waitingCount += messages;
+        waitingBytes += bytes;
+        if (overfull && waitingCount == 0) {
+            overfull = false;
+            tellLimit();
+        }
+    }
+
+    /** @param change 1 when a message that the handler got begins to wait for its key, and -1 when that ends */
+    synchronized void waits(VertxDelivery message, int change) {
+        count(change, change * message.sizeBytes());
+    }
+
+    /** Runs the task on the context, when the flow is not paused or has stopped. */
+    synchronized void unlessPaused(Runnable task) {
+        if (paused && !stopped) {
+            afterPause.add(task);
+        } else {
+            owner.run(task);
+        }
+    }
+
+    private void endPause() {
+        paused = false;
+        afterPause.forEach(owner::run);
+        afterPause.clear();
     }
 
     private void release(DeliveredRun run) {
@@ -118,10 +144,14 @@ final class DeliveryFlow {
 
     synchronized void pause() {
         demand = 0;
+        paused = true;
     }
 
     synchronized void fetch(long amount) {
         demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount;
+        if (amount > 0) {
+            endPause();
+        }
         wake();
     }
 
@@ -160,8 +190,9 @@ final class DeliveryFlow {
         chosen = handler;
         DeliveredRun run = take();
         if (run.count() > 1) {
-            waiting.addFirst(run.tail());
-            count(waiting.getFirst(), 1);
+            DeliveredRun tail = run.tail();
+            waiting.addFirst(tail);
+            count(tail.count(), tail.messages().limit());
         }
         return run.head();
     }
@@ -200,6 +231,7 @@ final class DeliveryFlow {
         synchronized (this) {
             stopped = true;
             waiting.clear();
+            endPause();
         }
         consumer.stop();
         // On the context, where a message that is just being dispatched has been counted.

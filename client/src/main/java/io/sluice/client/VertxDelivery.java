@@ -163,6 +163,10 @@ public final class VertxDelivery implements VertxMessage {
         flow.settled(delivery);
     }
 
+    int sizeBytes() {
+        return delivery.sizeBytes();
+    }
+
     boolean isHeld() {
         return delivery.isHeld();
     }

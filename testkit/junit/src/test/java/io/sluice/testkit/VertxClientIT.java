@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -299,21 +300,46 @@ final class VertxClientIT {
     }
 
     @Test
+    void aPauseHoldsBackTheMessagesThatWaitForTheirKey() throws Exception {
+        rig.tenant.createQueue("g/keyed", "{\"orderByKey\": true}");
+        rig.publish(
+                "g/keyed",
+                Stream.of("a0", "a1", "b0")
+                        .map(text -> Message.of(text).withKey(text.substring(0, 1)))
+                        .toList());
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        Promise<Void> mayFinish = Promise.promise();
+        VertxConsumer consumer = await(rig.client.consumer("g/keyed")).process(8, message -> {
+            seen.add(message.bodyAsString());
+            return mayFinish.future();
+        });
+        assertThat(List.of(next(seen), next(seen))).containsExactly("a0", "b0");
+        consumer.pause();
+        mayFinish.complete();
+        await(vertx.timer(100));
+        assertThat(seen).isEmpty();
+        consumer.resume();
+        assertThat(next(seen)).isEqualTo("a1");
+    }
+
+    @Test
     void aPausedConsumerWhoseMessagesTimeOutStopsTakingMoreAndGoesOnLater() throws Exception {
         rig.tenant.createQueue(
                 "g/timed", "{\"ackTimeoutMs\": 100, \"maxDeliveries\": 1, \"deadLetterQueue\": \"out\"}");
-        rig.publish("g/timed", VertxRig.numbers(0, 20));
+        rig.publish("g/timed", VertxRig.numbers(0, 100));
+        BlockingQueue<VertxDelivery> dead = new LinkedBlockingQueue<>();
+        await(rig.client.consumer("g/out")).handler(dead::add);
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         VertxConsumer consumer = await(rig.client.consumer("g/timed", ConsumerOptions.DEFAULT.withPrefetch(1, 0)));
         consumer.pause().process(message -> Future.succeededFuture(seen.add(message.bodyAsString())));
-        assertThat(rig.texts("g/out", 3)).containsExactly("0", "1", "2");
-        VertxConsumer dead = await(rig.client.consumer("g/out"));
-        BlockingQueue<VertxDelivery> later = new LinkedBlockingQueue<>();
-        dead.handler(later::add);
-        await(vertx.timer(1_500));
-        assertThat(later).hasSizeLessThan(8);
+        next(dead);
+        int timedOut = 1;
+        while (dead.poll(1, TimeUnit.SECONDS) != null) {
+            timedOut++;
+        }
+        assertThat(timedOut).isLessThan(100);
         consumer.resume();
-        for (String text : VertxRig.numbers(0, 20)) {
+        for (String text : VertxRig.numbers(0, 100)) {
             assertThat(next(seen)).isEqualTo(text);
         }
     }

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -154,11 +156,17 @@ class HeapChargesIT {
                 .flatMap(List::stream)
                 .map(JsonObject::toBuffer)
                 .forEach(frame -> out.appendInt(frame.length()).appendBuffer(frame));
-        socket.getOutputStream().write(out.getBytes());
+        socket.setSoTimeout(120_000);
+        // The node stops reading while its answers are not read.
+        ForkJoinTask<?> written = ForkJoinPool.commonPool().submit(() -> {
+            socket.getOutputStream().write(out.getBytes());
+            return out;
+        });
         DataInputStream in = new DataInputStream(socket.getInputStream());
         for (int i = 0; i < messageCount + 2; i++) {
             assertThat(in.readNBytes(in.readInt())).asString().containsAnyOf("pong", "\"send\":true", "missing_type");
         }
+        written.join();
     }
 
     @Test
