@@ -83,7 +83,7 @@ export interface ConsumeOptions {
   autoAck?: boolean;
   /** A handler that takes longer has failed, and the next one begins. No limit if not given. */
   handlerTimeoutMs?: number;
-  /** Most messages that the server sends ahead, 100 if not given. */
+  /** Most unsettled messages, 100 if not given. It is at least `concurrency`, so 0 means that none is sent ahead. */
   prefetch?: number;
   /**
    * Handlers at once, 1 if not given. Messages with the same key are handled one after the other, except that a call

@@ -31,7 +31,7 @@ const LEAST_ANSWER_MS = 2_000;
 const MOST_PAUSE_MS = 1_000;
 /** How long `close` waits for the program by default. */
 const CLOSING_MS = 30_000;
-/** A `close` that waits for the program for so long gets a warning. */
+/** A `close` that waits for the program for so long gets a warning, unless it was given a timeout. */
 const SLOW_CLOSE_MS = 2_000;
 /** A message that is in the program's hands for so long gets a warning. */
 const SLOW_MS = 60_000;
@@ -118,7 +118,9 @@ export async function connect(where, more, list) {
   // `urls.map(connect)` passes an index and the list.
   const second = Array.isArray(list) ? null : more;
   let options = { ...checked("connect", second, CONNECT_OPTIONS), ...checked("connect", first, CONNECT_OPTIONS) };
-  if (/^\s*sluices?:\//i.test(options.url)) {
+  if (!String(options.url ?? "") && !options.tenant && !options.key) {
+    throw new TypeError("the URL is missing: if it comes from a variable, that is not set");
+  } else if (/^\s*sluices?:\//i.test(options.url)) {
     const { url, tenant, key } = parseSluiceUrl(String(options.url));
     options = { ...options, url, tenant: options.tenant ?? tenant, key: options.key ?? key };
   }
@@ -384,7 +386,7 @@ class Client {
 
   /** Lets the program finish the messages that it has, waits for the outcome of each publish, and leaves. */
   async close(options) {
-    const { timeoutMs = CLOSING_MS } = closeOptions(options);
+    const { timeoutMs } = closeOptions(options);
     this.closing ??= this.ended ? Promise.resolve() : this.leave(timeoutMs);
     await this.closing;
   }
@@ -408,8 +410,8 @@ class Client {
   }
 
   async leave(timeoutMs) {
-    const timeout = this.pause(timeoutMs);
-    this.warnIfHeldUp(() => this.isHeldUp());
+    const timeout = this.pause(timeoutMs ?? CLOSING_MS);
+    this.warnIfHeldUp(() => timeoutMs === undefined && this.isHeldUp());
     const consumed = [...this.consumers.values()].map((consumer) => consumer.stopTaking());
     await Promise.race([timeout, Promise.all([...consumed, this.pulls.drain()])]);
     this.consumers.forEach((consumer) => consumer.giveUp());
@@ -520,9 +522,10 @@ class Client {
     }
   }
 
-  connected(socket, { resumeToken, maxTextBytes, heartbeatMs, features = 0 }) {
+  connected(socket, { resumeToken, maxTextBytes, heartbeatMs, features = 0, setPrefetch = false }) {
     this.disconnect();
     Object.assign(this, { socket, resumeToken, maxTextBytes, features, heartbeatMs: heartbeatMs || 15_000 });
+    this.canSetPrefetch = setPrefetch;
     this.silentTicks = 0;
     socket.onerror = ({ message }) => this.lost(message || "the connection broke");
     socket.onclose = ({ reason }) => this.lost(reason || "the connection was closed");
@@ -1154,6 +1157,8 @@ class Consumer {
     /** Whether the server was asked to unsubscribe it. */
     this.leaving = false;
     this.stopped = false;
+    /** Whether the server was asked, under this handle, to deliver no more. */
+    this.halted = false;
     this.ended = false;
     this.generation = 0;
     this.subscribed = new Promise((resolve, reject) => Object.assign(this, { accept: resolve, fail: reject }));
@@ -1179,8 +1184,8 @@ class Consumer {
   // Subscribing
 
   connected() {
-    const { client, queue, prefetch, consumerId, lastTag } = this;
-    const request = { id: `subscribe ${this.number}`, queue, prefetch };
+    const { client, queue, consumerId, lastTag } = this;
+    const request = { id: `subscribe ${this.number}`, queue, prefetch: this.stopped ? 1 : this.prefetch };
     if (!client.socket || this.ended) {
       return;
     } else if (this.stopped && !this.held.size && !this.kept.length && !this.acks.length) {
@@ -1195,6 +1200,7 @@ class Consumer {
 
   accepted({ consumer, consumerId, orderByKey }) {
     Object.assign(this, { handle: consumer, consumerId, orderByKey, wasAccepted: true, failures: 0, toldCount: 0 });
+    this.halted = false;
     // Subscribing again after a failure must not move the subscription a second time.
     delete this.of.seek;
     this.client.consumersByHandle.set(consumer, this);
@@ -1263,7 +1269,7 @@ class Consumer {
       this.release([message]);
     } else {
       this.buffer.push(message);
-      this.pump();
+      this.stopped ? this.giveBack() : this.pump();
     }
   }
 
@@ -1386,10 +1392,10 @@ class Consumer {
     }
   }
 
-  /** For those behind a message that went back: they come again behind it. */
+  /** For messages that the program has not seen: they return to their places. */
   release(messages) {
-    if (messages.length) {
-      this.decide({ op: "nack", tags: messages.map(({ tag }) => tag), outcome: "release" });
+    for (let at = 0; at < messages.length; at += MAX_ACKS) {
+      this.decide({ op: "nack", tags: messages.slice(at, at + MAX_ACKS).map(({ tag }) => tag), outcome: "release" });
     }
   }
 
@@ -1409,6 +1415,7 @@ class Consumer {
 
   tell(decision) {
     if (this.handle) {
+      this.halt();
       decision.number = ++this.toldCount;
       this.client.send({ ...decision.fields, consumer: this.handle });
     }
@@ -1426,7 +1433,7 @@ class Consumer {
   /** Begins with no further message, and leaves once the program is through. The rest goes back to the queue. */
   async close(options) {
     const { timeoutMs } = closeOptions(options);
-    void this.closed.then(this.client.warnIfHeldUp(() => this.held.size > 0));
+    void this.closed.then(this.client.warnIfHeldUp(() => timeoutMs === undefined && this.held.size > 0));
     await this.closeWithin(timeoutMs);
   }
 
@@ -1467,8 +1474,31 @@ class Consumer {
     }
   }
 
+  /** Stops the deliveries of a consumer that closes, if the server can. Else what it gives back comes straight back. */
+  halt() {
+    if (this.stopped && this.handle && !this.halted && !this.leaving && this.client.canSetPrefetch) {
+      this.halted = true;
+      this.client.send({ op: "setPrefetch", consumer: this.handle, prefetch: 0 });
+    }
+  }
+
+  /** Lets others have what waits here, except behind a message with the same key that the program has. */
+  giveBack() {
+    this.halt();
+    if (this.halted && this.handle && this.buffer.length) {
+      const keys = new Set([...this.held].map(({ fields }) => fields.key));
+      const stays = ({ key }) => key !== undefined && keys.has(key);
+      this.flush();
+      this.release(this.buffer.filter((message) => !stays(message)));
+      this.buffer = this.buffer.filter(stays);
+    }
+  }
+
   leaveWhenDone() {
     const busy = this.stopped ? this.held.size : this.running;
+    if (busy && !this.ended) {
+      this.giveBack();
+    }
     if (busy || this.ended || this.leaving || !(this.stopped || this.renewing)) {
       return;
     }

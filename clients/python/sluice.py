@@ -37,7 +37,7 @@ from datetime import datetime
 from queue import SimpleQueue
 from ssl import SSLContext
 from types import SimpleNamespace
-from typing import Any
+from typing import Any, Literal
 from urllib.parse import unquote, urlsplit, urlunsplit
 from uuid import UUID
 
@@ -53,6 +53,7 @@ __all__ = [
     "ReceivedMessage",
     "Reply",
     "SluiceError",
+    "WrongValue",
     "connect",
     "connect_blocking",
 ]
@@ -84,7 +85,9 @@ MAX_HANDLER_THREADS = 1_000
 MOST_PUBLISH_PAUSE_S = 1
 # How long ``close`` waits for unfinished work, unless it is given a timeout.
 CLOSING_S = 30
-# A ``close`` that waits for the program for so long gets a warning.
+# The same as a default argument, which ``is`` tells from a timeout that the caller gave.
+_USUAL_TIMEOUT_S = float(CLOSING_S)
+# A ``close`` that waits for the program for so long gets a warning, unless it was given a timeout.
 SLOW_CLOSE_S = 2
 # Nothing signals that the program has dropped a message, or that a thread has ended. So ``close`` looks so often.
 POLL_S = 0.02
@@ -119,7 +122,7 @@ class SluiceError(Exception):
         return self.code in ("UNAVAILABLE", "THROTTLED")
 
 
-class _WrongValue(SluiceError, ValueError):
+class WrongValue(SluiceError, ValueError):
     """A wrong value is caught in the same ways, whether the client or the server has found it."""
 
     def __init__(self, message: str) -> None:
@@ -178,7 +181,7 @@ class Client:
         self._name = _optional_text("name", name, MAX_LOGIN_BYTES)
         producer = _optional_text("producer", producer, 64)
         if producer and not re.fullmatch(r"[a-z0-9][a-z0-9._-]*", producer):
-            raise _WrongValue("producer must consist of a-z 0-9 . _ -, and begin with a letter or digit")
+            raise WrongValue("producer must consist of a-z 0-9 . _ -, and begin with a letter or digit")
         # With the prefix "tx.", the permission to consume in a group is enough to commit transactions there.
         self._producer_name = producer or f"tx.py-{secrets.token_hex(12)}"
         self._forget_producer = not producer
@@ -202,7 +205,7 @@ class Client:
         # Whether the loop is that of a blocking client, and not the program's.
         self._owns_loop = False
         self._stall_warning = ""
-        self._warned_of_close = False
+        self._warns_of_close = True
         self._left = None
         self._timers = set()
         self._tasks = set()
@@ -223,23 +226,23 @@ class Client:
         self._drop_callers_messages()
         await self.close()
 
-    def _guarded(self, name, callback):
+    def _guarded(self, name: str, callback: Callable[[Any], object] | None) -> Callable[[Any], None]:
         """Wraps a callback of the program, so that its failure cannot end a task of the client."""
         if callback is not None and not callable(callback):
             raise _wrong_type(name, callback, "a function")
 
-        def failed(error):
+        def failed(error: BaseException) -> None:
             log.error("%s raised %s", name, _describe(error), exc_info=error)
             if self._ends_program(error):
                 self._loop.call_soon(_raise, error)
 
-        async def finish(outcome):
+        async def finish(outcome: Awaitable[object]) -> None:
             try:
                 await outcome
             except BaseException as error:
                 failed(error)
 
-        def call(argument):
+        def call(argument: object) -> None:
             try:
                 if callback is not None and inspect.iscoroutine(outcome := callback(argument)):
                     self._spawn(finish(outcome))
@@ -248,7 +251,7 @@ class Client:
 
         return call
 
-    def _ends_program(self, error):
+    def _ends_program(self, error: BaseException) -> bool:
         return isinstance(error, (SystemExit, KeyboardInterrupt)) and not self._owns_loop
 
     def publish(
@@ -286,13 +289,21 @@ class Client:
             return self._failed(error)
         return self._produce(*encoded)
 
-    def _encode(self, queue, body, over_rate=None, mandatory=False, timeout_ms=None, **options):
+    def _encode(
+        self,
+        queue: str,
+        body: object,
+        over_rate: str | None = None,
+        mandatory: bool = False,
+        timeout_ms: float | None = None,
+        **options: object,
+    ) -> tuple[str, dict, float]:
         """Checks and copies the arguments of a publish, on any thread. Returns the arguments of ``_produce``."""
         fields = {"queue": _address(queue), **_message_fields(body, **options)}
         if over_rate is not None:
             fields["overRate"] = _text("over_rate", over_rate, MAX_OPTION_BYTES)
             if fields["overRate"] not in ("pace", "reject"):
-                raise _WrongValue('over_rate must be "pace" or "reject"')
+                raise WrongValue('over_rate must be "pace" or "reject"')
         fields.update(self._supported(mandatory=_flag("mandatory", mandatory)))
         timeout_ms = math.inf if timeout_ms is None else _number("timeout_ms", timeout_ms, 1, math.inf)
         return _group(fields["queue"]), fields, timeout_ms
@@ -327,7 +338,7 @@ class Client:
             message._needs_commit = True
         publish = _list("publish", () if publish is None else publish, "a list of dicts")
         if not ack and not publish:
-            raise _WrongValue("the transaction is empty: ack or publish a message in it")
+            raise WrongValue("the transaction is empty: ack or publish a message in it")
         try:
             request = _transaction_fields(ack, publish, mandatory)
         except (ValueError, SluiceError) as error:
@@ -360,7 +371,7 @@ class Client:
             self._producers[group] = _Producer(self, group)
         self._producers[group].publish(fields, timeout_ms, done)
 
-    def _on_loop(self, task, *arguments):
+    def _on_loop(self, task: Callable[..., object], *arguments: object) -> None:
         """Handlers that are plain functions run in threads of their own."""
         try:
             on_loop = asyncio.get_running_loop() is self._loop
@@ -463,7 +474,7 @@ class Client:
         A message is acked when its handler returns. If the handler raises, the message has failed and comes again.
 
         :param handler: an async function, or a plain one, which then runs in a thread of its own
-        :param prefetch: most messages that the server sends ahead
+        :param prefetch: most unsettled messages. It is at least ``concurrency``, so 0 means that none is sent ahead
         :param concurrency: handlers at once; messages with the same key are always handled one after the other
         :param subscription: of a topic, shared by all consumers that name it; without it the consumer has its own
         :param filter: of a topic: only messages whose key matches, as ``orders.*.created`` or ``orders.#``
@@ -475,13 +486,21 @@ class Client:
         :param exclusive: be the only consumer of the subscription, or fail with ALREADY_EXISTS
         :param auto_ack: False: a message stays unsettled until you settle it, at any time and from any thread
         """
-        if not callable(handler):
-            raise _wrong_type("handler", handler, "a function that takes a message")
+        _check_handler(handler)
         of = {"subscription": subscription, "filter": filter, "durable": durable, "where": where, "start": start}
         of.update(seek=seek, expire_after_ms=expire_after_ms, exclusive=exclusive)
         return await self._subscribe(self._consumer(queue, handler, prefetch, concurrency, auto_ack, **of))
 
-    def _consumer(self, queue, handler, /, prefetch=100, concurrency=1, auto_ack=True, **options):
+    def _consumer(
+        self,
+        queue: str,
+        handler: Callable[[Message], object] | None,
+        /,
+        prefetch: int = 100,
+        concurrency: int = 1,
+        auto_ack: bool = True,
+        **options: Any,
+    ) -> Consumer:
         """Checks the arguments, and makes a consumer that has not subscribed yet."""
         if not isinstance(auto_ack, bool):
             raise _wrong_type("auto_ack", auto_ack, "True or False")
@@ -490,7 +509,15 @@ class Client:
         of = {"durable": flags.pop("durable"), **self._supported(**flags), **self._selection(**options)}
         return Consumer(self, _address(queue), handler, prefetch, concurrency, auto_ack, of)
 
-    def _selection(self, subscription="", filter="", where="", start="", expire_after_ms=0, **unknown):
+    def _selection(
+        self,
+        subscription: str = "",
+        filter: str = "",
+        where: str = "",
+        start: str | int | datetime = "",
+        expire_after_ms: int = 0,
+        **unknown: object,
+    ) -> dict[str, object]:
         """The fields that choose the messages of a consumer or a receive."""
         if unknown:
             raise TypeError(f"there is no option {min(unknown)}: the docstring of consume lists the options")
@@ -505,10 +532,10 @@ class Client:
         }
         # The server would end the connection.
         if len(json.dumps(fields)) + 1_000 > self._max_text_bytes:
-            raise _WrongValue(f"where and filter must have less than {self._max_text_bytes} bytes as JSON")
+            raise WrongValue(f"where and filter must have less than {self._max_text_bytes} bytes as JSON")
         return fields
 
-    def _check_open(self):
+    def _check_open(self) -> None:
         if self._ended or self._closing:
             raise self._ended or _closed_error()
 
@@ -580,16 +607,23 @@ class Client:
             raise SluiceError("UNAVAILABLE", f"the server does not know {', '.join(used)}: {remedy}")
         return used
 
-    async def close(self, timeout: float | None = CLOSING_S) -> None:
+    async def close(self, timeout: float | None = _USUAL_TIMEOUT_S) -> None:
         """Lets handlers finish what they have begun, waits for the outcome of each publish, and leaves.
 
         What has no outcome after the timeout (in seconds, None for none) fails. Called by a handler or in a loop, it
         returns at once: the client closes when that message is finished, and the timeout begins then. That holds only
         for their own task or thread: through another task, as ``wait_for`` may make one, they wait until the timeout.
         """
-        timeout = _close_timeout(timeout)
+        timeout = self._closing_time(timeout)
         self._pulls.drop(_caller())
         await self._close(timeout)
+
+    def _closing_time(self, timeout: float | None) -> float:
+        """A caller that gives a timeout expects to wait, and gets no warning."""
+        seconds = _close_timeout(timeout)
+        if timeout is not _USUAL_TIMEOUT_S:
+            self._warns_of_close = False
+        return seconds
 
     async def _close(self, timeout: float, interrupts: bool = False) -> bool:
         """Returns whether the client is closed. It is not if it waits for a message of the caller.
@@ -617,8 +651,8 @@ class Client:
     async def _await_close(self, closed: asyncio.Future, consumers: list[Consumer]) -> None:
         """Nothing tells a long job from one that waits for ``close`` through another task, and so for itself."""
         await asyncio.wait([closed], timeout=SLOW_CLOSE_S)
-        if not closed.done() and not self._warned_of_close and any(consumer._running for consumer in consumers):
-            self._warned_of_close = True
+        if not closed.done() and self._warns_of_close and any(consumer._running for consumer in consumers):
+            self._warns_of_close = False
             log.warning(
                 "close() has waited %s s for a handler or the body of a loop. Unless the job is that long: call close()"
                 " there directly, and not through wait_for, gather, or another task or thread",
@@ -626,11 +660,11 @@ class Client:
             )
         await asyncio.wait([closed])
 
-    def _start_close_timer(self):
+    def _start_close_timer(self) -> None:
         if self._close_timeout < math.inf and not self._ended:
             self._later(self._close_timeout, lambda: _finish(self._close_expired))
 
-    def _drop_callers_messages(self):
+    def _drop_callers_messages(self) -> None:
         """The caller is through with this client, so it will not come back to its loops and received messages."""
         caller = _caller()
         self._pulls.drop(caller)
@@ -671,7 +705,7 @@ class Client:
             raise failure
         self._watch_loop(time.monotonic())
 
-    def _watch_loop(self, due_s):
+    def _watch_loop(self, due_s: float) -> None:
         """Warns if the event loop stood still for so long that it missed a heartbeat."""
         late_s = time.monotonic() - due_s
         if late_s > self._heartbeat_s:
@@ -689,8 +723,8 @@ class Client:
         if not self._ended:
             self._later(pause_s, lambda: self._watch_loop(next_s))
 
-    async def _current_key(self):
-        async def ask():
+    async def _current_key(self) -> object:
+        async def ask() -> object:
             try:
                 key = self._key()
                 return await key if inspect.isawaitable(key) else key
@@ -764,6 +798,7 @@ class Client:
         self._heartbeat_s = answer["heartbeatMs"] / 1000
         self._max_text_bytes = answer["maxTextBytes"]
         self._features = answer.get("features", 0)
+        self._can_set_prefetch = answer.get("setPrefetch", False)
         self._silent_ticks = 0
         self._outbox = asyncio.Queue()
         self._spawn(self._write(socket, self._outbox))
@@ -1174,7 +1209,7 @@ class _Producer:
             self.open()
         self.pump()
 
-    def withdraw(self, item, timer):
+    def withdraw(self, item: SimpleNamespace, timer: asyncio.TimerHandle | Literal[False]) -> None:
         """Forgets a publish that nobody waits for. One that has a sequence keeps it, and is sent until it is used."""
         if timer:
             timer.cancel()
@@ -1244,7 +1279,7 @@ class _Producer:
     def is_flushed(self):
         return not self.again and not self.waiting
 
-    def is_idle(self):
+    def is_idle(self) -> bool:
         """Whether the program waits for no outcome."""
         return self.is_flushed() and all(item.done.done() for item in self.sent.values())
 
@@ -1395,6 +1430,8 @@ class Consumer:
         # Whether the server was asked to unsubscribe it.
         self._leaving = False
         self._stopped = False
+        # Whether the server was asked, under this handle, to deliver no more.
+        self._halted = False
         self._ended = False
         self._generation = 0
         self._subscribed = client._loop.create_future()
@@ -1497,7 +1534,7 @@ class Consumer:
             self._finish_current(Message.nack if self._auto_ack else self._conclude)
         self._leave_when_done()
 
-    def _finish_current(self, decide: Callable[[Message], None]) -> None:
+    def _finish_current(self, decide: Callable[[Message], object]) -> None:
         message, self._current = self._current, None
         decide(message)
         self._finished(message)
@@ -1507,7 +1544,8 @@ class Consumer:
     def _connected(self):
         if not self._client._socket or self._ended:
             return
-        request = {"id": f"subscribe {self._number}", "queue": self.queue, "prefetch": self._prefetch}
+        prefetch = 1 if self._stopped else self._prefetch
+        request = {"id": f"subscribe {self._number}", "queue": self.queue, "prefetch": prefetch}
         if self._stopped and not self._running and not self._kept and not self._awaits_program():
             self._end()
         elif self._consumer_id:
@@ -1526,6 +1564,7 @@ class Consumer:
         self._was_accepted = True
         self._failures = 0
         self._told_count = 0
+        self._halted = False
         self._client._consumers_by_handle[self._handle] = self
         self._returned_keys = {}
         for decision in self._kept:
@@ -1593,6 +1632,7 @@ class Consumer:
         else:
             self._buffer.append(message)
             self._pump()
+            self._give_back()
 
     def _pump(self):
         """Begins with the next messages; with those of one key one after the other."""
@@ -1627,7 +1667,7 @@ class Consumer:
             self._conclude(message)
             self._finished(message)
 
-    async def _call_handler(self, message):
+    async def _call_handler(self, message: Message) -> None:
         if inspect.iscoroutinefunction(self._handler):
             outcome = self._handler(message)
         else:
@@ -1649,7 +1689,7 @@ class Consumer:
             outcome = await outcome
         _check_done(outcome)
 
-    def _conclude(self, message):
+    def _conclude(self, message: Message) -> None:
         """The handler has returned, or the loop goes on."""
         if message._settled:
             return
@@ -1662,7 +1702,7 @@ class Consumer:
         else:
             message.ack()
 
-    def _failed(self, message, error):
+    def _failed(self, message: Message, error: BaseException) -> None:
         error = error.args[0] if isinstance(error, _Raised) else error
         message._owner = None
         message.nack()
@@ -1672,10 +1712,10 @@ class Consumer:
             self._exit(error)
         self._finished(message)
 
-    def _exit(self, error):
+    def _exit(self, error: BaseException) -> None:
         """Lets SystemExit or KeyboardInterrupt end the event loop, once the server has counted the failure."""
 
-        def leave(_=None):
+        def leave(_: object = None) -> None:
             timer.cancel()
             self._closed.remove_done_callback(leave)
             raise error
@@ -1684,7 +1724,7 @@ class Consumer:
         timer = self._client._loop.call_later(CLOSE_TIMEOUT_S, leave)
         self._closed.add_done_callback(leave)
 
-    def _finished(self, message):
+    def _finished(self, message: Message) -> None:
         """Frees the message's place, once its transaction has an outcome."""
         message._owner = None
         if message._commit:
@@ -1708,7 +1748,7 @@ class Consumer:
             self._send_settlement(message, outcome, delay_ms)
         self._settled(message)
 
-    def _settled(self, message):
+    def _settled(self, message: Message) -> None:
         message._settled = True
         if message._generation == self._generation:
             self._unsettled.pop(message._tag, None)
@@ -1717,7 +1757,7 @@ class Consumer:
         else:
             self._leave_when_done()
 
-    def _send_settlement(self, message, outcome, delay_ms):
+    def _send_settlement(self, message: Message, outcome: str, delay_ms: int | None) -> None:
         if outcome == "ack":
             self._acks.append(message._tag)
             if len(self._acks) == 1:
@@ -1734,9 +1774,10 @@ class Consumer:
             self._buffer = [other for other in self._buffer if other.key != message.key]
 
     def _release(self, messages):
-        """For those behind a message that went back: they come again behind it."""
-        if messages:
-            self._decide({"op": "nack", "tags": [message._tag for message in messages], "outcome": "release"})
+        """For messages that the program has not seen: they return to their places."""
+        tags = [message._tag for message in messages]
+        for at in range(0, len(tags), MAX_ACKS):
+            self._decide({"op": "nack", "tags": tags[at : at + MAX_ACKS], "outcome": "release"})
 
     def _flush(self):
         if self._acks:
@@ -1752,6 +1793,7 @@ class Consumer:
 
     def _tell(self, decision):
         if self._handle:
+            self._halt()
             self._told_count += 1
             decision.number = self._told_count
             self._client._send({**decision.fields, "consumer": self._handle})
@@ -1763,7 +1805,24 @@ class Consumer:
 
     # The end
 
+    def _halt(self) -> None:
+        """Stops the deliveries of a consumer that closes, if the server can. Else what it gives back comes again."""
+        if self._stopped and self._handle and not self._halted and not self._leaving and self._client._can_set_prefetch:
+            self._halted = True
+            self._client._send({"op": "setPrefetch", "consumer": self._handle, "prefetch": 0})
+
+    def _give_back(self) -> None:
+        """Lets others have what waits here, except behind a message with the same key that the program has."""
+        self._halt()
+        if self._halted and self._handle and self._buffer and not self._leaving:
+            keys = {each.key for each in (*self._running, *self._unsettled.values(), *self._committing)} - {None}
+            self._flush()
+            self._release([message for message in self._buffer if message.key not in keys])
+            self._buffer = [message for message in self._buffer if message.key in keys]
+
     def _leave_when_done(self):
+        if self._running or self._unsettled or self._committing:
+            self._give_back()
         if self._running or self._ended or self._leaving or not (self._stopped or self._renewing):
             return
         if self._stopped and self._awaits_program():
@@ -1778,13 +1837,13 @@ class Consumer:
         elif self._stopped and not self._client._socket and not self._kept:
             self._end()
 
-    def _awaits_program(self):
+    def _awaits_program(self) -> bool:
         """Whether to wait for settlements by hand. A client that closes has a timeout of its own."""
         self._awaiting_since_s = self._awaiting_since_s or time.monotonic()
         patient = self._client._closing or time.monotonic() < self._awaiting_since_s + CLOSING_S
         return bool(self._unsettled and patient)
 
-    def _look_again(self):
+    def _look_again(self) -> None:
         self._next_look = None
         self._leave_when_done()
 
@@ -1900,8 +1959,21 @@ class _Content:
         return json.loads(self.text)
 
 
+class _Decided:
+    """Like None, but it may be awaited. A coroutine would warn if it is not, and a future belongs to one loop."""
+
+    def __await__(self) -> Generator[Any, None, None]:
+        yield from ()
+
+    def __bool__(self) -> bool:
+        return False
+
+
 class Message(_Content):
-    """A delivered message. With ``auto_ack`` it is acked when its handler returns without a decision."""
+    """A delivered message. With ``auto_ack`` it is acked when its handler returns without a decision.
+
+    A decision is made by its call. You may await it, as that of a ``ReceivedMessage``, but that waits for nothing.
+    """
 
     def __init__(self, consumer, fields):
         super().__init__(consumer._client, fields)
@@ -1917,21 +1989,21 @@ class Message(_Content):
         # What to call once it is finished.
         self._after: list[Callable[[], None]] = []
 
-    def ack(self) -> None:
+    def ack(self) -> Awaitable[None]:
         """It is done."""
-        self._decide("ack")
+        return self._decide("ack")
 
-    def nack(self, delay_ms: int | None = None) -> None:
+    def nack(self, delay_ms: int | None = None) -> Awaitable[None]:
         """It failed, and comes again, after a number of failures as a dead letter."""
-        self._decide("requeue", _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS))
+        return self._decide("requeue", _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS))
 
-    def discard(self) -> None:
+    def discard(self) -> Awaitable[None]:
         """It goes to the dead-letter queue at once."""
-        self._decide("discard")
+        return self._decide("discard")
 
-    def release(self) -> None:
+    def release(self) -> Awaitable[None]:
         """It was not processed, and comes again without counting as failed."""
-        self._decide("release")
+        return self._decide("release")
 
     def _settlement(self) -> dict:
         current = self._generation == self._consumer._generation
@@ -1957,6 +2029,7 @@ class Message(_Content):
 
     def _decide(self, *decision):
         self._client._on_loop(self._consumer._settle, self, *decision)
+        return _Decided()
 
     def __repr__(self):
         return f"<Message of {self.queue}, delivery {self.delivery_count}>"
@@ -2090,12 +2163,12 @@ class BlockingClient:
     def _settle(self, fields: dict) -> bool:
         return self._thread.call(lambda: self._client._pulls.settle(fields))
 
-    def close(self, timeout: float | None = CLOSING_S) -> None:
+    def close(self, timeout: float | None = _USUAL_TIMEOUT_S) -> None:
         """As ``Client.close``. A signal handler, a handler and a callback may call it too.
 
         If the caller has a message in hand, it returns first, and the client closes once that message is finished.
         """
-        self._close(_close_timeout(timeout))
+        self._close(self._client._closing_time(timeout))
 
     def _close(self, timeout: float, through: bool = False) -> None:
         """:param through: whether the caller cannot come back to its messages, as it can after a signal handler"""
@@ -2338,15 +2411,28 @@ def _wrong_type(name: str, value: object, takes: str) -> TypeError:
     return TypeError(f"{name} must be {takes}, not {'None' if value is None else type(value).__name__}")
 
 
+def _check_handler(handler: object) -> None:
+    if not callable(handler):
+        raise _wrong_type("handler", handler, "a function that takes a message")
+    try:
+        signature = inspect.signature(handler, follow_wrapped=False)
+    except (TypeError, ValueError):
+        return  # Some built-in functions have none.
+    try:
+        signature.bind(None)
+    except TypeError as error:
+        raise TypeError(f"handler must take the message as its one argument: {error}") from None
+
+
 def _text(name: str, value: object, most_bytes: float, takes: str = "a str") -> str:
     if not isinstance(value, str):
         raise _wrong_type(name, value, takes)
     try:
         size = len(value) if value.isascii() else len(str.encode(value))
     except UnicodeEncodeError:
-        raise _WrongValue(f"{name} must be text that UTF-8 can encode, but has half a surrogate pair") from None
+        raise WrongValue(f"{name} must be text that UTF-8 can encode, but has half a surrogate pair") from None
     if size > most_bytes:
-        raise _WrongValue(f"{name} must have at most {most_bytes} bytes, not {size}")
+        raise WrongValue(f"{name} must have at most {most_bytes} bytes, not {size}")
     return str.__str__(value)
 
 
@@ -2360,7 +2446,7 @@ def _number(name: str, value: Any, least: float, most: float, takes: str = "") -
         raise _wrong_type(name, value, takes)
     enormous = abs(value) >= 2**63
     if not least <= value <= most:
-        raise _WrongValue(f"{name} must be {takes}, not {'such a large one' if enormous else value}")
+        raise WrongValue(f"{name} must be {takes}, not {'such a large one' if enormous else value}")
     return math.inf if enormous else int(value) if isinstance(value, numbers.Integral) else float(value)
 
 
@@ -2368,7 +2454,7 @@ def _whole(name: str, value: Any, least: int, most: int = MAX_COUNT) -> int:
     takes = f"a whole number from {least} to {most}"
     number = _number(name, value, least, most, takes)
     if number != int(number):
-        raise _WrongValue(f"{name} must be {takes}, not {number}")
+        raise WrongValue(f"{name} must be {takes}, not {number}")
     return int(number)
 
 
@@ -2400,14 +2486,14 @@ def _address(queue: object) -> str:
     queue = _text("queue", queue, 256, "a str of the form GROUP/QUEUE")
     group, _, name = queue.partition("/")
     if not group or not name or "/" in name:
-        raise _WrongValue(f"queue must be GROUP/QUEUE, not {queue!r}")
+        raise WrongValue(f"queue must be GROUP/QUEUE, not {queue!r}")
     return queue
 
 
 def _group(queue: str) -> str:
     group = queue.partition("/")[0]
     if not re.fullmatch(r"[\w.~-]{1,80}", group, re.ASCII):
-        raise _WrongValue(f"queue must begin with the name of a group (a-z 0-9 . _ -), not with {group!r}")
+        raise WrongValue(f"queue must begin with the name of a group (a-z 0-9 . _ -), not with {group!r}")
     return group
 
 
@@ -2416,7 +2502,7 @@ def _place(start: object) -> str:
         try:
             return start.astimezone().isoformat()
         except (OverflowError, OSError, ValueError):
-            raise _WrongValue(f"start must be a time that has a UTC offset, not {start}") from None
+            raise WrongValue(f"start must be a time that has a UTC offset, not {start}") from None
     if isinstance(start, numbers.Real):
         return str(_whole("start", start, 0, 2**63 - 1))
     return "" if start is None else _text("start", start, 64, '"earliest", "latest", an offset or a datetime')
@@ -2425,7 +2511,7 @@ def _place(start: object) -> str:
 def _key(key: object) -> str:
     if isinstance(key, numbers.Integral) and not isinstance(key, bool):
         if abs(int(key)) >= 10**MAX_KEY_BYTES:
-            raise _WrongValue(f"key must have at most {MAX_KEY_BYTES} digits")
+            raise WrongValue(f"key must have at most {MAX_KEY_BYTES} digits")
         key = int(key)
     elif not isinstance(key, UUID):
         return _text("key", key, MAX_KEY_BYTES, "a str, an int or a UUID")
@@ -2441,7 +2527,7 @@ def _headers(headers: object) -> dict[str, str]:
         copy[name] = _text(f"headers[{name[:80]!r}]", value, MAX_HEADERS_BYTES)
     size = 2 + sum(6 + len(name.encode()) + len(value.encode()) for name, value in copy.items())
     if "" in copy or len(copy) > MAX_HEADERS or size > MAX_HEADERS_BYTES:
-        raise _WrongValue(f"headers must be at most {MAX_HEADERS}, with names, of {MAX_HEADERS_BYTES} bytes in all")
+        raise WrongValue(f"headers must be at most {MAX_HEADERS}, with names, of {MAX_HEADERS_BYTES} bytes in all")
     return copy
 
 
@@ -2452,7 +2538,7 @@ def _is_dataclass(value: object) -> bool:
 def _json_text(body: object) -> str:
     def plain(value: Any) -> dict:
         if not _is_dataclass(value):
-            raise TypeError(f"it holds a {type(value).__name__}")
+            raise TypeError(f"it holds a {type(value).__name__}. Convert that first, as with str() or isoformat()")
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
 
     try:
@@ -2460,10 +2546,19 @@ def _json_text(body: object) -> str:
     except TypeError as error:
         raise TypeError(f"body must hold only what JSON has, and dataclasses: {error}") from None
     except (ValueError, RecursionError) as error:
-        raise _WrongValue(f"body must have a JSON form: {error}") from None
+        raise WrongValue(f"body must have a JSON form: {error}") from None
 
 
-def _message_fields(body, *, key=None, headers=None, ttl_ms=None, delay_ms=None, priority=None, **unknown) -> dict:
+def _message_fields(
+    body: object,
+    *,
+    key: object = None,
+    headers: object = None,
+    ttl_ms: object = None,
+    delay_ms: object = None,
+    priority: object = None,
+    **unknown: object,
+) -> dict:
     if unknown:
         raise TypeError(f"a message has no {min(unknown)}: it may have key, headers, ttl_ms, delay_ms and priority")
     headers = {} if headers is None else _headers(headers)
@@ -2519,7 +2614,7 @@ def _backoff_s(failures, error):
 
 def _error_of(message):
     if message.get("code") == "BAD_FRAME":
-        return _WrongValue(message.get("message", ""))
+        return WrongValue(message.get("message", ""))
     return SluiceError(message.get("code", "INTERNAL"), message.get("message", ""), message.get("retryAfterMs", 0))
 
 

@@ -1,6 +1,7 @@
 // close() in each style of consuming. NodeClientIT of system-tests runs it.
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { connect } from "../sluice.js";
 import { finish, open, queueWith, sleep, take, tapped, texts, until, warnings } from "./support.js";
 
 const { client: observer } = await open();
@@ -61,12 +62,37 @@ async function aCloseInAHandlerIsFulfilledAfterItsJob(close) {
   assert.deepEqual(texts(await take(observer, queue, 1)), ["prefetched"]);
 }
 
+/** Begins to close during a job. Returns a function that ends the job, and waits for the client's end. */
+async function closingDuringAJob(queue, options) {
+  const { client, errors } = await open(options);
+  let finishJob;
+  const consumer = await client.consume(queue, () => new Promise((done) => (finishJob = done)));
+  await until(() => finishJob);
+  const closed = Promise.all([consumer.close(FOREVER), client.close(FOREVER)]);
+  return async () => {
+    finishJob();
+    await closed;
+    assert.deepEqual(errors, []);
+  };
+}
+
+// A server without setPrefetch is not sent one, and gets its messages back at the end.
+const older = tapped({
+  outgoing: (frame) => (assert.notEqual(frame.op, "setPrefetch"), frame),
+  incoming: (frame) => ({ ...frame, setPrefetch: undefined }),
+});
+const ofOlder = await queueWith(observer, "job", "prefetched");
 warnings.length = 0;
+// With a timeout of its own it adds no warning.
+const endJob = await closingDuringAJob(ofOlder, { WebSocket: older });
 await Promise.all([
-  aCloseInAHandlerIsFulfilledAfterItsJob((client) => client.close(FOREVER)),
+  aCloseInAHandlerIsFulfilledAfterItsJob((client) => client.close()),
   aCloseInAHandlerIsFulfilledAfterItsJob((_, consumer) => consumer.close()),
 ]);
 assert.deepEqual(warnings.map((text) => text.includes("do not await close() in a handler")), [true, true]);
+await endJob();
+assert.deepEqual(texts(await take(observer, ofOlder, 1)), ["prefetched"]);
+await assert.rejects(connect(undefined), { name: "TypeError", message: /URL is missing/ });
 
 async function aHandlerThatHasSettledAndAwaitsCloseGoesOn(close) {
   const { client, errors } = await open();

@@ -4,13 +4,13 @@ import { finish, open, queueWith, take, tapped, texts } from "./support.js";
 
 let silent = false;
 let refusals = 0;
-let overRate;
+const limits = {};
 const WebSocket = tapped({
   outgoing: (frame) => (silent ? null : frame),
   incoming(frame) {
     if (frame.op === "confirm" && refusals > 0) {
       refusals--;
-      return { op: "reject", id: frame.id, code: "THROTTLED", message: "over", retryAfterMs: 3_600_000, overRate };
+      return { op: "reject", id: frame.id, code: "THROTTLED", message: "over", retryAfterMs: 3_600_000, ...limits };
     }
     return frame;
   },
@@ -37,7 +37,7 @@ await client.publish(queue, "paced");
 assert.deepEqual([refusals, errors], [0, []]);
 
 // The tenant's limits ask for errors.
-overRate = "reject";
+limits.overRate = "reject";
 refusals = 1;
 await assert.rejects(client.publish(queue, "refused"), { code: "THROTTLED", retryAfterMs: 3_600_000 });
 refusals = 1;

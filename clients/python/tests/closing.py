@@ -8,8 +8,9 @@ import signal
 import sys
 import threading
 import time
+from decimal import Decimal
 from pathlib import Path
-from unittest import TestCase
+from unittest import TestCase, mock
 
 sys.path.insert(0, str(Path(__file__).parent.parent))
 import sluice
@@ -160,7 +161,46 @@ async def an_exception_that_leaves_loop_and_client_fails_the_message():
     assert (dead.text, dead.ack()) == ("poison", True)
 
 
+async def a_close_with_a_timeout_does_not_warn():
+    client = await sluice.connect(URL)
+    closing = asyncio.Queue()
+
+    async def handle(message):
+        closing.put_nowait(asyncio.create_task(client.close(sluice.CLOSING_S)))
+        await asyncio.sleep(0.05)
+
+    sluice.SLOW_CLOSE_S = 0
+    await client.publish("g/work", "long")
+    with mock.patch.object(sluice.log, "warning") as warning:
+        await client.consume("g/work", handle)
+        await (await closing.get())
+    sluice.SLOW_CLOSE_S = 60
+    assert not [call for call in warning.call_args_list if "close()" in call.args[0]]
+
+
+async def a_decision_may_be_awaited():
+    errors, seen = [], asyncio.Queue()
+
+    async def handle(message):
+        await (message.release() if message.delivery_count == 1 else message.ack())
+        await message.nack()  # The first decision counts.
+        seen.put_nowait(message.delivery_count)
+
+    async with await sluice.connect(URL, on_error=errors.append) as client:
+        with raises(TypeError, "must take the message"):
+            await client.consume("g/work", lambda: 1)
+        with raises(TypeError, "holds a Decimal. Convert"):
+            client.publish("g/work", {"price": Decimal(1)})
+        with raises(sluice.WrongValue, "priority"):
+            await client.publish("g/work", "", priority=10)
+        await client.publish("g/work", "twice")
+        await client.consume("g/work", handle)
+        assert ([await seen.get(), await seen.get()], errors) == ([1, 2], [])
+
+
 with sluice.connect_blocking(URL) as checker:
+    asyncio.run(a_close_with_a_timeout_does_not_warn())
+    asyncio.run(a_decision_may_be_awaited())
     for style in handler, loop, by_hand, pull, async_handler, async_loop, async_pull:
         check(style, by_signal=True)
     for style in handler, loop, pull, async_handler, async_loop:

@@ -70,7 +70,7 @@ if hasattr(builtins, "BaseExceptionGroup"):
     ERRORS.append(builtins.BaseExceptionGroup("both", [KeyError(), SystemExit()]))
 HANDLERS = [
     *[case for error in ERRORS for case in raising(error)],
-    *[(handler, TypeError) for handler in (generator, async_generator, forgets_await, lambda: None)],
+    *[(handler, TypeError) for handler in (generator, async_generator, forgets_await)],
     *[(lambda message, result=result: result, TypeError) for result in (forgets_await, Callable())],
     (awaits_cancelled, asyncio.CancelledError),
     (cancels_itself, asyncio.CancelledError),

@@ -120,6 +120,25 @@ class ListenersIT {
         assertEquals("30", nextOut());
     }
 
+    @Test
+    void eachMessageOfACollectionIsAResult() {
+        SluiceTemplate template = start(new Object() {
+            @SluiceListener(value = "g/in", keepKey = true)
+            @SendTo("g/out")
+            public CompletableFuture<List<Message<String>>> split(List<String> words) {
+                return CompletableFuture.completedFuture(words.stream()
+                        .map(word -> MessageBuilder.withPayload(word)
+                                .setHeader("word", word)
+                                .build())
+                        .toList());
+            }
+        });
+        template.send("g/in", template.convert(List.of()).withKey("k"));
+        template.send("g/in", template.convert(List.of("a", "b")).withKey("k"));
+        assertEquals(List.of("k", Map.of("word", "a"), "a"), nextWhole());
+        assertEquals(List.of("k", Map.of("word", "b"), "b"), nextWhole());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aResultHasTheKeyOnlyIfItAsksForIt(boolean keepKey) {

@@ -8,7 +8,10 @@ import io.sluice.protocol.frame.SendReply;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -22,6 +25,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.core.annotation.SynthesizingMethodParameter;
 import org.springframework.messaging.handler.annotation.SendTo;
@@ -40,6 +44,7 @@ final class ListenerCall implements ListHandler {
     private final List<ListenerArgument> arguments = new ArrayList<>();
     private final List<String> sendTo;
     private final boolean keepKey;
+    private final boolean returnsMessages;
     private final Supplier<SluiceTemplate> template;
     private final @Nullable SluiceErrorHandler errorHandler;
 
@@ -62,6 +67,8 @@ final class ListenerCall implements ListHandler {
                         .map(queue -> QueueAddress.of(placeholders.apply(queue)).toString())
                         .toList();
         keepKey = listener.settings().keepKey();
+        returnsMessages = isCollectionOfMessages(
+                ResolvableType.forMethodReturnType(listener.method(), AopProxyUtils.ultimateTargetClass(bean)));
         template = SingletonSupplier.of(() -> context.getBean(SluiceTemplate.class));
         String named = placeholders.apply(listener.settings().errorHandler());
         if (named.isEmpty()
@@ -85,8 +92,33 @@ final class ListenerCall implements ListHandler {
             result = errorHandler.handle(deliveries.get(0), e);
         }
         if (result != null) {
-            answer(deliveries.get(0), bodies.write(result));
+            messagesOf(result).forEach(message -> answer(deliveries.get(0), message));
         }
+    }
+
+    /** All are converted before the first is sent. Only the declared type tells what an empty collection is of. */
+    private List<Message> messagesOf(Object result) {
+        if (result instanceof Collection<?> all
+                && (all.isEmpty()
+                        ? returnsMessages
+                        : all.stream().anyMatch(each -> each != null && isMessage(each.getClass())))) {
+            return all.stream().filter(Objects::nonNull).map(bodies::write).toList();
+        }
+        return List.of(bodies.write(result));
+    }
+
+    private static boolean isCollectionOfMessages(ResolvableType type) {
+        for (Class<?> wrapper : List.of(Future.class, CompletionStage.class, Optional.class)) {
+            if (wrapper.isAssignableFrom(type.toClass())) {
+                return isCollectionOfMessages(type.as(wrapper).getGeneric());
+            }
+        }
+        return isMessage(type.asCollection().getGeneric().toClass());
+    }
+
+    private static boolean isMessage(Class<?> type) {
+        return Message.class.isAssignableFrom(type)
+                || org.springframework.messaging.Message.class.isAssignableFrom(type);
     }
 
     private @Nullable Object invoke(List<Delivery> deliveries) throws Exception {
