@@ -142,7 +142,9 @@ async function whatIsNeverFinishedGoesBack() {
   await new Promise((begun) => client.consume(queue, () => new Promise(() => begun())));
   await client.close({ timeoutMs: 20 });
   assert.deepEqual(errors.map(({ message }) => /gave up on 1 (\w+)/.exec(message)[1]), ["unfinished", "received"]);
-  assert.deepEqual(texts(await take(observer, queue, 2)).sort(), ["prefetched", "stuck"]);
+  const again = await take(observer, queue, 2);
+  assert.deepEqual(texts(again).sort(), ["prefetched", "stuck"]);
+  assert.equal(again.find(({ text }) => text === "stuck").deliveryCount, 2);
   await take(observer, "g/dead", 0);
 }
 
@@ -164,6 +166,29 @@ async function closingEndsAnAttemptToConnect() {
   await waiting;
 }
 
+async function othersGetWhatWaitsWhileAJobGoesOn(isCut) {
+  let delivered = 0;
+  const WebSocket = tapped({ incoming: (frame) => ((delivered += frame.op === "deliver"), frame) });
+  const { client } = await open({ WebSocket });
+  const queue = await queueWith(client);
+  await Promise.all(["job", "same key"].map((body) => client.publish(queue, body, { key: "k" })));
+  await client.publish(queue, "prefetched");
+  let finishJob;
+  await client.consume(queue, () => new Promise((done) => (finishJob = done)));
+  await until(() => delivered === 3);
+  if (isCut) client.lost("cut by the test");
+  const closed = client.close(FOREVER);
+  const counted = async () => (await take(observer, queue, 1)).map((each) => [each.text, each.deliveryCount]);
+  assert.deepEqual(await counted(), [["prefetched", 2]]);
+  await observer.publish(queue, "new");
+  assert.deepEqual(await counted(), [["new", 1]]);
+  finishJob();
+  await closed;
+  assert.deepEqual(await counted(), [["same key", 2]]);
+}
+
+await othersGetWhatWaitsWhileAJobGoesOn(false);
+await othersGetWhatWaitsWhileAJobGoesOn(true);
 await whatIsNeverFinishedGoesBack();
 await aReceiptThatWasPassedOnIsNotAwaited();
 await closingEndsAnAttemptToConnect();

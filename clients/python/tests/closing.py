@@ -198,7 +198,37 @@ async def a_decision_may_be_awaited():
         assert ([await seen.get(), await seen.get()], errors) == ([1, 2], [])
 
 
+async def others_get_what_waits_while_a_job_goes_on(is_cut):
+    client = await sluice.connect(URL, on_error=lambda _: None)
+    finished = asyncio.Event()
+
+    async def handle(message):
+        await finished.wait()
+
+    async def take():
+        [message] = await asyncio.to_thread(checker.receive, "g/work", max_messages=3, wait_ms=60_000)
+        assert message.ack()
+        return message.text, message.delivery_count
+
+    for body, key in ("job", "k"), ("same key", "k"), ("prefetched", None):
+        await client.publish("g/work", body, key=key)
+    consumer = await client.consume("g/work", handle)
+    while len(consumer._buffer) < 2:
+        await asyncio.sleep(0.005)
+    if is_cut:
+        client._lost("cut by the test")
+    closed = asyncio.create_task(client.close(None))
+    assert await take() == ("prefetched", 2)
+    checker.publish("g/work", "new")
+    assert await take() == ("new", 1)
+    finished.set()
+    await closed
+    assert await take() == ("same key", 2)
+
+
 with sluice.connect_blocking(URL) as checker:
+    for is_cut in False, True:
+        asyncio.run(others_get_what_waits_while_a_job_goes_on(is_cut))
     asyncio.run(a_close_with_a_timeout_does_not_warn())
     asyncio.run(a_decision_may_be_awaited())
     for style in handler, loop, by_hand, pull, async_handler, async_loop, async_pull:

@@ -51,6 +51,7 @@ final class JsonFrames {
                 .put("node", connected.node())
                 .put("session", connected.session())
                 .put("features", connected.features())
+                .put("setPrefetch", true)
                 .put("maxMessageBytes", connected.maxMessageBytes())
                 .put("maxTextBytes", connected.maxFrameBytes())
                 .put("heartbeatMs", connected.heartbeatMs());

@@ -6,6 +6,7 @@ import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
@@ -115,6 +116,7 @@ final class JsonRequests implements WireReceiver {
             case "transaction" -> publishes.transaction(fields);
             case "subscribe" -> subscribe(fields);
             case "resumeConsumer" -> resumeConsumer(fields);
+            case "setPrefetch" -> setPrefetch(fields);
             case "ack" -> settle(fields, false);
             case "nack" -> settle(fields, true);
             case "unsubscribe" -> unsubscribe(fields);
@@ -127,7 +129,7 @@ final class JsonRequests implements WireReceiver {
             case "close" -> connection.logOut();
             default ->
                 fields.fail("there is no such op; there are connect, openProducer, publish, transaction,"
-                        + " closeProducer, subscribe,"
+                        + " closeProducer, subscribe, setPrefetch,"
                         + " resumeConsumer, ack, nack, unsubscribe, receive, cancelReceive, settleReceipts, heartbeat"
                         + ", openReplies, reply and close");
         }
@@ -296,6 +298,15 @@ final class JsonRequests implements WireReceiver {
                 yield Nack.Outcome.REQUEUE;
             }
         };
+    }
+
+    private void setPrefetch(JsonFields fields) {
+        int handle = handle(fields);
+        int count = (int) fields.required("prefetch", 0, Integer.MAX_VALUE);
+        int bytes = prefetchBytes(fields);
+        if (fields.problem() == null) {
+            connection.run(session -> session.setPrefetch(handle, new PrefetchWish(count, bytes, false, false), null));
+        }
     }
 
     private void unsubscribe(JsonFields fields) {
