@@ -21,7 +21,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
     private final DeliveryFlow flow;
     private final Function<VertxDelivery, Future<?>> work;
     /** The keys that are being worked on, with the messages that wait for each. */
-    private final Map<String, ArrayDeque<VertxDelivery>> lines = new HashMap<>();
+    private final Map<String, Line> lines = new HashMap<>();
 
     ConcurrentWork(CallerContext owner, DeliveryFlow flow, Function<VertxDelivery, Future<?>> work) {
         this.owner = owner;
@@ -31,8 +31,9 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
 
     @Override
     public void handle(VertxDelivery message) {
-        String key = flow.consumer().ordersByKey() ? message.key() : "";
-        if (!key.isEmpty() && !enter(key, message)) {
+        boolean ordered = flow.consumer().ordersByKey();
+        String key = ordered ? message.key() : "";
+        if (ordered && !enter(key, message)) {
             return;
         }
         flow.busy(1);
@@ -46,26 +47,24 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
 
     /** Returns whether it is the message's turn. */
     private synchronized boolean enter(String key, VertxDelivery message) {
-        ArrayDeque<VertxDelivery> line = lines.get(key);
         if (message.wentBack()) {
             message.letGo();
-        } else if (line != null) {
-            line.add(message);
-            flow.waits(message, 1);
-        } else {
-            lines.put(key, new ArrayDeque<>());
+            return false;
+        }
+        Line line = key.isEmpty() ? null : lines.putIfAbsent(key, new Line());
+        if (line == null) {
             return true;
+        }
+        line.add(message);
+        // The server cannot hold so many for this consumer, so the time for an ack of the oldest has run out.
+        while (flow.consumer().channel().exceedsPrefetchTwice(line.messages.size() - 1, line.bytesBetweenEnds())) {
+            line.take().letGo();
         }
         return false;
     }
 
-    private void resume(String key, VertxDelivery message) {
-        flow.waits(message, -1);
-        begin(key, message);
-    }
-
     private void begin(String key, VertxDelivery message) {
-        message.onReturn(() -> letLineGo(key));
+        message.onReturn(returning -> giveBack(key, returning));
         Future<?> outcome = flow.isStopped() || !message.isHeld() ? skip(message) : apply(message);
         outcome.onComplete(result -> {
             message.finish(result.succeeded());
@@ -73,7 +72,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
             if (next == null) {
                 flow.busy(-1);
             } else {
-                flow.unlessPaused(() -> resume(key, next));
+                flow.unlessPaused(() -> begin(key, next));
             }
             if (result.failed()) {
                 owner.report(result.cause());
@@ -95,22 +94,49 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
     }
 
     private synchronized @Nullable VertxDelivery next(String key) {
-        ArrayDeque<VertxDelivery> line = lines.get(key);
-        VertxDelivery next = line == null ? null : line.poll();
-        if (next == null) {
+        Line line = lines.get(key);
+        if (line == null || line.messages.isEmpty()) {
             lines.remove(key);
+            return null;
         }
-        return next;
+        return line.take();
     }
 
-    /** A message that returns takes the later ones of its key with it, but not those of a newer subscription. */
-    private synchronized void letLineGo(String key) {
-        ArrayDeque<VertxDelivery> line = lines.get(key);
-        while (line != null
-                && !line.isEmpty()
-                && (line.getFirst().wentBack() || !line.getFirst().isHeld())) {
-            flow.waits(line.getFirst(), -1);
-            line.removeFirst().letGo();
+    /**
+     * A message that returns takes the later ones of its key with it, but not those of a newer subscription. The lock
+     * keeps further deliveries out until these are known.
+     */
+    private synchronized void giveBack(String key, Runnable returning) {
+        returning.run();
+        Line line = lines.get(key);
+        while (line != null && line.beginsWithStale()) {
+            line.take().letGo();
+        }
+    }
+
+    /** The messages that wait for one key. */
+    private static final class Line {
+        final ArrayDeque<VertxDelivery> messages = new ArrayDeque<>(0);
+        private long bytes;
+
+        void add(VertxDelivery message) {
+            messages.add(message);
+            bytes += message.sizeBytes();
+        }
+
+        VertxDelivery take() {
+            bytes -= messages.getFirst().sizeBytes();
+            return messages.removeFirst();
+        }
+
+        /** Without the first and the last, since one message may be larger than the prefetch. */
+        long bytesBetweenEnds() {
+            return bytes - messages.getFirst().sizeBytes() - messages.getLast().sizeBytes();
+        }
+
+        boolean beginsWithStale() {
+            VertxDelivery first = messages.peek();
+            return first != null && (first.wentBack() || !first.isHeld());
         }
     }
 }

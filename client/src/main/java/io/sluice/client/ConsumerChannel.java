@@ -246,7 +246,7 @@ final class ConsumerChannel implements Channel {
         tellPrefetch();
     }
 
-    /** One message may always be larger than the prefetch. */
+    /** One message may always be larger than the prefetch. Any thread that the event loop has handed messages to. */
     boolean exceedsPrefetchTwice(int count, long bytes) {
         return count > 1 && (count >= 2L * prefetchCount.value() || (grantedBytes > 0 && bytes >= 2L * grantedBytes));
     }

@@ -37,9 +37,7 @@ final class DeliveryFlow {
 
     private boolean paused;
     private final List<Runnable> afterPause = new ArrayList<>();
-    /** With those that wait for their key in a {@link ConcurrentWork}. */
     private int waitingCount;
-
     private long waitingBytes;
     /** The server does not tell of messages whose time for an ack ran out, and sends others in their place. */
     private boolean overfull;
@@ -104,11 +102,6 @@ final class DeliveryFlow {
             overfull = false;
             tellLimit();
         }
-    }
-
-    /** @param change 1 when a message that the handler got begins to wait for its key, and -1 when that ends */
-    synchronized void waits(VertxDelivery message, int change) {
-        count(change, change * message.sizeBytes());
     }
 
     /** Runs the task on the context, when the flow is not paused or has stopped. */

@@ -20,7 +20,7 @@ public final class VertxDelivery implements VertxMessage {
     private final Delivery delivery;
     private final DeliveryFlow flow;
     private @Nullable String decision;
-    private Runnable onReturn = () -> {};
+    private java.util.function.Consumer<Runnable> onReturn = Runnable::run;
 
     VertxDelivery(Vertx vertx, Delivery delivery, DeliveryFlow flow) {
         this.vertx = vertx;
@@ -135,17 +135,18 @@ public final class VertxDelivery implements VertxMessage {
     private synchronized void decide(String wanted, java.util.function.Consumer<Delivery> action) {
         if (decision == null) {
             decision = wanted;
-            action.accept(delivery);
-            if (!wanted.equals("acked")) {
-                onReturn.run();
+            if (wanted.equals("acked")) {
+                action.accept(delivery);
+            } else {
+                onReturn.accept(() -> action.accept(delivery));
             }
             flow.settled(delivery);
         }
     }
 
-    /** The task runs when the message is given back, before the caller of that goes on. */
-    synchronized void onReturn(Runnable task) {
-        onReturn = task;
+    /** @param runner gets the task that gives the message back, and runs it at once */
+    synchronized void onReturn(java.util.function.Consumer<Runnable> runner) {
+        onReturn = runner;
     }
 
     /** Whether it went back with an earlier message of its key. */

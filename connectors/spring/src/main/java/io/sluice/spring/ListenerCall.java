@@ -91,8 +91,11 @@ final class ListenerCall implements ListHandler {
             }
             result = errorHandler.handle(deliveries.get(0), e);
         }
-        if (result != null) {
-            messagesOf(result).forEach(message -> answer(deliveries.get(0), message));
+        Delivery received = deliveries.get(0);
+        if (result != null && received.headers().containsKey(SendReply.HEADER)) {
+            received.reply(bodies.write(result));
+        } else if (result != null) {
+            messagesOf(result).forEach(message -> forward(received, message));
         }
     }
 
@@ -138,15 +141,13 @@ final class ListenerCall implements ListHandler {
         }
     }
 
-    private void answer(Delivery request, Message reply) {
-        if (request.headers().containsKey(SendReply.HEADER)) {
-            request.reply(reply);
-        } else if (sendTo.isEmpty()) {
+    private void forward(Delivery received, Message message) {
+        if (sendTo.isEmpty()) {
             LOG.warn(
                     "The result of {} is dropped, since the message is no request: name a queue with @SendTo",
                     invocable);
         } else {
-            Message result = keepKey && reply.key().isEmpty() ? reply.withKey(request.key()) : reply;
+            Message result = keepKey && message.key().isEmpty() ? message.withKey(received.key()) : message;
             sendTo.forEach(queue -> template.get().send(queue, result));
         }
     }

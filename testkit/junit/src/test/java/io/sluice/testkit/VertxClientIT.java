@@ -28,6 +28,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -297,6 +298,23 @@ final class VertxClientIT {
                         })));
         assertThat(List.of(next(seen), next(seen), next(seen))).containsExactly("0", "1", "2");
         mayFinish.complete();
+    }
+
+    @Test
+    void workThatHangsBeyondItsTimeForAnAckStopsNoOtherKey() throws Exception {
+        rig.tenant.createQueue(
+                "g/keyed",
+                "{\"orderByKey\": true, \"ackTimeoutMs\": 100, \"maxDeliveries\": 1, \"deadLetterQueue\": \"out\"}");
+        rig.publish("g/keyed", Collections.nCopies(8, Message.of("a").withKey("a")));
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        await(rig.client.consumer("g/keyed", ConsumerOptions.DEFAULT.withPrefetch(2, 0)))
+                .process(2, message -> {
+                    seen.add(message.key());
+                    return Promise.promise().future();
+                });
+        assertThat(rig.texts("g/out", 8)).containsOnly("a");
+        rig.publish("g/keyed", List.of(Message.of("b").withKey("b")));
+        assertThat(List.of(next(seen), next(seen))).containsExactly("a", "b");
     }
 
     @Test
