@@ -264,6 +264,8 @@ final class Browser implements BeforeEachCallback {
             }
         }
         driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
+        // The page learns of it later, and hides some columns until then.
+        waiting(name + " is wide again").until(any -> driver.executeScript("return innerWidth > 390"));
     }
 
     /** Presses keys, wherever the focus is. */

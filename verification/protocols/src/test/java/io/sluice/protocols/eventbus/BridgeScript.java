@@ -231,15 +231,16 @@ final class BridgeScript implements AutoCloseable {
         member.socket.close();
         try (BridgeSocket probe = new BridgeSocket(Wire.TCP, ports.applyAsInt(Wire.TCP))) {
             long startNs = System.nanoTime();
-            JsonObject answer = null;
-            while (answer == null && System.nanoTime() - startNs < PATIENCE_NS) {
+            // Vert.x fails a request as TIMEOUT if it meets a handler that is just ending.
+            String failure = null;
+            while (!"NO_HANDLERS".equals(failure) && System.nanoTime() - startNs < PATIENCE_NS) {
                 probe.send(frame("send", member.self, "authorization", login)
                         .put("body", PROBE)
                         .put("replyAddress", "gone" + System.nanoTime()));
-                answer = probe.poll(20);
+                JsonObject answer = probe.poll(20);
+                failure = answer == null ? failure : answer.getString("failureType");
             }
-            assertThat(answer).as("the answer for a handler that is gone").isNotNull();
-            notes.add("a request to it fails as " + answer.getString("failureType"));
+            assertThat(failure).as("the answer for a handler that is gone").isEqualTo("NO_HANDLERS");
         }
         member.connect();
     }
