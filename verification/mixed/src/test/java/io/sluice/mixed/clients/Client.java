@@ -54,6 +54,11 @@ public interface Client {
         return true;
     }
 
+    /** Returns whether the protocol can change it. @param count 0 stops the deliveries */
+    default boolean setPrefetch(int count, int bytes) throws Exception {
+        return false;
+    }
+
     /** Breaks the connection, and returns whether the consumer may count on its messages on a new one. */
     default boolean resume() throws Exception {
         return false;

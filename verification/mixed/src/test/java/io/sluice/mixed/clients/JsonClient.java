@@ -1,5 +1,6 @@
 package io.sluice.mixed.clients;
 
+import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Target;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -76,6 +77,20 @@ final class JsonClient implements Client {
     private boolean open(JsonObject request) throws Exception {
         subscribed = ask(request);
         return subscribed.getString("op").equals("subscribed");
+    }
+
+    /** Only a refusal has an answer, which comes before that of the heartbeat. */
+    @Override
+    public boolean setPrefetch(int count, int bytes) throws Exception {
+        int id = ++lastId;
+        send(JsonObject.of("op", "setPrefetch", "id", id, "prefetch", count, "prefetchBytes", bytes)
+                .put("consumer", subscribed.getValue("consumer")));
+        send(JsonObject.of("op", "heartbeat", "id", id));
+        JsonObject answer = await(frame -> frame.getInteger("id", 0) == id);
+        if (answer.getString("code", "").equals("BAD_FRAME")) {
+            throw new Finding(Finding.Rule.NODES, "a node does not understand setPrefetch: " + answer);
+        }
+        return answer.getString("op").equals("heartbeat");
     }
 
     /** As Sluice's clients do, it subscribes again if its consumer is gone, while the application works on. */

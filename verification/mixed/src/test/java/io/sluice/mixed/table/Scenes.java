@@ -29,6 +29,7 @@ final class Scenes {
                 this::fullQueue,
                 this::competingConsumers,
                 this::competingConsumers,
+                this::changedPrefetch,
                 this::narrowKey,
                 this::narrowKey,
                 this::tightStorage,
@@ -154,14 +155,18 @@ final class Scenes {
                 drawn("undeleteQueue"));
     }
 
-    private List<Operation> competingConsumers() {
+    private JsonObject orderedQueue() {
         JsonObject options = JsonObject.of(
                 "orderByKey", true, "form", dice.any("work", "work", "topic"), "partitions", dice.any(1, 1, 2));
         if (!options.getString("form").equals("work")) {
             options.put("subscriptions", JsonObject.of("s", "#"));
         }
+        return options;
+    }
+
+    private List<Operation> competingConsumers() {
         return scene(
-                fresh(dice.target().queue(), options),
+                fresh(dice.target().queue(), orderedQueue()),
                 backlog(8),
                 dice.percent(25)
                         ? List.of(
@@ -173,6 +178,20 @@ final class Scenes {
                 byApp("consume").with("slot", 0).with("subscription", "s"),
                 oneOf("reconnect", "settle", "take").with("slot", 0),
                 byApp("consume").with("slot", 1).with("subscription", "s"),
+                drawn("settle").with("slot", 0),
+                drawn("take").with("slot", 1));
+    }
+
+    /** A consumer changes its prefetch while it holds messages, and another one wants their keys. */
+    private List<Operation> changedPrefetch() {
+        return scene(
+                fresh(dice.target().queue(), orderedQueue()),
+                backlog(8),
+                byApp("consume").with("protocol", "JSON").with("slot", 0).with("subscription", "s"),
+                drawn("setPrefetch").with("slot", 0),
+                oneOf("settle", "settle", "reconnect").with("slot", 0),
+                byApp("consume").with("slot", 1).with("subscription", "s"),
+                drawn("setPrefetch").with("slot", 0),
                 drawn("settle").with("slot", 0),
                 drawn("take").with("slot", 1));
     }

@@ -44,6 +44,7 @@ final class TrafficRows {
                         TrafficRows::slot,
                         (stage, operation) -> work(stage, operation, worker -> Result.doneIf(worker.take() > 0))),
                 new Row("settle", 70, Effect.TRAFFIC, TrafficRows::settlement, TrafficRows::settle),
+                new Row("setPrefetch", 5, Effect.CLIENTS, TrafficRows::prefetch, TrafficRows::setPrefetch),
                 new Row(
                         "reconnect",
                         25,
@@ -72,6 +73,10 @@ final class TrafficRows {
         return slot(dice)
                 .put("how", dice.any("ACK", "ACK", "REQUEUE", "DISCARD"))
                 .put("count", 1 + dice.below(3));
+    }
+
+    private static JsonObject prefetch(Dice dice) {
+        return slot(dice).put("count", dice.any(0, 0, 1, 2, 8)).put("bytes", dice.any(0, 0, 1, 4_000));
     }
 
     private interface Sender {
@@ -157,6 +162,14 @@ final class TrafficRows {
             worker.take();
             return Result.doneIf(
                     worker.settle(Client.Settlement.valueOf(operation.text("how")), operation.number("count")) > 0);
+        });
+    }
+
+    private static Result setPrefetch(Stage stage, Operation operation) throws Exception {
+        return work(stage, operation, worker -> {
+            boolean changed = worker.setPrefetch(operation.number("count"), operation.number("bytes"));
+            worker.take();
+            return Result.doneIf(changed);
         });
     }
 

@@ -90,6 +90,10 @@ final class Worker {
         return delivery;
     }
 
+    boolean setPrefetch(int count, int bytes) throws Exception {
+        return client.setPrefetch(count, bytes);
+    }
+
     boolean resume() throws Exception {
         holder.reconnected();
         return client.resume();
