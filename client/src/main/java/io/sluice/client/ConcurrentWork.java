@@ -5,6 +5,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.ThreadingModel;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -57,8 +58,9 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         }
         line.add(message);
         // The server cannot hold so many for this consumer, so the time for an ack of the oldest has run out.
-        while (flow.consumer().channel().exceedsPrefetchTwice(line.messages.size() - 1, line.bytesBetweenEnds())) {
-            line.take().letGo();
+        // Dropping only those would leave a gap: the key's messages all return, and come again from the first.
+        if (flow.consumer().channel().exceedsPrefetchTwice(line.messages.size() - 1, line.bytesBetweenEnds())) {
+            flow.releaseTogether(line.takeAll());
         }
         return false;
     }
@@ -127,6 +129,13 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         VertxDelivery take() {
             bytes -= messages.getFirst().sizeBytes();
             return messages.removeFirst();
+        }
+
+        List<Delivery> takeAll() {
+            List<Delivery> all = messages.stream().map(VertxDelivery::delivery).toList();
+            messages.clear();
+            bytes = 0;
+            return all;
         }
 
         /** Without the first and the last, since one message may be larger than the prefetch. */

@@ -250,6 +250,17 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
+    /** Releases messages of one key in one frame. In between, the server would deliver the first ones again. */
+    void releaseTogether(List<Delivery> deliveries) {
+        int last = deliveries.size() - 1;
+        synchronized (settlements) {
+            for (Delivery each : deliveries.subList(0, last)) {
+                nack(each.generation(), each.tag(), each.tag(), Outcome.RELEASE, 0);
+            }
+            giveBack(deliveries.get(last), Outcome.RELEASE, 0);
+        }
+    }
+
     /** Those of the messages that the application has not decided about. */
     void giveBackUndecided(DeliveryBatch batch, Outcome outcome, long delayMs) {
         DeliveredRun run = batch.run();

@@ -47,6 +47,10 @@ final class ConsumerChannel implements Channel {
     private boolean stopped;
     /** Holds the prefetch down for a while; -1: it never was. */
     private int limit = -1;
+    /** Whether the messages wait when this consumer is not subscribed. */
+    private boolean lasting;
+    /** Between {@link #stepAside} and the next subscription. */
+    private boolean aside;
 
     private volatile int grantedCount;
     private volatile int grantedBytes;
@@ -169,6 +173,9 @@ final class ConsumerChannel implements Channel {
     }
 
     private void subscribe(Link on) {
+        if (aside && limit == 0) {
+            return;
+        }
         String problem = subscription.problem();
         if (problem != null) {
             end(new SluiceException(ErrorCode.FORBIDDEN, problem));
@@ -176,14 +183,17 @@ final class ConsumerChannel implements Channel {
         }
         generation = settlements.restarted();
         lastTag = 0;
+        int count = aside ? wantedCount() : prefetchCount.value();
         session.request(
                 on,
                 new PendingRequest(frame -> subscribed(on, (Subscribed) frame), refusal -> notSubscribed(on, refusal)),
-                id -> new Subscribe(id, prefetchCount.value(), prefetchBytes, queue, subscription));
+                id -> new Subscribe(id, count, prefetchBytes, queue, subscription));
     }
 
     private void subscribed(Link on, Subscribed frame) {
         if (link == on) {
+            lasting = frame.lasting();
+            aside = false;
             attach(frame);
             leaveOrGoOn(on);
             // Subscribing again after a failure must not move the subscription a second time.
@@ -216,7 +226,8 @@ final class ConsumerChannel implements Channel {
     private void notSubscribed(Link on, Failure refusal) {
         if (link == on) {
             // The first time as long as its caller waits.
-            if (refusal.code() == ErrorCode.THROTTLED || subscribed.isDone() && mayPass(refusal)) {
+            boolean placeTaken = aside && refusal.code() == ErrorCode.ALREADY_EXISTS;
+            if (placeTaken || refusal.code() == ErrorCode.THROTTLED || subscribed.isDone() && mayPass(refusal)) {
                 session.later(Math.max(backoff.nextMs(), refusal.retryAfterMs()), () -> resubscribe(on));
             } else {
                 end(new SluiceException(refusal.code(), refusal.message()));
@@ -242,8 +253,27 @@ final class ConsumerChannel implements Channel {
             // What was given back must be in its place before the server sends again.
             settle();
         }
+        boolean returns = aside && limit == 0;
         limit = count;
         tellPrefetch();
+        if (returns && link != null) {
+            resubscribe(link);
+        }
+    }
+
+    /**
+     * While the limit is 0, leaves the place of a single or exclusive consumer to others. A higher limit subscribes
+     * again. Does nothing if the subscription could lose messages by that.
+     */
+    void stepAside() {
+        if (lasting && limit == 0 && link != null && handle >= 0 && !stopped && !closing) {
+            settle();
+            link.send(new Unsubscribe(handle));
+            dropHandle();
+            settlements.restarted();
+            resumable = false;
+            aside = true;
+        }
     }
 
     /** One message may always be larger than the prefetch. Any thread that the event loop has handed messages to. */
@@ -253,9 +283,12 @@ final class ConsumerChannel implements Channel {
 
     private void tellPrefetch() {
         if (link != null && handle >= 0) {
-            int count = limit < 0 ? prefetchCount.value() : Math.min(limit, prefetchCount.value());
-            link.send(new SetPrefetch(handle, stopped ? 0 : count, prefetchBytes));
+            link.send(new SetPrefetch(handle, stopped ? 0 : wantedCount(), prefetchBytes));
         }
+    }
+
+    private int wantedCount() {
+        return limit < 0 ? prefetchCount.value() : Math.min(limit, prefetchCount.value());
     }
 
     // Deliveries and decisions

@@ -84,6 +84,11 @@ final class DeliveryFlow {
         }
     }
 
+    /** As {@link ConsumerChannel#stepAside}. */
+    void stepAside() {
+        session.onLoop(consumer.channel()::stepAside);
+    }
+
     private void tellLimit() {
         int count = overfull ? 0 : limit;
         session.onLoop(() -> consumer.channel().limit(count));
@@ -207,6 +212,12 @@ final class DeliveryFlow {
             message.finish(false);
             owner.report(thrown);
         }
+    }
+
+    /** As {@link Consumer#releaseTogether}, for messages that the handler got and the application never saw. */
+    void releaseTogether(List<Delivery> deliveries) {
+        consumer.releaseTogether(deliveries);
+        deliveries.forEach(this::settled);
     }
 
     synchronized void settled(Delivery delivery) {

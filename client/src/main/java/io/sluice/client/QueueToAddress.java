@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import java.util.concurrent.CompletableFuture;
@@ -26,12 +27,14 @@ final class QueueToAddress {
     private static final long MAX_REST_MS = 5_000;
 
     private final CallerContext owner;
+    private final CallerContext loop;
     private final VertxConsumer consumer;
     private final String address;
     private final AddressOptions options;
     private final DurableAddress handle;
     private final JitteredBackoff rests = new JitteredBackoff(MIN_REST_MS, MAX_REST_MS, Math::random);
     private State state = State.FLOWING;
+    private int requestCount;
 
     private enum State {
         FLOWING,
@@ -41,8 +44,10 @@ final class QueueToAddress {
         TRYING
     }
 
-    QueueToAddress(CallerContext owner, VertxConsumer consumer, String address, AddressOptions options) {
+    QueueToAddress(
+            CallerContext owner, CallerContext loop, VertxConsumer consumer, String address, AddressOptions options) {
         this.owner = owner;
+        this.loop = loop;
         this.consumer = consumer;
         this.address = address;
         this.options = options;
@@ -65,7 +70,9 @@ final class QueueToAddress {
             settled.complete();
             return;
         }
+        requestCount++;
         Future.succeededFuture(message).compose(this::request).onComplete(result -> {
+            requestCount--;
             if (result.cause() instanceof ReplyException failure && failure.failureType() == ReplyFailure.NO_HANDLERS) {
                 noHandler(message, retryMs, settled);
                 return;
@@ -94,7 +101,12 @@ final class QueueToAddress {
         if (!message.key().isEmpty()) {
             headers.set(DurableAddress.KEY, message.key());
         }
-        return owner.context().owner().eventBus().request(address, message.body(), delivery.setHeaders(headers));
+        delivery.setHeaders(headers);
+        Object body = message.body();
+        EventBus bus = owner.context().owner().eventBus();
+        // From the client's event loop: undeploying drops the replies to a verticle's own requests.
+        return owner.call(() -> CompletableFuture.supplyAsync(() -> bus.request(address, body, delivery), loop::run)
+                .thenCompose(Future::toCompletionStage));
     }
 
     /** A verticle may be just about to register. After that moment, the queue's time for an ack must not run out. */
@@ -112,9 +124,17 @@ final class QueueToAddress {
             state = State.RESTING;
             consumer.limit(0);
             // Once the server has applied it, no earlier delivery is on its way that could overtake the message.
-            message.release().onComplete(applied -> later(rests.nextMs(), this::tryAgain));
+            message.release().onComplete(applied -> rest());
         }
         settled.complete();
+    }
+
+    private void rest() {
+        // A handler that has unregistered may still reply, and its ack needs the subscription.
+        if (requestCount == 0) {
+            consumer.stepAside();
+        }
+        later(rests.nextMs(), this::tryAgain);
     }
 
     private void tryAgain() {

@@ -151,8 +151,9 @@ public final class VertxClient {
      */
     public Future<DurableAddress> queueToAddress(String queue, String address, AddressOptions options) {
         CallerContext caller = CallerContext.of(vertx);
+        CallerContext loop = new CallerContext(client.session().loop());
         Supplier<CompletableFuture<DurableAddress>> opening = () -> subscribe(caller.root(), queue, options.consumer())
-                .thenApply(consumer -> new QueueToAddress(caller.root(), consumer, address, options).start());
+                .thenApply(consumer -> new QueueToAddress(caller.root(), loop, consumer, address, options).start());
         return caller.call(() -> {
             Objects.requireNonNull(address, "address");
             return streams.open(caller, OpenStreams.Kind.SOURCE, opening, DurableAddress::closer);

@@ -207,6 +207,11 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         flow.limit(count);
     }
 
+    /** As {@link ConsumerChannel#stepAside}. */
+    void stepAside() {
+        flow.stepAside();
+    }
+
     void pipeClosed() {
         piped = false;
     }

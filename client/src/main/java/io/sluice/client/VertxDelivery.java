@@ -164,6 +164,10 @@ public final class VertxDelivery implements VertxMessage {
         flow.settled(delivery);
     }
 
+    Delivery delivery() {
+        return delivery;
+    }
+
     int sizeBytes() {
         return delivery.sizeBytes();
     }

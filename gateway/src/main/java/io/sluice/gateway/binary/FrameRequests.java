@@ -184,7 +184,8 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
                         it.prefetchCount(),
                         it.prefetchBytes(),
                         it.ordersByKey(),
-                        it.bounds()));
+                        it.bounds(),
+                        it.lasting()));
     }
 
     private boolean manage(Frame frame) {

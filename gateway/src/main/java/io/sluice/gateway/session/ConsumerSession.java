@@ -337,7 +337,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
                 prefetch.grantedCount(),
                 prefetch.current().bytes(),
                 subscribed.ordersByKey(),
-                subscribed.bounds()));
+                subscribed.bounds(),
+                !resumed && PartitionedQueue.outlastsConsumers(scope, queue, spec)));
         deliveries.open(handle, this::followPrefetch);
         if (resumed) {
             prefetch.send();

@@ -195,7 +195,9 @@ final class MergedConsumer implements ClientConsumer {
             handle = handles.opened(this);
             prefetch.open(handle);
             Prefetch granted = prefetch.granted();
-            opened.complete(new Grant(handle, consumerId, granted.count(), granted.bytes(), ordersByKey, bounds));
+            boolean lasting = PartitionedQueue.outlastsConsumers(scope, queue.home(), spec);
+            opened.complete(
+                    new Grant(handle, consumerId, granted.count(), granted.bytes(), ordersByKey, bounds, lasting));
             followGrowth();
         }
     }

@@ -24,10 +24,19 @@ record PartitionedQueue(List<QueueRef> parts, QueueOptions options) {
     }
 
     private static @Nullable QueueView view(@Nullable TenantView tenant, QueueRef queue) {
-        GroupView group =
-                tenant == null || !queue.whole() ? null : tenant.groups().get(queue.group());
+        return queue.whole() ? partView(tenant, queue) : null;
+    }
+
+    private static @Nullable QueueView partView(@Nullable TenantView tenant, QueueRef queue) {
+        GroupView group = tenant == null ? null : tenant.groups().get(queue.group());
         QueueView view = group == null ? null : group.queues().get(queue.queue());
         return view != null && view.queueId() == queue.queueId() ? view : null;
+    }
+
+    /** Whether the subscription is known to keep its messages without a consumer. A local queue may end itself. */
+    static boolean outlastsConsumers(SessionScope scope, QueueRef queue, SubscriptionSpec spec) {
+        QueueView view = partView(scope.tenant(), queue);
+        return view != null && (spec.durable() && spec.expireAfterMs() == 0 || declares(view.options(), spec));
     }
 
     /** Null if the reference stands for one partition. */
@@ -64,9 +73,13 @@ record PartitionedQueue(List<QueueRef> parts, QueueOptions options) {
 
     /** Whether the queue's definition gives each partition this subscription. */
     boolean declares(SubscriptionSpec spec) {
+        return declares(options, spec);
+    }
+
+    private static boolean declares(QueueOptions options, SubscriptionSpec spec) {
         String standard = options.get(QueueOption.DEFAULT_SUBSCRIPTION);
         String name = spec.withExclusive(false).equals(SubscriptionSpec.NONE) ? standard : spec.name();
-        return form() == GroupForm.WORK
+        return options.get(QueueOption.FORM) == GroupForm.WORK
                 || !name.isEmpty() && name.equals(standard)
                 || options.get(QueueOption.SUBSCRIPTIONS).entries().containsKey(name);
     }

@@ -30,14 +30,20 @@ import org.jspecify.annotations.Nullable;
  * never do so once the session has ended. <em>Confined to:</em> the connection's event loop.
  */
 public interface Operations {
-    /** An open consumer. @param consumerId by which it is resumed */
+    /**
+     * An open consumer.
+     *
+     * @param consumerId by which it is resumed
+     * @param lasting whether the messages are known to wait when no consumer is left; false after a resume
+     */
     record Grant(
             int handle,
             long consumerId,
             int prefetchCount,
             int prefetchBytes,
             boolean ordersByKey,
-            QueueBounds bounds) {}
+            QueueBounds bounds,
+            boolean lasting) {}
 
     /**
      * @param count {@link Integer#MAX_VALUE} stands for no limit

@@ -10,6 +10,7 @@ import io.sluice.protocol.QueueBounds;
  * @param prefetchCount and {@code prefetchBytes}: what was granted of the prefetch that was asked for
  * @param ordersByKey whether a message that is given back takes those behind it of the same key along
  * @param bounds of what the queue keeps
+ * @param lasting whether the messages are known to wait when no consumer is left; false after a resume
  */
 public record Subscribed(
         int requestId,
@@ -18,9 +19,22 @@ public record Subscribed(
         int prefetchCount,
         int prefetchBytes,
         boolean ordersByKey,
-        QueueBounds bounds)
+        QueueBounds bounds,
+        boolean lasting)
         implements Frame {
     private static final int ORDERS_BY_KEY = 1;
+
+    /** One that is not known to be lasting. */
+    public Subscribed(
+            int requestId,
+            int handle,
+            long consumerId,
+            int prefetchCount,
+            int prefetchBytes,
+            boolean ordersByKey,
+            QueueBounds bounds) {
+        this(requestId, handle, consumerId, prefetchCount, prefetchBytes, ordersByKey, bounds, false);
+    }
 
     /** @deprecated Name the prefetch, the order and the bounds too. */
     @Deprecated
@@ -36,7 +50,8 @@ public record Subscribed(
                 in.u32("prefetchCount"),
                 in.u32("prefetchBytes"),
                 (in.u8("flags") & ORDERS_BY_KEY) != 0,
-                new QueueBounds(in.u64("maxMessages"), in.u64("maxBytes"), in.u64("ttlMs")));
+                new QueueBounds(in.u64("maxMessages"), in.u64("maxBytes"), in.u64("ttlMs")),
+                !in.atEnd() && in.u8("lasting") != 0);
     }
 
     @Override
@@ -49,5 +64,8 @@ public record Subscribed(
         out.writeInt(requestId).writeInt(handle).writeLong(consumerId);
         out.writeInt(prefetchCount).writeInt(prefetchBytes).writeByte(ordersByKey ? ORDERS_BY_KEY : 0);
         out.writeLong(bounds.maxMessages()).writeLong(bounds.maxBytes()).writeLong(bounds.ttlMs());
+        if (lasting) {
+            out.writeByte(1);
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.frame.FrameType.Sender;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.RecordComponent;
@@ -47,6 +48,14 @@ class FrameCodecTest {
                 assertThat(decoded.bad()).as("%s", frame).isNull();
                 assertSame(decoded.frames(), frame);
             }
+        }
+    }
+
+    @Test
+    void subscribedKeepsItsOrderAndWhetherItLasts() {
+        for (int flags = 0; flags < 4; flags++) {
+            Frame frame = new Subscribed(1, 2, 3, 4, 5, (flags & 1) != 0, QueueBounds.NONE, (flags & 2) != 0);
+            assertSame(decode(Sender.SERVER, encode(frame)).frames(), frame);
         }
     }
 
@@ -108,8 +117,10 @@ class FrameCodecTest {
     void skipsFieldsThatANewerPeerAddedAtTheEnd() {
         // A newer peer writes its fields behind all of ours, so it leaves none of them out.
         List<Frame> frames = new ArrayList<>(new SampleFrames(11).all());
-        frames.removeIf(frame -> frame instanceof Receive || frame instanceof Unsubscribe);
+        frames.removeIf(
+                frame -> frame instanceof Receive || frame instanceof Unsubscribe || frame instanceof Subscribed);
         frames.addAll(SampleFrames.withOptions());
+        frames.add(new Subscribed(1, 2, 3, 4, 5, true, new QueueBounds(6, 7, 8), true));
         for (Frame frame : frames) {
             ByteBuf bytes = encode(frame);
             bytes.writeBytes(new byte[] {1, 2, 3}).setInt(0, bytes.getInt(0) + 3);

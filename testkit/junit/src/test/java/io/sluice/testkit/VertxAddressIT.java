@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.client.AddressOptions;
 import io.sluice.client.DurableAddress;
 import io.sluice.client.PublisherOptions;
+import io.sluice.client.VertxConsumer;
 import io.sluice.client.VertxSluice;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(SluiceExtension.class)
 final class VertxAddressIT {
@@ -100,23 +104,34 @@ final class VertxAddressIT {
     }
 
     @Test
+    void aReplyThatComesWhileItsVerticleIsUndeployedAcks() throws Exception {
+        rig.publish("g/in", List.of("0"));
+        BlockingQueue<io.vertx.core.eventbus.Message<Object>> got = new LinkedBlockingQueue<>();
+        bus.consumer("slow", got::add);
+        Promise<Void> closing = Promise.promise();
+        String id = await(rig.vertx.deployVerticle(context -> {
+            // Undeploying ends this handler together with all else that the verticle has.
+            bus.consumer("sign", any -> {}).endHandler(end -> context.runOnContext(closing::complete));
+            return rig.client.queueToAddress("g/in", "slow");
+        }));
+        var inHand = next(got);
+        Future<Void> undeployed = rig.vertx.undeploy(id);
+        await(closing.future());
+        inHand.reply(null);
+        await(undeployed);
+        assertThat(rig.rest("g/in", 0)).isEmpty();
+    }
+
+    @Test
     void messagesWaitInOrderForAHandlerThatComesLate() throws Exception {
         rig.publish("g/in", VertxRig.numbers(0, 3));
-        BlockingQueue<String> attempts = new LinkedBlockingQueue<>();
-        bus.addOutboundInterceptor(sending -> {
-            attempts.add(sending.message().address());
-            sending.next();
-        });
+        BlockingQueue<String> attempts = attempts();
         await(rig.client.queueToAddress("g/in", "late"));
         // Five within the first moment, and two after a rest each.
         for (int i = 0; i < 7; i++) {
             assertThat(next(attempts)).isEqualTo("late");
         }
-        BlockingQueue<String> got = new LinkedBlockingQueue<>();
-        bus.consumer("late", message -> {
-            got.add(message.body().toString());
-            message.reply(null);
-        });
+        BlockingQueue<String> got = replyAt("late");
         assertThat(List.of(next(got), next(got), next(got))).containsExactly("0", "1", "2");
         assertThat(rig.reported).isEmpty();
     }
@@ -124,15 +139,79 @@ final class VertxAddressIT {
     @Test
     void anAddressWithoutAHandlerLeavesItsMessagesToOthersWithoutAFailure() throws Exception {
         rig.publish("g/in", VertxRig.numbers(0, 3));
+        BlockingQueue<String> attempts = attempts();
+        await(rig.client.queueToAddress("g/in", "nobody"));
+        next(attempts);
+        assertThat(rig.texts("g/in", 3)).containsExactlyInAnyOrder("0", "1", "2");
+        assertThat(rig.rest("g/out", 0)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"consumerMode\": \"single\"}",
+                "{\"consumerMode\": \"single\", \"form\": \"topic\", \"defaultSubscription\": \"all\"}"
+            })
+    void anAddressWithoutAHandlerGivesUpItsPlaceAndComesBack(String options) throws Exception {
+        rig.tenant.createQueue("g/one", options);
+        await(rig.client.queueToAddress("g/one", "late"));
+        rig.publish("g/one", VertxRig.numbers(0, 3));
+        assertThat(rig.texts("g/one", 3)).containsExactlyInAnyOrder("0", "1", "2");
+
+        BlockingQueue<String> got = replyAt("late");
+        rig.publish("g/one", List.of("3"));
+        assertThat(next(got)).isEqualTo("3");
+        assertThat(rig.reported).isEmpty();
+    }
+
+    @Test
+    void anAddressThatLostAnExclusivePlaceWaitsForIt() throws Exception {
+        rig.tenant.createQueue("g/one", "{\"consumerMode\": \"exclusive\"}");
+        await(rig.client.queueToAddress("g/one", "late"));
+        rig.publish("g/one", List.of("0"));
+        VertxConsumer other = null;
+        for (long startNs = System.nanoTime(); other == null; await(rig.vertx.timer(20))) {
+            assertThat(System.nanoTime() - startNs).as("the wait for the place").isLessThan(60_000_000_000L);
+            other = await(rig.client.consumer("g/one").otherwiseEmpty());
+        }
+        BlockingQueue<String> got = replyAt("late");
+        // Long enough for the address to be refused, as a rule.
+        await(rig.vertx.timer(400));
+        await(other.close());
+        assertThat(next(got)).isEqualTo("0");
+        assertThat(rig.reported).isEmpty();
+    }
+
+    @Test
+    void anAddressWithoutAHandlerKeepsASubscriptionThatWouldEndWithIt() throws Exception {
+        rig.tenant.createQueue("g/news", "{\"form\": \"topic\"}");
+        BlockingQueue<String> attempts = attempts();
+        await(rig.client.queueToAddress("g/news", "late"));
+        rig.publish("g/news", List.of("0"));
+        // Five within the first moment, and one after a rest.
+        for (int i = 0; i < 6; i++) {
+            next(attempts);
+        }
+        assertThat(next(replyAt("late"))).isEqualTo("0");
+    }
+
+    /** The addresses of what is sent on the event bus from now on. */
+    private BlockingQueue<String> attempts() {
         BlockingQueue<String> attempts = new LinkedBlockingQueue<>();
         bus.addOutboundInterceptor(sending -> {
             attempts.add(sending.message().address());
             sending.next();
         });
-        await(rig.client.queueToAddress("g/in", "nobody"));
-        next(attempts);
-        assertThat(rig.texts("g/in", 3)).containsExactlyInAnyOrder("0", "1", "2");
-        assertThat(rig.rest("g/out", 0)).isEmpty();
+        return attempts;
+    }
+
+    private BlockingQueue<String> replyAt(String address) {
+        BlockingQueue<String> got = new LinkedBlockingQueue<>();
+        bus.consumer(address, message -> {
+            got.add(message.body().toString());
+            message.reply(null);
+        });
+        return got;
     }
 
     @Test

@@ -29,7 +29,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -315,6 +317,32 @@ final class VertxClientIT {
         assertThat(rig.texts("g/out", 8)).containsOnly("a");
         rig.publish("g/keyed", List.of(Message.of("b").withKey("b")));
         assertThat(List.of(next(seen), next(seen))).containsExactly("a", "b");
+    }
+
+    @Test
+    void workThatOutlastsManyTimeoutsLeavesNoGapInItsKey() throws Exception {
+        rig.tenant.createQueue(
+                "g/keyed",
+                "{\"orderByKey\": true, \"ackTimeoutMs\": 100, \"maxDeliveries\": 1000, \"redeliveryDelayMs\": 1,"
+                        + " \"maxRedeliveryDelayMs\": 1}");
+        rig.publish(
+                "g/keyed",
+                VertxRig.numbers(0, 4).stream()
+                        .map(text -> Message.of(text).withKey("k"))
+                        .toList());
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        AtomicBoolean first = new AtomicBoolean(true);
+        // Each timeout delivers all four again, and the consumer keeps ten of them.
+        await(rig.client.consumer("g/keyed", ConsumerOptions.DEFAULT.withPrefetch(5, 0)))
+                .process(2, message -> {
+                    seen.add(message.bodyAsString());
+                    return first.getAndSet(false) ? vertx.timer(1_000) : Future.succeededFuture();
+                });
+        Set<String> order = new LinkedHashSet<>();
+        while (order.size() < 4) {
+            order.add(next(seen));
+        }
+        assertThat(order).containsExactly("0", "1", "2", "3");
     }
 
     @Test
