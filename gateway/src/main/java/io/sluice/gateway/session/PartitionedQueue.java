@@ -33,10 +33,13 @@ record PartitionedQueue(List<QueueRef> parts, QueueOptions options) {
         return view != null && view.queueId() == queue.queueId() ? view : null;
     }
 
-    /** Whether the subscription is known to keep its messages without a consumer. A local queue may end itself. */
+    /**
+     * Whether the subscription is known to keep its messages without a consumer. A local queue may end itself, and any
+     * client may give an expiry to a durable subscription that is not declared.
+     */
     static boolean outlastsConsumers(SessionScope scope, QueueRef queue, SubscriptionSpec spec) {
         QueueView view = partView(scope.tenant(), queue);
-        return view != null && (spec.durable() && spec.expireAfterMs() == 0 || declares(view.options(), spec));
+        return view != null && declares(view.options(), spec);
     }
 
     /** Null if the reference stands for one partition. */

@@ -389,6 +389,16 @@ final class PartitionedConsumingTest {
     }
 
     @Test
+    void aDurableSubscriptionThatAnotherClientGaveAnExpiryIsNotLasting() {
+        define("topic", 1);
+        SubscriptionSpec durable = NONE.withName("audit").withDurable(true);
+        client().subscribe(2, durable.withExpireAfterMs(60_000));
+
+        assertThat(client().subscribe(2, durable).link.last(Subscribed.class).lasting())
+                .isFalse();
+    }
+
+    @Test
     void aNamedSubscriptionFromBeforeGrowthOutlastsALostConnection() {
         define("stream", 1);
         PartitionClient client = client().subscribe(2, NONE.withName("tail"));
