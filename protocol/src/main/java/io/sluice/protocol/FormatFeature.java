@@ -110,6 +110,8 @@ public enum FormatFeature {
     KAFKA(4),
     /** A full audit log displaces the records of the tenant, and then of the key, that has most. */
     FAIR_AUDIT(5),
+    /** The options {@code ackTimeoutMs} and {@code poison} go with partitions. */
+    PARTITION_OPTIONS(5),
     /** Messages in outboxes count for what a change drops, and wait for a deleted queue while it is kept. */
     KEPT_RESULTS(5),
     /** The figures of a queue say whether it was made before version 4, which decides three of its defaults. */

@@ -4,7 +4,6 @@ import static io.sluice.protocol.GroupForm.STATE;
 import static io.sluice.protocol.GroupForm.STREAM;
 import static io.sluice.protocol.GroupForm.TOPIC;
 import static io.sluice.protocol.GroupForm.WORK;
-import static io.sluice.protocol.QueueOption.ACK_TIMEOUT_MS;
 import static io.sluice.protocol.QueueOption.BOUNDS;
 import static io.sluice.protocol.QueueOption.COMPACT;
 import static io.sluice.protocol.QueueOption.CONSUMER_MODE;
@@ -25,7 +24,6 @@ import static io.sluice.protocol.QueueOption.ORDER_BY;
 import static io.sluice.protocol.QueueOption.ORDER_BY_KEY;
 import static io.sluice.protocol.QueueOption.OVERFLOW;
 import static io.sluice.protocol.QueueOption.PARTITIONS;
-import static io.sluice.protocol.QueueOption.POISON;
 import static io.sluice.protocol.QueueOption.PRIORITY;
 import static io.sluice.protocol.QueueOption.PRIORITY_FOR;
 import static io.sluice.protocol.QueueOption.REDELIVERY_DELAY_MS;
@@ -124,9 +122,7 @@ public final class OptionRules {
                             + " set one of them"),
             excludes(FAIR_BY, ORDER_BY_KEY, OVERTAKES),
             unpartitioned(CONSUMER_MODE, "each partition would choose its own consumer"),
-            unpartitioned(ACK_TIMEOUT_MS, "the time would run while the consumer works for another partition"),
             unpartitioned(DEAD_LETTER_EXCHANGE, "exchanges are in one shard, so use deadLetterQueue"),
-            unpartitioned(POISON, "the default dead-letter queue has no partitions, so use deadLetterQueue"),
             unpartitioned(KEY_SYNTAX, "an MQTT session keeps one order for all its topics"),
             new PairRule(
                     DEDUPE_SCOPE,

@@ -1,15 +1,18 @@
 package io.sluice.tenantmanager.control.queues;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** How many partitions a queue may have, and when it may get more. */
-final class PartitionRules {
+public final class PartitionRules {
     private PartitionRules() {}
 
     /** @param before the queue as it was, null for a new one */
@@ -30,6 +33,24 @@ final class PartitionRules {
                             + count + " first, or in the same request");
         }
         return refused;
+    }
+
+    /** Refuses what partitions can do only in a later format version. */
+    public static @Nullable Refused checkVersion(GroupRecord group, QueueRecord queue, int version, String field) {
+        if (queue.partitions() == 1 || FormatFeature.PARTITION_OPTIONS.isIn(version)) {
+            return null;
+        }
+        for (QueueOption<?> option : List.of(QueueOption.ACK_TIMEOUT_MS, QueueOption.POISON)) {
+            Object standard = QueueOptions.DEFAULT.get(option);
+            if (!queue.options().get(option).equals(standard)) {
+                return Refused.invalid(
+                        field + option.label(),
+                        "queue " + group.name() + "/" + queue.name() + " can have both partitions and " + option
+                                + " only from format version " + FormatFeature.PARTITION_OPTIONS.since()
+                                + " on: finish the upgrade of all nodes, or set " + option + " to '" + standard + "'");
+            }
+        }
+        return null;
     }
 
     private static @Nullable Refused checkChange(String name, QueueRecord before, QueueRecord after, String field) {

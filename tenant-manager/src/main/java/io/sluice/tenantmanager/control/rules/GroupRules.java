@@ -15,6 +15,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.queues.FormRules;
+import io.sluice.tenantmanager.control.queues.PartitionRules;
 import io.sluice.tenantmanager.control.queues.QueueRules;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
@@ -201,9 +202,10 @@ public final class GroupRules {
             GroupRecord before = tenant.groups().get(group.name());
             QueueRecord same = before == null ? null : before.queues().get(queue.name());
             String at = field + "queues[" + entry.getValue() + "].";
-            Refused refused = FormRules.checkChange(
-                    group, queue, same, pending.state().cluster().version(), at);
+            int version = pending.state().cluster().version();
+            Refused refused = FormRules.checkChange(group, queue, same, version, at);
             refused = refused == null ? QueueRules.check(group, queue, same, at) : refused;
+            refused = refused == null ? PartitionRules.checkVersion(group, queue, version, at) : refused;
             if (refused != null) {
                 return refused;
             }

@@ -100,6 +100,24 @@ class SiblingRulesTest {
         refused(put("last", Map.of("partitions", 256)), "10240 queues");
     }
 
+    private void upgrade() {
+        apply(new NodeCommand.EnterNode("n1", 5, List.of("n1"), 3, 1, List.of(), false));
+    }
+
+    @Test
+    void ackTimeoutAndPoisonReachEachPartitionFromFormat5On() {
+        upgrade();
+
+        put("work", Map.of("partitions", 3, "ackTimeoutMs", 5_000, "poison", "dead-letter"));
+
+        assertThat(groups())
+                .hasSize(3)
+                .allSatisfy(
+                        group -> assertThat(group.queues().get("work").options().toMap())
+                                .containsEntry("ackTimeoutMs", 5_000L)
+                                .containsEntry("poison", "dead-letter"));
+    }
+
     @Test
     void whatCannotWorkIsRefusedWithItsReason() {
         put("work", Map.of("partitions", 3));
@@ -110,7 +128,8 @@ class SiblingRulesTest {
         refused(put("work", Map.of("form", "state")), "to or from form 'state'");
         refused(put("work", Map.of("deadLetterQueue", "dead")), "set partitions of 'dead' to 3");
         refused(put("work", Map.of("deadLetterExchange", "x")), "use deadLetterQueue");
-        refused(put("work", Map.of("ackTimeoutMs", 5_000)), "another partition");
+        refused(put("work", Map.of("ackTimeoutMs", 5_000)), "finish the upgrade of all nodes, or set ackTimeoutMs");
+        refused(put("work", Map.of("poison", "dead-letter")), "or set poison to 'stay'");
         refused(put("work", Map.of("dedupeHeader", "id")), "set dedupeScope to 'key'");
         refused(put("topic", Map.of("partitions", 4)), "would miss messages");
         refused(apply(new ControlCommand.DeleteGroup("acme", "orders~1")), "change group 'orders'");
