@@ -42,6 +42,8 @@ const MAX_HEADERS = 64;
 const MAX_HEADERS_BYTES = 16_384;
 const MAX_TEXT_BYTES = 16_384;
 const MAX_BATCH = 1_024;
+const MAX_TOLD_DELIVERIES = 1_024;
+const TOLD_DELIVERY_BYTES = 100;
 const MAX_PREFETCH = 2 ** 31 - 1;
 const DAY_MS = 86_400_000;
 const MAX_LEASE_MS = DAY_MS / 2;
@@ -1191,7 +1193,8 @@ class Consumer {
     } else if (this.stopped && !this.held.size && !this.kept.length && !this.acks.length) {
       this.end();
     } else if (consumerId) {
-      client.send({ op: "resumeConsumer", ...request, consumerId, lastTag });
+      const received = this.received.slice(-Math.floor(client.maxTextBytes / TOLD_DELIVERY_BYTES));
+      client.send({ op: "resumeConsumer", ...request, consumerId, lastTag, received });
     } else {
       this.startOver();
       client.send({ op: "subscribe", ...request, ...this.of });
@@ -1201,6 +1204,8 @@ class Consumer {
   accepted({ consumer, consumerId, orderByKey }) {
     Object.assign(this, { handle: consumer, consumerId, orderByKey, wasAccepted: true, failures: 0, toldCount: 0 });
     this.halted = false;
+    /** The last deliveries from several partitions. The node may end before it has logged whose tags they have. */
+    this.received = [];
     // Subscribing again after a failure must not move the subscription a second time.
     delete this.of.seek;
     this.client.consumersByHandle.set(consumer, this);
@@ -1264,6 +1269,10 @@ class Consumer {
       return;
     }
     this.lastTag = tag;
+    const { partition, partitionTag } = message;
+    if (partitionTag && this.received.push({ tag, partition, partitionTag }) > MAX_TOLD_DELIVERIES) {
+      this.received.shift();
+    }
     this.returnedKeys.forEach(({ number }, returned) => number <= settled && this.returnedKeys.delete(returned));
     if (this.returnedKeys.has(key)) {
       this.release([message]);

@@ -100,6 +100,8 @@ MAX_LOGIN_BYTES = 4_096
 MAX_DURATION_MS = 10 * 365 * 86_400_000
 MAX_LEASE_MS = 12 * 3_600_000
 MAX_RECEIVED = 1_024
+MAX_TOLD_DELIVERIES = 1_024
+TOLD_DELIVERY_BYTES = 100
 MAX_JSON_PARTS = 262_144
 MAX_COUNT = 2**31 - 1
 
@@ -1442,6 +1444,8 @@ class Consumer:
         """Tags of the last subscription mean nothing any more: what it held is delivered again."""
         self._generation += 1
         self._last_tag = 0
+        # The last deliveries from several partitions. The node may end before it has logged whose tags they have.
+        self._received = deque(maxlen=MAX_TOLD_DELIVERIES)
         self._buffer = []
         # Tag: message that the program can still settle, although its handler has returned.
         self._unsettled = weakref.WeakValueDictionary()
@@ -1549,7 +1553,8 @@ class Consumer:
         if self._stopped and not self._running and not self._kept and not self._awaits_program():
             self._end()
         elif self._consumer_id:
-            request.update(consumerId=self._consumer_id, lastTag=self._last_tag)
+            received = list(self._received)[-(self._client._max_text_bytes // TOLD_DELIVERY_BYTES) :]
+            request.update(consumerId=self._consumer_id, lastTag=self._last_tag, received=received)
             self._client._send({"op": "resumeConsumer", **request})
         else:
             self._start_over()
@@ -1567,6 +1572,7 @@ class Consumer:
         self._halted = False
         self._client._consumers_by_handle[self._handle] = self
         self._returned_keys = {}
+        self._received.clear()
         for decision in self._kept:
             self._tell(decision)
         if self._order_by_key and any(decision.fields["op"] == "nack" for decision in self._kept):
@@ -1623,6 +1629,8 @@ class Consumer:
         if fields["tag"] <= self._last_tag or self._renewing or self._leaving:
             return
         self._last_tag = fields["tag"]
+        if "partitionTag" in fields:
+            self._received.append({name: fields.get(name, 0) for name in ("tag", "partition", "partitionTag")})
         if self._returned_keys:
             later = {key: nack for key, nack in self._returned_keys.items() if nack.number > fields["settled"]}
             self._returned_keys = later

@@ -8,6 +8,7 @@ import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Nack.Outcome;
+import io.sluice.protocol.frame.PartitionTags;
 import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Settled;
@@ -15,6 +16,7 @@ import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.protocol.frame.Unsubscribe;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,9 @@ final class ConsumerChannel implements Channel {
     private boolean resumable;
     private long consumerId;
     private long lastTag;
+    /** The last deliveries under the current handle; null until one comes from several partitions. */
+    private @Nullable ArrayDeque<PartitionTags> received;
+
     private long generation;
     private boolean stopped;
     /** Holds the prefetch down for a while; -1: it never was. */
@@ -128,7 +133,8 @@ final class ConsumerChannel implements Channel {
                         stopped ? 1 : prefetchCount.value(),
                         prefetchBytes,
                         queue,
-                        ordersByKey ? settlements.lastRepeatedReturn() : 0));
+                        ordersByKey ? settlements.lastRepeatedReturn() : 0,
+                        received == null ? null : List.copyOf(received)));
     }
 
     private void resumed(Link on, Subscribed frame) {
@@ -210,6 +216,7 @@ final class ConsumerChannel implements Channel {
         ordersByKey = frame.ordersByKey();
         bounds = frame.bounds();
         resumable = true;
+        received = received == null ? null : new ArrayDeque<>();
         backoff.reset();
         session.router().consumer(handle, this);
     }
@@ -305,6 +312,9 @@ final class ConsumerChannel implements Channel {
         if (last <= lastTag) {
             return;
         }
+        if (frame.partitionTag() != 0) {
+            note(new PartitionTags(frame.firstTag(), frame.count(), frame.partition(), frame.partitionTag()));
+        }
         if (stopped) {
             long first = lastTag + 1;
             lastTag = last;
@@ -334,6 +344,15 @@ final class ConsumerChannel implements Channel {
                 messages,
                 frame.offsetOf(frame.firstTag() + seenCount),
                 frame.partition()));
+    }
+
+    /** The node may end before it has logged which partition these tags are of. */
+    private void note(PartitionTags tags) {
+        received = received == null ? new ArrayDeque<>() : received;
+        if (received.size() == PartitionTags.MAX_COUNT) {
+            received.removeFirst();
+        }
+        received.addLast(tags);
     }
 
     /** Has the server send nothing more, and gives back what no handler has begun with. */

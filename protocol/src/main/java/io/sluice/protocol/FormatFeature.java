@@ -116,6 +116,8 @@ public enum FormatFeature {
     KEPT_RESULTS(5),
     /** The figures of a queue say whether it was made before version 4, which decides three of its defaults. */
     VALUES_IN_FORCE(5),
+    /** Partitions know the tags of their consumers' clients, and leave the time for an ack to the gateway. */
+    MERGED_CONSUMERS(5),
     /** A change of limits can take {@code overRate} away. */
     OVER_RATE_RESET(5),
     /** Control entries and shards check again what a change was allowed to do. */

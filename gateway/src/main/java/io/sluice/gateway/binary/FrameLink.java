@@ -107,7 +107,8 @@ public interface FrameLink extends ClientLink {
                 run.messages(),
                 run.firstOffset(),
                 run.failureCount(),
-                run.partition()));
+                run.partition(),
+                run.partitionTag()));
     }
 
     @Override

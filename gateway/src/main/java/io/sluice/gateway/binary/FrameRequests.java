@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Operations.Grant;
 import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gateway.spi.Operations.Pull;
+import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.Browse;
@@ -149,9 +150,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
                             it.queue(),
                             it.prefetchCount(),
                             it.prefetchBytes(),
-                            it.consumerId(),
-                            it.lastTag(),
-                            it.repeatedFrames()));
+                            new Resumption(it.consumerId(), it.lastTag(), it.repeatedFrames(), it.received())));
         } else if (frame instanceof Receive it) {
             int id = it.requestId();
             Pull pull = new Pull(it.queue(), it.spec(), it.maxMessages(), it.maxBytes(), it.waitMs(), it.leaseMs());

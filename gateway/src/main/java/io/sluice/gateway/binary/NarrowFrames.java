@@ -31,7 +31,8 @@ final class NarrowFrames {
                     NarrowMessages.of(run.messages()),
                     run.firstOffset(),
                     run.failureCount(),
-                    run.partition());
+                    run.partition(),
+                    run.partitionTag());
         } else if (frame instanceof Received received) {
             return new Received(received.requestId(), of(received.items()), received.partition());
         } else if (frame instanceof Browsed browsed) {

@@ -76,6 +76,9 @@ final class JsonFrames {
             if (deliver.partition() != 0) {
                 json.put("partition", deliver.partition());
             }
+            if (deliver.partitionTag() != 0) {
+                json.put("partitionTag", deliver.partitionTag() + i);
+            }
             if (deliver.deadLetter() != null) {
                 json.put("deadLetter", deadLetter(deliver.deadLetter()));
             }

@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
@@ -17,12 +18,15 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Nack;
+import io.sluice.protocol.frame.PartitionTags;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Future;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -221,7 +225,21 @@ final class JsonRequests implements WireReceiver {
         int prefetchBytes = prefetchBytes(fields);
         long consumerId = fields.decimal("consumerId");
         long lastTag = fields.required("lastTag", 0, Long.MAX_VALUE);
-        consume(fields, queue, session -> session.resume(queue, prefetch, prefetchBytes, consumerId, lastTag, 0));
+        Resumption from = new Resumption(consumerId, lastTag, 0, fields.has("received") ? received(fields) : null);
+        consume(fields, queue, session -> session.resume(queue, prefetch, prefetchBytes, from));
+    }
+
+    private static List<PartitionTags> received(JsonFields fields) {
+        List<PartitionTags> received = new ArrayList<>();
+        fields.forEach(
+                "received",
+                PartitionTags.MAX_COUNT,
+                each -> received.add(new PartitionTags(
+                        each.required("tag", 1, Long.MAX_VALUE),
+                        (int) each.number("count", 1, 1, Integer.MAX_VALUE),
+                        (int) each.number("partition", 0, 0, Integer.MAX_VALUE),
+                        each.required("partitionTag", 1, Long.MAX_VALUE))));
+        return received;
     }
 
     private void consume(JsonFields fields, String queue, Function<Operations, Future<Operations.Grant>> request) {

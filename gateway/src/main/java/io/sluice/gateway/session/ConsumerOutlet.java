@@ -10,4 +10,7 @@ interface ConsumerOutlet extends ConsumerListener {
 
     /** Whether the client has unsettled messages of any partition. */
     boolean holdsAny();
+
+    /** The partition has waited for an ack for so long. */
+    void ackOverdue(long timeoutMs);
 }

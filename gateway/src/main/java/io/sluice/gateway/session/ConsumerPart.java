@@ -1,6 +1,8 @@
 package io.sluice.gateway.session;
 
+import io.sluice.queuegroups.api.command.ClientTags;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /** One partition of a {@link MergedConsumer}. <em>Confined to:</em> one event loop. */
@@ -38,6 +40,12 @@ final class ConsumerPart {
         while (!unapplied.isEmpty() && unapplied.getFirst().ownFrame <= ownFrames) {
             done.accept(unapplied.remove().clientFrame);
         }
+    }
+
+    /** Tells the partition the client's tags, and thereby that it is a part. */
+    void log(List<ClientTags> sent) {
+        session.settles().addSent(sent);
+        session.endFrame();
     }
 
     boolean hasUnapplied() {

@@ -20,9 +20,11 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -66,6 +68,13 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private SettleBatcher settles;
     private int opens = 1;
     private boolean resumed;
+    /** Whether {@link #spec} is known. RESUME_CONSUMER does not name it. */
+    private boolean described;
+
+    private int repeatedCount;
+    /** Until its {@link MergedConsumer} has taken it. */
+    private List<ShardEvent.Resumed.Held> held = List.of();
+
     private boolean returnedAny;
     private boolean ordersByKey;
     private SubscriptionSpec spec = SubscriptionSpec.NONE;
@@ -75,18 +84,23 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     /** Set if its protocol counts each unsettled message as failed at its end. */
     private @Nullable LongSupplier lastFailingTag;
 
-    /** Call {@link #subscribe} or {@link #takeOver} next. */
+    /**
+     * Call {@link #subscribe} or {@link #takeOver} next.
+     *
+     * @param wantedSender 0 for any
+     */
     ConsumerSession(
             SessionScope scope,
             @Nullable Handles<ClientConsumer> handles,
             QueueRef queue,
             Prefetch prefetch,
-            long heapBytes) {
+            long heapBytes,
+            long wantedSender) {
         this.heap = scope.heap.clients.part(heapBytes);
         this.scope = scope;
         this.handles = handles;
         this.queue = queue;
-        this.sender = scope.shards.senders().addSecretly(this::on);
+        this.sender = scope.shards.senders().addSecretly(this::on, wantedSender);
         this.commands = new ConsumerCommands(scope.shards, scope.principal.tenantId(), queue, sender);
         this.trace = new ConsumerTrace(scope.trace, queue);
         this.missing = new MissingDeliveries(scope, trace, queue, commands);
@@ -101,17 +115,35 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     /** @param graced whether it stays for the grace if this gateway is lost */
     Future<Grant> subscribe(SubscriptionSpec subscription, boolean graced) {
         spec = subscription;
+        described = true;
+        boolean part = handles == null && scope.allows(FormatFeature.MERGED_CONSUMERS);
         boolean resumable = graced || !scope.allows(FormatFeature.UNRESUMABLE_CONSUMERS);
-        commands.subscribe(prefetch.current(), subscription, scope.principal.keyName(), resumable);
+        commands.subscribe(prefetch.current(), subscription, scope.principal.keyName(), resumable, part);
         return opened.future();
     }
 
-    /** Another connection had it, on any node. @param oldSender its number there */
-    Future<Grant> takeOver(long oldOrigin, long oldSender, long lastTag, int repeatedCount) {
+    /** Another connection had it, on any node. @param repeated frames that precede further deliveries */
+    Future<Grant> takeOver(AttachConsumerCommand attach, int repeated) {
         resumed = true;
-        missing.resume(lastTag, repeatedCount);
-        commands.attach(oldOrigin, oldSender, lastTag);
+        repeatedCount = repeated;
+        missing.resume(attach.lastTag(), repeated);
+        commands.attach(attach);
         return opened.future();
+    }
+
+    /** What the client has of a part that was taken over. It is told once. */
+    List<ShardEvent.Resumed.Held> takeHeld() {
+        List<ShardEvent.Resumed.Held> taken = held;
+        held = List.of();
+        return taken;
+    }
+
+    SubscriptionSpec spec() {
+        return spec;
+    }
+
+    long sender() {
+        return sender;
     }
 
     @Override
@@ -197,8 +229,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     public void followGrowth() {
         Handles<ClientConsumer> own = handles;
         PartitionedQueue grown = own != null && isActive() ? PartitionedQueue.of(scope, queue) : null;
-        if (grown != null && resumed) {
-            // RESUME_CONSUMER does not name the subscription.
+        if (grown != null && (!described || settles.appliedFrames() < repeatedCount)) {
             scope.returning.expect(queue);
             giveUp(queue.address() + " has partitions now; subscribe again");
         } else if (grown != null && own != null) {
@@ -265,6 +296,10 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             settled(settled);
         } else if (event instanceof ShardEvent.Subscribed subscribed) {
             subscribed(subscribed);
+        } else if (event instanceof ShardEvent.Resumed taken && resumed && state == State.OPENING) {
+            resumed(taken);
+        } else if (event instanceof ShardEvent.AckOverdue overdue && isCurrent(overdue.epoch())) {
+            deliveries.ackOverdue(overdue.timeoutMs());
         } else if (event instanceof ShardEvent.ConsumerState now) {
             compare(now);
         } else if (event instanceof ShardEvent.PrefetchApplied applied && isCurrent(applied.epoch())) {
@@ -274,7 +309,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             if (state != State.ACTIVE || closed.epoch() == settles.epoch()) {
                 closedByShard(closed.code(), closed.message());
             }
-        } else if (event instanceof ShardEvent.Failed failed) {
+        } else if (event instanceof ShardEvent.Failed failed
+                && (resumed || failed.type() != CommandType.ATTACH_CONSUMER)) {
+            // A part may have the number with which a takeover has just failed.
             failed(failed);
         }
     }
@@ -318,6 +355,16 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
                 timer.requested();
             }
         }
+    }
+
+    private void resumed(ShardEvent.Resumed taken) {
+        spec = taken.subscription();
+        described = true;
+        if (handles == null) {
+            held = taken.held();
+            deliveries.startAfter(ShardEvent.Resumed.Held.lastTag(held));
+        }
+        subscribed(taken.consumer());
     }
 
     private void subscribed(ShardEvent.Subscribed subscribed) {

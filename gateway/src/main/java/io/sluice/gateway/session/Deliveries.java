@@ -87,6 +87,12 @@ final class Deliveries {
         return outlet == null ? scope.link : outlet;
     }
 
+    void ackOverdue(long timeoutMs) {
+        if (outlet != null) {
+            outlet.ackOverdue(timeoutMs);
+        }
+    }
+
     /** That frame returns all that is not sent yet, also what is still on its way here. */
     void recalledBy(long frame) {
         recallFrame = frame;
@@ -282,7 +288,8 @@ final class Deliveries {
                         next.messages(),
                         next.firstOffset(),
                         next.failureCount(),
-                        partition));
+                        partition,
+                        0));
         sent.run();
         return true;
     }

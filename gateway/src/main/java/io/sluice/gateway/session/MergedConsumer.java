@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Operations.Grant;
 import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
@@ -19,6 +20,7 @@ import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,51 +29,54 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all partitions of a queue for one client, with a {@link ConsumerSession} in each. It cannot be resumed, since
- * only this gateway knows its tags.
+ * Reads all partitions of a queue for one client, with a {@link ConsumerSession} in each. The partitions learn
+ * the client's tags, so any gateway can resume it.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 final class MergedConsumer implements ClientConsumer {
     private static final int OPEN_TIMEOUT_MS = 10_000;
-    /** Longer than an election. */
-    private static final int BARRIER_TIMEOUT_MS = 5_000;
-    /** A search for followers costs one scattered ack for so many open stretches. */
-    private static final int STRETCHES_PER_ACK = 16;
+    /** The tags of messages that are settled sooner are never logged. */
+    private static final int LOG_DELAY_MS = 10;
 
     private final SessionScope scope;
     private final Handles<ClientConsumer> handles;
-    private final SubscriptionSpec spec;
     private final HeapCharge heap;
     private final MergedTags tags;
     private final MergedPrefetch prefetch;
-    private final MergedFrames frames = new MergedFrames();
+    private final MergedSettlements settlements;
+    private final MergedFrames frames;
     private final Set<ConsumerPart> parts = new LinkedHashSet<>();
-    /** Those whose deliveries wait until their {@link ConsumerPart#returnFrame} is applied. */
-    private final Set<ConsumerPart> barred = new LinkedHashSet<>();
-
+    private final ReturnBarrier barrier;
+    private final MergedAckTimeout ackTimeout;
     private final List<PartitionStarts> starts = new ArrayList<>(1);
     private final OwnTimers timers;
     private final Promise<Grant> opened = Promise.promise();
+    private final boolean resumable;
     private PartitionedQueue queue;
+    private SubscriptionSpec spec;
     private State state = State.OPENING;
 
     private int handle;
     private int openCount;
     private long toldFrames;
-    private long consumerId;
-    /** Whether its subscription would end with it, so that it stays for the grace of a lost connection. */
+    /** See {@link PartNumbers}. */
+    private long firstNumber;
+    /** See {@link ReturningConsumers}. */
+    private long returningId;
+    /** Whether its subscription would end with it, so that it stays for the grace even if it cannot be resumed. */
     private boolean lingers;
 
     private boolean overdue;
-    private boolean watchesBarrier;
-    private boolean ordersByKey;
+    private boolean logsSoon;
+    private boolean resumed;
     private QueueBounds bounds = QueueBounds.NONE;
     private Refusal leaveAnswer = Refusal.of(ErrorCode.NOT_FOUND, "unsubscribed");
     private @Nullable LongSupplier lastFailingTag;
     private @Nullable ConsumerSession adopted;
+    private @Nullable PartitionResume resume;
 
-    /** Call {@link #subscribe} or {@link #adopt} next. */
+    /** Call {@link #subscribe}, {@link #resume} or {@link #adopt} next. */
     MergedConsumer(
             SessionScope scope,
             Handles<ClientConsumer> handles,
@@ -86,16 +91,91 @@ final class MergedConsumer implements ClientConsumer {
         this.timers = new OwnTimers(scope.loop.timers());
         this.tags = new MergedTags(scope.heap.unacked.part(0));
         this.prefetch = new MergedPrefetch(scope, tags, wanted, queue.size());
+        this.settlements = new MergedSettlements(scope, tags);
+        this.frames = settlements.frames;
+        this.barrier = new ReturnBarrier(frames, timers, this::barredForLong);
+        this.ackTimeout = new MergedAckTimeout(scope.loop.timers(), timers, tags, this::timedOut);
+        this.resumable = scope.has(Trait.RESUMABLE) && scope.allows(FormatFeature.MERGED_CONSUMERS);
+        this.firstNumber = PartNumbers.first(scope.loop.node.tokens().randomNumber(), queue.size());
     }
 
     Future<Grant> subscribe(long id) {
-        consumerId = id;
-        lingers = mayLinger();
-        handles.opening(this);
+        returningId = id;
+        lingers = id != 0 && mayLinger();
+        begin();
         enterFrom(0);
+        return opened.future();
+    }
+
+    Future<Grant> resume(PartitionResume earlier) {
+        resume = earlier;
+        resumed = true;
+        tags.startAfter(earlier.from.lastTag());
+        settlements.awaitPartitions(earlier.from.lastTag());
+        barrier.expect(earlier.from.repeatedCount());
+        heap.set(heapBytes());
+        begin();
+        for (int i = 0; i < queue.size(); i++) {
+            int partition = i;
+            ConsumerPart part = newPart(partition);
+            part.session
+                    .takeOver(earlier.attach(partition), 0)
+                    .onComplete(
+                            granted -> resumed(earlier, part, granted),
+                            cause -> notResumed(earlier, part, partition, (Refusal) cause));
+        }
+        return opened.future();
+    }
+
+    private void resumed(PartitionResume earlier, ConsumerPart part, Grant granted) {
+        if (openCount == 0) {
+            spec = part.session.spec();
+            heap.set(heapBytes());
+        }
+        tags.restore(part, part.session.takeHeld(), granted.ordersByKey());
+        settlements.catchUp();
+        opened(part, granted);
+        answered(earlier);
+    }
+
+    private void notResumed(PartitionResume earlier, ConsumerPart part, int partition, Refusal refusal) {
+        if (refusal.code == ErrorCode.NOT_FOUND && !earlier.began(partition)) {
+            parts.remove(part);
+            earlier.unentered.set(partition);
+            // Its number is free when its session has finished.
+            scope.loop.turn().atEnd(() -> answered(earlier));
+        } else {
+            if (state == State.OPENING) {
+                scope.returning.show(earlier.from.consumerId());
+            }
+            notOpened(part, refusal);
+        }
+    }
+
+    private void answered(PartitionResume earlier) {
+        if (earlier.answered()) {
+            resume = null;
+            settlements.stopWaiting();
+            tellApplied();
+        }
+        openIfReady();
+        enterUnentered(earlier);
+        tagsChanged();
+    }
+
+    private void enterUnentered(@Nullable PartitionResume earlier) {
+        if (earlier != null && state == State.ACTIVE && !earlier.unentered.isEmpty()) {
+            enter(earlier.unentered);
+            earlier.unentered.clear();
+        }
+    }
+
+    private void begin() {
+        handles.opening(this);
         timers.after(ShardSilence.PATIENCE_MS, () -> {
             overdue = true;
             openIfReady();
+            enterUnentered(resume);
         });
         timers.after(OPEN_TIMEOUT_MS, () -> {
             if (state == State.OPENING) {
@@ -106,7 +186,6 @@ final class MergedConsumer implements ClientConsumer {
                                 + " are ready, so this subscription could miss messages; try again");
             }
         });
-        return opened.future();
     }
 
     private boolean mayLinger() {
@@ -117,8 +196,9 @@ final class MergedConsumer implements ClientConsumer {
     void adopt(ConsumerSession first, int firstHandle, boolean byKey, boolean returnedAny) {
         state = State.ACTIVE;
         handle = firstHandle;
-        ordersByKey = byKey;
+        settlements.ordersByKey = byKey;
         adopted = first;
+        firstNumber = first.sender();
         lingers = mayLinger() && !spec.name().isEmpty();
         openCount = 1;
         handles.replace(handle, this);
@@ -126,6 +206,11 @@ final class MergedConsumer implements ClientConsumer {
         ConsumerPart part = attach(first);
         tags.inherit(part, byKey, byKey && returnedAny);
         frames.inherit(part);
+        if (scope.allows(FormatFeature.MERGED_CONSUMERS)) {
+            part.log(List.of());
+        }
+        logTags();
+        ackTimeout.changed();
         prefetch.add(part);
         prefetch.open(handle);
         enterFrom(1);
@@ -145,8 +230,16 @@ final class MergedConsumer implements ClientConsumer {
     }
 
     private void enterFrom(int first) {
-        long bytes = scope.heap.consumerBytes(queue.home().address(), spec, queue.size());
-        if (first > 0 && (spec.presence() != 0 || !heap.hasRoomFor(bytes - heap.bytes()))) {
+        enter(PartitionStarts.from(first, queue));
+    }
+
+    private long heapBytes() {
+        return scope.heap.consumerBytes(queue.home().address(), spec, queue.size());
+    }
+
+    private void enter(BitSet partitions) {
+        long bytes = heapBytes();
+        if (!partitions.get(0) && (spec.presence() != 0 || !heap.hasRoomFor(bytes - heap.bytes()))) {
             // The answer to its next SUBSCRIBE has the reason.
             fail(ErrorCode.UNAVAILABLE, queue.home().address() + " has more partitions now; subscribe again");
             return;
@@ -154,15 +247,19 @@ final class MergedConsumer implements ClientConsumer {
         heap.set(bytes);
         PartitionStarts next = new PartitionStarts(scope.loop, scope.principal.tenantId(), queue, spec);
         starts.add(next);
-        next.start(first, (with, partition) -> {
-            ConsumerSession session =
-                    new ConsumerSession(scope, null, queue.parts().get(partition), prefetch.of(1), 0);
-            scope.flow.operations.settled(Session.OPERATIONS_EACH);
-            ConsumerPart part = attach(session);
+        next.start(partitions, (with, partition) -> {
+            ConsumerPart part = newPart(partition);
             lingers &= !with.durable();
-            session.subscribe(lingers ? ReturningConsumers.named(with, consumerId) : with, lingers)
+            part.session
+                    .subscribe(lingers ? ReturningConsumers.named(with, returningId) : with, resumable || lingers)
                     .onComplete(granted -> opened(part, granted), cause -> notOpened(part, (Refusal) cause));
         });
+    }
+
+    private ConsumerPart newPart(int partition) {
+        scope.flow.operations.settled(Session.OPERATIONS_EACH);
+        return attach(new ConsumerSession(
+                scope, null, queue.parts().get(partition), prefetch.of(1), 0, firstNumber + partition));
     }
 
     private ConsumerPart attach(ConsumerSession session) {
@@ -179,57 +276,38 @@ final class MergedConsumer implements ClientConsumer {
     private void opened(ConsumerPart part, Grant granted) {
         openCount++;
         prefetch.add(part);
-        starts.get(0).entered();
         if (state == State.OPENING) {
-            ordersByKey = granted.ordersByKey();
+            starts.forEach(PartitionStarts::entered);
+            settlements.ordersByKey = granted.ordersByKey();
             bounds = granted.bounds();
             openIfReady();
         }
     }
 
     private void openIfReady() {
+        boolean complete = resumed ? resume == null : openCount == queue.size();
         if (state == State.OPENING
-                && (openCount == queue.size()
-                        || overdue && openCount > 0 && starts.get(0).toleratesDelay())) {
+                && (complete
+                        || overdue && openCount > 0 && (resumed || starts.get(0).toleratesDelay()))) {
             state = State.ACTIVE;
             handle = handles.opened(this);
             prefetch.open(handle);
             Prefetch granted = prefetch.granted();
-            boolean lasting = PartitionedQueue.outlastsConsumers(scope, queue.home(), spec);
-            opened.complete(
-                    new Grant(handle, consumerId, granted.count(), granted.bytes(), ordersByKey, bounds, lasting));
+            long consumerId = resumable
+                    ? scope.consumerIds.told(scope.shards.origin().pack(), queue.home(), firstNumber)
+                    : returningId;
+            boolean lasting = !resumed && PartitionedQueue.outlastsConsumers(scope, queue.home(), spec);
+            opened.complete(new Grant(
+                    handle, consumerId, granted.count(), granted.bytes(), settlements.ordersByKey, bounds, lasting));
             followGrowth();
         }
     }
 
-    /**
-     * Our clients drop a delivery of a returned key unless it says that their NACK is applied. An earlier ack in a
-     * shard that is away can delay that. A new consumer owes that shard nothing, so the client is told to subscribe
-     * again.
-     */
-    private boolean isBarred(ConsumerPart part) {
-        long frame = part.returnFrame;
-        if (!scope.has(Trait.RESUMABLE) || frames.appliedCount() >= frame) {
-            return false;
+    /** A new consumer owes the shard nothing that is away. It would miss messages without a lasting subscription. */
+    private void barredForLong() {
+        if (state == State.ACTIVE && (spec.durable() || queue.declares(spec))) {
+            fail(ErrorCode.UNAVAILABLE, "a shard does not apply this consumer's acks; subscribe again");
         }
-        if (barred.add(part) && !watchesBarrier && (spec.durable() || queue.declares(spec))) {
-            watchesBarrier = true;
-            timers.after(BARRIER_TIMEOUT_MS, () -> {
-                watchesBarrier = false;
-                if (state == State.ACTIVE && frames.appliedCount() < frame) {
-                    fail(ErrorCode.UNAVAILABLE, "a shard does not apply this consumer's acks; subscribe again");
-                } else {
-                    retryBarred();
-                }
-            });
-        }
-        return true;
-    }
-
-    private void retryBarred() {
-        List<ConsumerPart> waiting = List.copyOf(barred);
-        barred.clear();
-        waiting.forEach(part -> part.session.writable());
     }
 
     @Override
@@ -242,23 +320,32 @@ final class MergedConsumer implements ClientConsumer {
                     + tags.lastTag());
             return;
         }
-        List<MergedTags.Stretch> named = new ArrayList<>();
-        for (int i = 0; i < ranges.count(); i++) {
-            tags.take(ranges.first(i), ranges.last(i), named);
-        }
-        frames.send(outcome, delayMs, named, followers(outcome, named));
-        if (named.isEmpty()) {
+        Refusal end = settlements.settle(outcome, delayMs, ranges);
+        if (end != null) {
+            fail(end.code, end.reason);
+        } else if (frames.appliedCount() > toldFrames) {
             scope.loop.turn().atEnd(this::tellApplied);
         }
+        tagsChanged();
+    }
+
+    private void tagsChanged() {
+        ackTimeout.changed();
         prefetch.plan();
     }
 
-    private List<MergedTags.Stretch> followers(Outcome outcome, List<MergedTags.Stretch> named) {
-        if (!outcome.returns() || !ordersByKey) {
-            return List.of();
+    private void timedOut(long tag) {
+        if (state == State.ACTIVE) {
+            settlements.fail(tag);
+            tagsChanged();
         }
-        scope.flow.operations.settled(tags.stretchCount() / STRETCHES_PER_ACK);
-        return tags.takeFollowers(named);
+    }
+
+    private void logTags() {
+        logsSoon = false;
+        if (resumable && state == State.ACTIVE) {
+            tags.takeUnlogged().forEach(ConsumerPart::log);
+        }
     }
 
     private void tellApplied() {
@@ -267,7 +354,7 @@ final class MergedConsumer implements ClientConsumer {
             if (scope.wants(Features.SETTLED)) {
                 scope.link.settled(handle, toldFrames);
             }
-            retryBarred();
+            barrier.retry();
         }
     }
 
@@ -278,11 +365,8 @@ final class MergedConsumer implements ClientConsumer {
 
     @Override
     public void committed(Outcome outcome, long firstTag, long lastTag) {
-        List<MergedTags.Stretch> named = new ArrayList<>();
-        tags.take(firstTag, lastTag, named);
-        named.forEach(each ->
-                each.part().session.committed(outcome, each.first() + each.shift(), each.last() + each.shift()));
-        prefetch.plan();
+        settlements.committed(outcome, firstTag, lastTag);
+        tagsChanged();
     }
 
     @Override
@@ -407,8 +491,10 @@ final class MergedConsumer implements ClientConsumer {
             return;
         }
         stop();
-        long stayMs = lingers && state == State.ACTIVE ? graceMs : 0;
-        if (stayMs > 0 && parts.size() == queue.size()) {
+        long stayMs = (resumable || lingers) && state == State.ACTIVE ? graceMs : 0;
+        if (stayMs > 0 && resumable) {
+            logTags();
+        } else if (stayMs > 0 && parts.size() == queue.size()) {
             returnAll(crashed);
         }
         state = State.CLOSED;
@@ -420,6 +506,7 @@ final class MergedConsumer implements ClientConsumer {
         timers.cancel();
         handles.closed(this, handle);
         tags.close();
+        settlements.stopWaiting();
         heap.close();
     }
 
@@ -442,9 +529,15 @@ final class MergedConsumer implements ClientConsumer {
 
         @Override
         public void delivered(Run run) {
-            long firstTag = tags.add(part, run, ordersByKey);
+            long firstTag = tags.add(part, run, settlements.ordersByKey);
             prefetch.sent(part);
-            scope.link.delivered(run.as(handle, firstTag, frames.appliedCount(), run.messages()));
+            ackTimeout.changed();
+            if (resumable && !logsSoon) {
+                logsSoon = true;
+                timers.after(LOG_DELAY_MS, MergedConsumer.this::logTags);
+            }
+            long partitionTag = resumable ? run.firstTag() : 0;
+            scope.link.delivered(run.as(handle, firstTag, frames.appliedCount(), run.messages(), partitionTag));
         }
 
         @Override
@@ -465,7 +558,13 @@ final class MergedConsumer implements ClientConsumer {
 
         @Override
         public int room(Delivered run) {
-            return isBarred(part) ? 0 : prefetch.room(part, run);
+            return scope.has(Trait.RESUMABLE) && barrier.bars(part) ? 0 : prefetch.room(part, run);
+        }
+
+        @Override
+        public void ackOverdue(long timeoutMs) {
+            part.recallHeld();
+            ackTimeout.overdue(timeoutMs);
         }
 
         @Override

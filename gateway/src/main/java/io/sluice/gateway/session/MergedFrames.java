@@ -30,26 +30,52 @@ final class MergedFrames {
         }
     }
 
+    /** Returns the number of the client's next frame. */
+    long next() {
+        return ++count;
+    }
+
+    /** The frame is not applied before {@link #release}. */
+    void hold(long frame) {
+        open.merge(frame, 1, Integer::sum);
+    }
+
+    void release(long frame) {
+        open.computeIfPresent(frame, (any, left) -> left == 1 ? null : left - 1);
+    }
+
     /**
-     * Gives each partition its share of the next frame.
+     * Gives each partition its share of a frame.
      *
      * @param followers return behind those that the client has named
      */
-    void send(Outcome outcome, long delayMs, List<MergedTags.Stretch> named, List<MergedTags.Stretch> followers) {
-        count++;
+    void send(
+            long frame,
+            Outcome outcome,
+            long delayMs,
+            List<MergedTags.Stretch> named,
+            List<MergedTags.Stretch> followers) {
         Set<ConsumerPart> parts = new LinkedHashSet<>();
         for (MergedTags.Stretch each : named) {
             ConsumerPart part = each.part();
             parts.add(part);
-            if (outcome.returns() && each.key() != 0 && part.returnFrame < count) {
+            if (outcome.returns() && each.key() != 0 && part.returnFrame < frame) {
                 // Unsent messages may be followers too, and the client could not tell.
-                part.returnFrame = count;
+                part.returnFrame = frame;
                 part.session.recall();
             }
             add(each, outcome, delayMs);
         }
         followers.forEach(each -> add(each, Outcome.RELEASE, 0));
-        parts.forEach(part -> end(part, count));
+        parts.forEach(part -> end(part, frame));
+    }
+
+    /** Returns a message as failed, in no frame of the client. */
+    static void fail(MergedTags.Stretch message, List<MergedTags.Stretch> followers) {
+        message.part().session.recall();
+        add(message, Outcome.REQUEUE, -1);
+        followers.forEach(each -> add(each, Outcome.RELEASE, 0));
+        message.part().session.endFrame();
     }
 
     private static void add(MergedTags.Stretch tags, Outcome outcome, long delayMs) {
@@ -57,13 +83,13 @@ final class MergedFrames {
     }
 
     private void end(ConsumerPart part, long frame) {
-        open.merge(frame, 1, Integer::sum);
+        hold(frame);
         part.endFrame(frame);
     }
 
     /** The partition has applied so many of its own frames. */
     void applied(ConsumerPart part, long ownFrames) {
-        part.applied(ownFrames, frame -> open.computeIfPresent(frame, (any, left) -> left == 1 ? null : left - 1));
+        part.applied(ownFrames, this::release);
     }
 
     long appliedCount() {

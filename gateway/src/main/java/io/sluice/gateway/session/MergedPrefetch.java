@@ -89,10 +89,13 @@ final class MergedPrefetch {
     /** The partition has its consumer. */
     void add(ConsumerPart part) {
         parts.add(part);
+        while (part.outCount < limit.count() && part.shares < partitionCount && !fits(part, part.shares)) {
+            part.shares *= 2;
+        }
         if (limit.count() == 0) {
             parked.add(part);
         }
-        if (halted || unlimited || !part.session.prefetch().current().equals(of(1))) {
+        if (halted || unlimited || !part.session.prefetch().current().equals(of(part.shares))) {
             assign(part);
         }
     }

@@ -3,9 +3,13 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.spi.ConsumerListener;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.api.KeyHashes;
+import io.sluice.queuegroups.api.ShardEvent.Resumed.Held;
+import io.sluice.queuegroups.api.command.ClientTags;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,6 +28,7 @@ final class MergedTags {
 
     private final HeapCharge heap;
     private long lastTag;
+    private long loggedTag;
     private int count;
     private long bytes;
 
@@ -70,10 +75,10 @@ final class MergedTags {
         lastTag += run.count();
         int at = messages.position();
         long from = firstTag;
-        long key = byKey ? MessageFormat.keyHash(messages, at) : 0;
+        long key = byKey ? keyAt(messages, at) : 0;
         for (long tag = firstTag + 1; byKey && tag <= lastTag; tag++) {
             at += MessageFormat.sizeBytes(messages, at);
-            long next = MessageFormat.keyHash(messages, at);
+            long next = keyAt(messages, at);
             if (next != key) {
                 put(new Stretch(part, from, tag - 1, shift, eachBytes, key));
                 from = tag;
@@ -82,6 +87,44 @@ final class MergedTags {
         }
         put(new Stretch(part, from, lastTag, shift, eachBytes, key));
         return firstTag;
+    }
+
+    private static long keyAt(ByteBuffer messages, int at) {
+        return Integer.toUnsignedLong(KeyHashes.fold(MessageFormat.keyHash(messages, at)));
+    }
+
+    /** The client has received so many tags over an earlier connection. */
+    void startAfter(long tag) {
+        lastTag = tag;
+        loggedTag = tag;
+    }
+
+    /** Adds what it holds of these. */
+    void restore(ConsumerPart part, List<Held> held, boolean byKey) {
+        for (Held each : held) {
+            ClientTags tags = each.tags();
+            long last = tags.clientTag() + tags.count() - 1;
+            Map.Entry<Long, Stretch> next = open.ceilingEntry(tags.clientTag());
+            int eachBytes = (int) Math.max(1, each.bytes() / tags.count());
+            long key = byKey ? Integer.toUnsignedLong(each.key()) : 0;
+            // Only a client that names wrong deliveries can make tags overlap.
+            if (next == null || next.getValue().first > last) {
+                put(new Stretch(part, tags.clientTag(), last, tags.firstTag() - tags.clientTag(), eachBytes, key));
+            }
+        }
+    }
+
+    /** The open tags that were added since the last call, by partition. */
+    Map<ConsumerPart, List<ClientTags>> takeUnlogged() {
+        Map<ConsumerPart, List<ClientTags>> unlogged = new LinkedHashMap<>();
+        for (Stretch each : open.tailMap(loggedTag, false).values()) {
+            // Forgotten tags are a stretch of any length, but only its end can be open.
+            long first = Math.max(each.first, each.last - Integer.MAX_VALUE + 1);
+            unlogged.computeIfAbsent(each.part, part -> new ArrayList<>())
+                    .add(new ClientTags(first + each.shift, (int) (each.last - first + 1), first));
+        }
+        loggedTag = lastTag;
+        return unlogged;
     }
 
     /**
@@ -122,8 +165,9 @@ final class MergedTags {
         heap.add((long) sign * STRETCH_BYTES);
     }
 
-    /** Removes the open ones among these tags, and adds them to the list. */
-    void take(long first, long last, List<Stretch> taken) {
+    /** Removes the open ones among these tags, and adds them to the list. Returns whether all were open. */
+    boolean take(long first, long last, List<Stretch> taken) {
+        long missingCount = last - first + 1;
         for (Map.Entry<Long, Stretch> next = open.ceilingEntry(first);
                 next != null && next.getValue().first <= last;
                 next = open.ceilingEntry(first)) {
@@ -135,8 +179,11 @@ final class MergedTags {
             if (whole.last > last) {
                 put(whole.within(last + 1, Long.MAX_VALUE));
             }
-            taken.add(whole.within(first, last));
+            Stretch inside = whole.within(first, last);
+            missingCount -= inside.last - inside.first + 1;
+            taken.add(inside);
         }
+        return missingCount == 0;
     }
 
     /** Removes and returns the later messages of the same keys, which the client drops without a word. */
@@ -195,10 +242,12 @@ final class MergedTags {
     /** The oldest messages that the client holds. */
     @Nullable
     Stretch oldest() {
-        return open.values().stream()
-                .filter(each -> each.eachBytes > 0)
-                .findFirst()
-                .orElse(null);
+        for (Stretch each : open.values()) {
+            if (each.eachBytes > 0) {
+                return each;
+            }
+        }
+        return null;
     }
 
     int stretchCount() {

@@ -37,23 +37,34 @@ final class PartitionStarts {
         this.spec = spec;
     }
 
-    /**
-     * @param first above 0 if the queue grew from so many partitions while it was read
-     * @param opener told once of each partition from there on
-     */
+    /** See {@link #start(BitSet, ObjIntConsumer)}. */
     void start(int first, ObjIntConsumer<SubscriptionSpec> opener) {
+        start(from(first, queue), opener);
+    }
+
+    static BitSet from(int first, PartitionedQueue queue) {
+        BitSet partitions = new BitSet();
+        partitions.set(first, queue.size());
+        return partitions;
+    }
+
+    /**
+     * @param partitions without 0 if the queue got them while it was read
+     * @param opener told once of each
+     */
+    void start(BitSet partitions, ObjIntConsumer<SubscriptionSpec> opener) {
         enter = opener;
-        grown = first > 0;
-        waiting.set(first, queue.size());
+        grown = !partitions.get(0);
+        waiting.or(partitions);
         StartPosition.Kind start = spec.start().kind();
         if (queue.declares(spec)) {
             lossless = true;
-            enterFrom(first, grown ? spec.withSeek(false) : spec);
+            enterFrom(0, grown ? spec.withSeek(false) : spec);
         } else if (spec.name().isEmpty()) {
             lossless = start == StartPosition.Kind.EARLIEST
                     || start == StartPosition.Kind.TIME
                     || start == StartPosition.Kind.DEFAULT && queue.form() == GroupForm.STATE;
-            enterFrom(first, grown ? fromEarliest(spec) : spec);
+            enterFrom(0, grown ? fromEarliest(spec) : spec);
         } else {
             ask(0);
             loop.timers().after(RETRY_MS, this::askAll);

@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.StartPosition;
@@ -12,7 +13,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Lets the client of a {@link MergedConsumer} find its unnamed subscription again, though it cannot resume.
+ * Lets the client of a {@link MergedConsumer} find its unnamed subscription again. Before
+ * {@link FormatFeature#MERGED_CONSUMERS}, such a consumer cannot be resumed.
  *
  * <p>That subscription is named after the consumer's id. A client shows the id in RESUME_CONSUMER, is refused, and
  * subscribes as before. The id's low bits tell which of its subscriptions that is. <em>Confined to:</em> the
@@ -40,14 +42,19 @@ final class ReturningConsumers {
 
     Refusal refuse(long consumerId, QueueRef queue) {
         expect(queue);
+        show(consumerId);
+        return Refusal.of(ErrorCode.NOT_FOUND, "a consumer of several partitions cannot be resumed; subscribe anew");
+    }
+
+    /** The consumer of that id was not resumed. */
+    void show(long consumerId) {
         if (shown.size() < scope.loop.settings().maxConsumersPerConnection()) {
             shown.add(consumerId);
             scope.heap.clients.add(ID_BYTES);
         }
-        return Refusal.of(ErrorCode.NOT_FOUND, "a consumer of several partitions cannot be resumed; subscribe anew");
     }
 
-    /** The id of the consumer that this one continues, or a new one. */
+    /** The id of the consumer that this one continues, or a new one. 0 if it needs none, since it can be resumed. */
     long admit(PartitionedQueue divided, SubscriptionSpec spec) {
         QueueRef queue = divided.home();
         boolean returns = expected.remove(Long.valueOf(queue.queueId()));
@@ -70,7 +77,9 @@ final class ReturningConsumers {
                     queue.address() + " has got partitions, and a subscription without a name cannot keep its place:"
                             + " subscribe again from the time of your last message, or use a durable subscription");
         }
-        return (scope.loop.node.tokens().randomNumber() & ~(long) HASH_MASK) | hash;
+        return scope.allows(FormatFeature.MERGED_CONSUMERS)
+                ? 0
+                : (scope.loop.node.tokens().randomNumber() & ~(long) HASH_MASK) | hash;
     }
 
     /** Whether a subscription from before the queue had partitions would miss messages if it began anew. */

@@ -16,11 +16,13 @@ import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.spi.Operations.Pulled;
 import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Names;
@@ -35,6 +37,8 @@ import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.SettleReceipts;
+import io.sluice.queuegroups.api.command.AttachConsumerCommand;
+import io.sluice.queuegroups.api.command.AttachConsumerCommand.Kind;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
@@ -191,7 +195,7 @@ final class Session implements Operations {
             long id = scope.returning.admit(divided, spec);
             return new MergedConsumer(scope, consumers, divided, spec, prefetch).subscribe(id);
         }
-        ConsumerSession consumer = new ConsumerSession(scope, consumers, queue, prefetch, bytes);
+        ConsumerSession consumer = new ConsumerSession(scope, consumers, queue, prefetch, bytes, 0);
         consumers.opening(consumer);
         return consumer.subscribe(spec, scope.has(Trait.RESUMABLE));
     }
@@ -202,8 +206,7 @@ final class Session implements Operations {
     }
 
     @Override
-    public Future<Grant> resume(
-            String address, int prefetchCount, int prefetchBytes, long consumerId, long lastTag, int repeatedCount) {
+    public Future<Grant> resume(String address, int prefetchCount, int prefetchBytes, Resumption from) {
         scope.takeOperations(OPERATIONS_EACH);
         if (earlierOrigin == null || prefetchCount < 1) {
             String message = "nothing to resume: CONNECT showed no resume token, or RESUME_CONSUMER names no queue;"
@@ -212,16 +215,27 @@ final class Session implements Operations {
         }
         QueueRef queue = consumable(address);
         Prefetch prefetch = prefetch(prefetchCount, prefetchBytes);
-        if (PartitionedQueue.count(scope, queue) > 1) {
-            throw scope.returning.refuse(consumerId, queue);
+        PartitionedQueue divided = PartitionedQueue.of(scope, queue);
+        boolean merges = scope.allows(FormatFeature.MERGED_CONSUMERS);
+        if (divided != null && !merges) {
+            throw scope.returning.refuse(from.consumerId(), queue);
         }
         admitConsumer(prefetch);
-        long sender = scope.consumerIds.sender(earlierOrigin, queue, consumerId);
+        long sender = scope.consumerIds.sender(earlierOrigin, queue, from.consumerId());
+        if (divided != null) {
+            SessionScope.requireHeap(
+                    scope.heap.clients, scope.heap.consumerBytes(address, SubscriptionSpec.NONE, divided.size()));
+            return new MergedConsumer(scope, consumers, divided, SubscriptionSpec.NONE, prefetch)
+                    .resume(new PartitionResume(earlierOrigin, sender, from, divided.size()));
+        }
         // Not refused for its heap: the client needs it to ack.
         long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
-        ConsumerSession consumer = new ConsumerSession(scope, consumers, queue, prefetch, bytes);
+        ConsumerSession consumer = new ConsumerSession(scope, consumers, queue, prefetch, bytes, 0);
         consumers.opening(consumer);
-        return consumer.takeOver(earlierOrigin, sender, lastTag, repeatedCount);
+        Kind kind = merges ? Kind.WHOLE : Kind.UNDESCRIBED;
+        return consumer.takeOver(
+                new AttachConsumerCommand(earlierOrigin, sender, from.lastTag(), kind, List.of()),
+                from.repeatedCount());
     }
 
     /** Refuses the request unless the queue may be there, and this client may consume it. */

@@ -36,15 +36,16 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         this.sender = sender;
     }
 
-    public void subscribe(Prefetch prefetch, SubscriptionSpec subscription, String keyName, boolean resumable) {
+    public void subscribe(
+            Prefetch prefetch, SubscriptionSpec subscription, String keyName, boolean resumable, boolean part) {
         prefetches(prefetch.count(), prefetch.bytes());
-        open(new SubscribeCommand(queue.queueId(), prefetch.count(), prefetch.bytes(), subscription, keyName, resumable)
+        open(new SubscribeCommand(
+                        queue.queueId(), prefetch.count(), prefetch.bytes(), subscription, keyName, resumable, part)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 
-    /** @param oldOrigin and {@code oldSender}: what the log knows the consumer by until then */
-    public void attach(long oldOrigin, long oldSender, long lastTag) {
-        open(new AttachConsumerCommand(oldOrigin, oldSender, lastTag).from(tenantId, queue.groupId(), origin, sender));
+    public void attach(AttachConsumerCommand attach) {
+        open(attach.from(tenantId, queue.groupId(), origin, sender));
     }
 
     private void open(ShardCommand command) {

@@ -35,7 +35,12 @@ public final class Senders {
 
     /** Under a number that cannot be guessed. */
     public long addSecretly(Consumer<ShardEvent> sender) {
-        long number = secretNumbers.getAsLong();
+        return addSecretly(sender, 0);
+    }
+
+    /** @param wanted taken if it is not 0, and free */
+    public long addSecretly(Consumer<ShardEvent> sender, long wanted) {
+        long number = wanted == 0 ? secretNumbers.getAsLong() : wanted;
         while (byNumber.containsKey(number)) {
             number = secretNumbers.getAsLong();
         }

@@ -1,12 +1,14 @@
 package io.sluice.gateway.shards;
 
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.ClientTags;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers what a consumer says about its messages into one SETTLE a turn, and keeps each until the shard has applied
@@ -39,7 +41,11 @@ public final class SettleBatcher {
     }
 
     /** The settlements of one SETTLE. */
-    private record Batch(long lastFrame, long tags, List<Settlement> settlements) {}
+    private record Batch(
+            long lastFrame,
+            long tags,
+            List<Settlement> settlements,
+            @Nullable List<ClientTags> sent) {}
 
     private record Pending(long lastFrame, long acks, ShardCommand command) {}
 
@@ -47,6 +53,7 @@ public final class SettleBatcher {
     private final int epoch;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private List<Settlement> gathered = new ArrayList<>();
+    private @Nullable List<ClientTags> gatheredSent;
     private final ArrayDeque<Batch> unsent = new ArrayDeque<>();
     private int gatheredCount;
     private long gatheredTags;
@@ -109,8 +116,9 @@ public final class SettleBatcher {
     }
 
     private void endBatch() {
-        if (!gathered.isEmpty()) {
-            unsent.addLast(new Batch(frames, gatheredTags, gathered));
+        if (!gathered.isEmpty() || gatheredSent != null) {
+            unsent.addLast(new Batch(frames, gatheredTags, gathered, gatheredSent));
+            gatheredSent = null;
             gathered = new ArrayList<>();
             gatheredTags = 0;
         }
@@ -129,6 +137,15 @@ public final class SettleBatcher {
         }
         gathered.add(new Settlement(outcome, delayMs, firstTag, lastTag));
         gatheredCount++;
+    }
+
+    /** Adds to the frame what the client of a part was sent; see {@link SettleCommand#sent}. */
+    public void addSent(List<ClientTags> sent) {
+        if (gatheredSent == null) {
+            gatheredSent = new ArrayList<>();
+            gatheredCount++;
+        }
+        gatheredSent.addAll(sent);
     }
 
     /** Sends what gathered, unless enough is under way. */
@@ -150,9 +167,9 @@ public final class SettleBatcher {
             endBatch();
         }
         Batch batch = unsent.removeFirst();
-        gatheredCount -= batch.settlements.size();
-        ShardCommand command = target.command(
-                new SettleCommand(epoch, batch.lastFrame, (int) (batch.lastFrame - sentFrames), batch.settlements));
+        gatheredCount -= batch.settlements.size() + (batch.sent == null ? 0 : 1);
+        ShardCommand command = target.command(new SettleCommand(
+                epoch, batch.lastFrame, (int) (batch.lastFrame - sentFrames), batch.settlements, batch.sent));
         sentFrames = batch.lastFrame;
         pending.addLast(new Pending(batch.lastFrame, batch.tags, command));
         unappliedAcks += batch.tags;

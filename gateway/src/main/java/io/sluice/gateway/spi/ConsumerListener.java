@@ -11,6 +11,7 @@ public interface ConsumerListener {
      *
      * @param settledCount so many calls of {@link Operations#settle} were applied when the shard gave them out
      * @param firstOffset 0 unless they are of a stream
+     * @param partitionTag 0 unless the consumer reads several partitions and can be resumed
      */
     record Run(
             int handle,
@@ -23,9 +24,14 @@ public interface ConsumerListener {
             ByteBuffer messages,
             long firstOffset,
             int failureCount,
-            int partition) {
+            int partition,
+            long partitionTag) {
         /** The same messages for another consumer, or in another buffer. */
         public Run as(int newHandle, long tag, long settled, ByteBuffer buffer) {
+            return as(newHandle, tag, settled, buffer, partitionTag);
+        }
+
+        public Run as(int newHandle, long tag, long settled, ByteBuffer buffer, long tagInPartition) {
             return new Run(
                     newHandle,
                     tag,
@@ -37,7 +43,8 @@ public interface ConsumerListener {
                     buffer,
                     firstOffset,
                     failureCount,
-                    partition);
+                    partition,
+                    tagInPartition);
         }
 
         public long offsetOf(long tag) {

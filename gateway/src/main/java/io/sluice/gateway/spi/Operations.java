@@ -9,6 +9,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.protocol.frame.Claim.Will;
 import io.sluice.protocol.frame.Nack.Outcome;
+import io.sluice.protocol.frame.PartitionTags;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
 import io.sluice.protocol.frame.Received.Item;
@@ -52,6 +53,18 @@ public interface Operations {
      */
     record PrefetchWish(int count, int bytes, boolean grows, boolean stops) {}
 
+    /**
+     * Where a consumer of a lost connection stands.
+     *
+     * @param repeatedCount settlements that the client sends again, and that precede further deliveries
+     * @param received its last deliveries from several partitions; null if the client does not tell them
+     */
+    record Resumption(
+            long consumerId,
+            long lastTag,
+            int repeatedCount,
+            @Nullable List<PartitionTags> received) {}
+
     /** A pull receive. Bytes and lease may be 0 for the default. */
     record Pull(String queue, SubscriptionSpec spec, int maxMessages, int maxBytes, int waitMs, int leaseMs) {}
 
@@ -86,13 +99,8 @@ public interface Operations {
     /** The client's {@link ClientLink} hears of the consumer from then on. */
     Future<Grant> subscribe(String queue, SubscriptionSpec spec, int prefetchCount, int prefetchBytes);
 
-    /**
-     * Takes over a consumer of the connection whose token the login showed.
-     *
-     * @param repeatedCount settlements that the client sends again, and that precede further deliveries
-     */
-    Future<Grant> resume(
-            String queue, int prefetchCount, int prefetchBytes, long consumerId, long lastTag, int repeatedCount);
+    /** Takes over a consumer of the connection whose token the login showed. */
+    Future<Grant> resume(String queue, int prefetchCount, int prefetchBytes, Resumption from);
 
     /** @param outcome null for an ack @param delayMs for a requeue */
     void settle(int handle, @Nullable Outcome outcome, long delayMs, Ranges tags);

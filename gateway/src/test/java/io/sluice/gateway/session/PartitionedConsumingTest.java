@@ -350,7 +350,8 @@ final class PartitionedConsumingTest {
     }
 
     @Test
-    void anUnnamedSubscriptionOutlastsALostConnection() {
+    void inVersion4AnUnnamedSubscriptionOutlastsALostConnection() {
+        rig.tenants.version = 4;
         define("topic", 3);
         PartitionClient lost = client().subscribe(2, NONE);
         fill(3);
@@ -373,7 +374,8 @@ final class PartitionedConsumingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anUnnamedSubscriptionThatLosesItsPlaceByGrowthIsToldSo(boolean resumedBefore) {
+    void inVersion4AnUnnamedSubscriptionThatLosesItsPlaceByGrowthIsToldSo(boolean resumedBefore) {
+        rig.tenants.version = 4;
         define("stream", 1);
         PartitionClient client = client().subscribe(2, NONE);
         client = resumedBefore ? reconnect(client) : client;
@@ -399,7 +401,8 @@ final class PartitionedConsumingTest {
     }
 
     @Test
-    void aNamedSubscriptionFromBeforeGrowthOutlastsALostConnection() {
+    void inVersion4ANamedSubscriptionFromBeforeGrowthOutlastsALostConnection() {
+        rig.tenants.version = 4;
         define("stream", 1);
         PartitionClient client = client().subscribe(2, NONE.withName("tail"));
         define("stream", 3);
@@ -410,7 +413,8 @@ final class PartitionedConsumingTest {
     }
 
     @Test
-    void aReturningClientGetsAtOnceWhatItsUnnoticedPredecessorHolds() {
+    void inVersion4AReturningClientGetsAtOnceWhatItsUnnoticedPredecessorHolds() {
+        rig.tenants.version = 4;
         define("topic", 3);
         PartitionClient lost = client().subscribe(9, NONE);
         fill(3);

@@ -28,6 +28,7 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.command.TickCommand;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.LocalTokenSource;
 import io.sluice.tenantmanager.api.Credential;
@@ -47,6 +48,8 @@ public final class AdapterRig {
     public static final String KEY = "key-of-acme-admin";
     public static final String JOBS = "amqp/jobs";
     public static final long NOW_MS = 1_700_000_000_000L;
+
+    private static final int TICK_MS = 50;
 
     private final InlineMachine machine = new InlineMachine();
     public final ManualLoop time = new ManualLoop();
@@ -166,6 +169,16 @@ public final class AdapterRig {
             greedy.memory().close();
             time.pass(50);
         };
+    }
+
+    /** Lets time pass for the machine too. */
+    public void passEverywhere(long ms) {
+        for (long left = ms; left > 0; left -= TICK_MS) {
+            if (machine.pass(Math.min(left, TICK_MS))) {
+                shards.submit(new TickCommand().forShard());
+            }
+            time.pass(Math.min(left, TICK_MS));
+        }
     }
 
     /** Lets the answers through that {@link FakeShards#hold} has held back. */

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/** The real machine of a shard in the caller's thread. Each command is one entry of a log in memory. Time stands still. */
+/** The real machine of a shard in the caller's thread. Each command is one entry of a log in memory. Time stands still,
+ * unless it is told to {@link #pass}. */
 final class InlineMachine {
     private final ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
     private final List<ByteBuffer> log = new ArrayList<>();
+    private long nowMs = AdapterRig.NOW_MS;
 
     InlineMachine() {
         define(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
@@ -35,6 +37,12 @@ final class InlineMachine {
         return log.get((int) index - 1).duplicate();
     }
 
+    /** Returns whether something is due then. */
+    boolean pass(long ms) {
+        nowMs += ms;
+        return machine.nextDueMs() <= nowMs;
+    }
+
     void define(ShardCommand command) {
         apply(command, (origin, event) -> {});
     }
@@ -42,7 +50,7 @@ final class InlineMachine {
     void apply(ShardCommand command, BiConsumer<Long, ShardEvent> emit) {
         ShardEntryWriter writer = new ShardEntryWriter(ByteBuffer.allocate(1024 + command.sizeBytes()));
         writer.tryAdd(command);
-        ByteBuffer entry = writer.finish(AdapterRig.NOW_MS);
+        ByteBuffer entry = writer.finish(nowMs);
         log.add(entry);
         machine.apply(log.size(), entry, (group, origin, effect) -> tell(origin, effect, emit));
         machine.verify();

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param firstOffset of the first in its stream; 0 in other forms. On the wire it follows the messages, unless it is 0
  * @param failureCount earlier deliveries that failed. Unless it is 0, it follows the offset, which is then always sent
  * @param partition of the queue. Unless it is 0, it follows the failure count, which is then always sent
+ * @param partitionTag of the first, in its partition; 0 unless the consumer reads several and can be resumed. Unless it
+ *     is 0, it follows the partition, which is then always sent
  */
 public record Deliver(
         int handle,
@@ -29,8 +31,37 @@ public record Deliver(
         ByteBuffer messages,
         long firstOffset,
         int failureCount,
-        int partition)
+        int partition,
+        long partitionTag)
         implements Carrier {
+    /** Without a partition's tag. */
+    public Deliver(
+            int handle,
+            long firstTag,
+            int count,
+            int deliveryCount,
+            long timestampMs,
+            long settledFrames,
+            @Nullable DeadLetter deadLetter,
+            ByteBuffer messages,
+            long firstOffset,
+            int failureCount,
+            int partition) {
+        this(
+                handle,
+                firstTag,
+                count,
+                deliveryCount,
+                timestampMs,
+                settledFrames,
+                deadLetter,
+                messages,
+                firstOffset,
+                failureCount,
+                partition,
+                0);
+    }
+
     /** Of a queue without partitions. */
     public Deliver(
             int handle,
@@ -120,7 +151,26 @@ public record Deliver(
                 messages,
                 firstOffset,
                 in.optional32("failureCount"),
-                in.optional32("partition"));
+                in.optional32("partition"),
+                in.optional64("partitionTag"));
+    }
+
+    /** What follows the messages. */
+    void writeEnd(ByteBuf out) {
+        boolean withPartition = partition != 0 || partitionTag != 0;
+        boolean withFailures = failureCount != 0 || withPartition;
+        if (firstOffset != 0 || withFailures) {
+            out.writeLong(firstOffset);
+        }
+        if (withFailures) {
+            out.writeInt(failureCount);
+        }
+        if (withPartition) {
+            out.writeInt(partition);
+        }
+        if (partitionTag != 0) {
+            out.writeLong(partitionTag);
+        }
     }
 
     @Override

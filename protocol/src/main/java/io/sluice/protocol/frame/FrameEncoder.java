@@ -16,15 +16,8 @@ public final class FrameEncoder {
         if (frame instanceof Carrier carrier) {
             out.writeBytes(carrier.messages().duplicate());
         }
-        if (frame instanceof Deliver deliver
-                && (deliver.firstOffset() != 0 || deliver.failureCount() != 0 || deliver.partition() != 0)) {
-            out.writeLong(deliver.firstOffset());
-            if (deliver.failureCount() != 0 || deliver.partition() != 0) {
-                out.writeInt(deliver.failureCount());
-            }
-            if (deliver.partition() != 0) {
-                out.writeInt(deliver.partition());
-            }
+        if (frame instanceof Deliver deliver) {
+            deliver.writeEnd(out);
             out.setInt(start, out.writerIndex() - start - 4);
         }
     }
@@ -32,7 +25,7 @@ public final class FrameEncoder {
     /**
      * Appends the frame without its messages, though the length counts them: the caller sends
      * {@link Carrier#messages()} right after, without a copy. The same as {@link #encode} for a frame that carries
-     * none. Offset, failure count and partition of a {@link Deliver} are left out.
+     * none. What follows the messages of a {@link Deliver} is left out.
      */
     public static void encodeHead(Frame frame, ByteBuf out) {
         int start = out.writerIndex();

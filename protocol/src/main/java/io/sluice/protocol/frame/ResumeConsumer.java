@@ -1,6 +1,8 @@
 package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Client: takes over a consumer of the connection whose resume token CONNECT carried, on whichever node that was;
@@ -14,6 +16,7 @@ import io.netty.buffer.ByteBuf;
  * @param prefetchBytes as in {@link Subscribe}
  * @param queue that the consumer reads, as {@code group/queue}
  * @param repeatedFrames nothing is delivered until so many ACK and NACK frames are applied under the new handle
+ * @param received the last deliveries under the old handle, oldest first; null if none ever had a partition's tag
  */
 public record ResumeConsumer(
         int requestId,
@@ -22,8 +25,21 @@ public record ResumeConsumer(
         int prefetchCount,
         int prefetchBytes,
         String queue,
-        int repeatedFrames)
+        int repeatedFrames,
+        @Nullable List<PartitionTags> received)
         implements Frame {
+    /** For a client that does not note what it received. */
+    public ResumeConsumer(
+            int requestId,
+            long consumerId,
+            long lastTag,
+            int prefetchCount,
+            int prefetchBytes,
+            String queue,
+            int repeatedFrames) {
+        this(requestId, consumerId, lastTag, prefetchCount, prefetchBytes, queue, repeatedFrames, null);
+    }
+
     /** For a client that takes deliveries at once. */
     public ResumeConsumer(
             int requestId, long consumerId, long lastTag, int prefetchCount, int prefetchBytes, String queue) {
@@ -44,7 +60,8 @@ public record ResumeConsumer(
                         in.u32("prefetchCount"),
                         in.u32("prefetchBytes"),
                         in.string("queue"),
-                        in.atEnd() ? 0 : in.u32("repeatedFrames"));
+                        in.atEnd() ? 0 : in.u32("repeatedFrames"),
+                        in.atEnd() ? null : PartitionTags.read(in));
     }
 
     @Override
@@ -58,5 +75,8 @@ public record ResumeConsumer(
         out.writeInt(prefetchCount).writeInt(prefetchBytes);
         BodyWriter.string(out, queue);
         out.writeInt(repeatedFrames);
+        if (received != null) {
+            PartitionTags.write(received, out);
+        }
     }
 }

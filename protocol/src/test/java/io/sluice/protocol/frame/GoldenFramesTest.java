@@ -67,6 +67,8 @@ class GoldenFramesTest {
         return List.of(
                 new Deliver(1, 2, 1, 3, 4, 5, null, message, 6),
                 new Deliver(1, 2, 1, 3, 4, 5, null, message, 0, 2),
+                new Deliver(1, 2, 1, 3, 4, 5, null, message, 0, 0, 0, 6),
+                new ResumeConsumer(1, 2, 3, 4, 5, "g/q", 6, List.of(new PartitionTags(7, 8, 9, 10))),
                 new Received(1, List.of(new Received.Item(new byte[] {2}, 3, 4, 5, null, message, 0, 2))),
                 new Received(1, List.of(new Received.Item(new byte[] {2}, 3, 4, 5, null, message, 6))));
     }

@@ -36,12 +36,12 @@ public enum CommandType {
     OPEN_PRODUCER(16, 1, 4),
     CLOSE_PRODUCER(17),
     PUBLISH(18, 1, 3, 4),
-    SUBSCRIBE(19, 1, 3, 4),
+    SUBSCRIBE(19, 1, 3, 4, 5),
     UNSUBSCRIBE(20, 1, 3),
-    SETTLE(21),
+    SETTLE(21, 1, 5),
     SET_PREFETCH(22, 1, 3, 4),
     DETACH_CONSUMER(23, 1, 4),
-    ATTACH_CONSUMER(24),
+    ATTACH_CONSUMER(24, 1, 5),
     GATEWAY_LOST(25),
     SKIP_SEQUENCES(26),
     RECEIVE(27, 1, 2, 3, 4),
@@ -128,7 +128,10 @@ public enum CommandType {
             case RELOCATE -> FormatFeature.SHARED_RELOCATION.isIn(layout) ? 0b1 : 0;
             case SUBSCRIBE ->
                 (FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0)
-                        | (FormatFeature.UNRESUMABLE_CONSUMERS.isIn(layout) ? 0b10 : 0);
+                        | (FormatFeature.UNRESUMABLE_CONSUMERS.isIn(layout) ? 0b10 : 0)
+                        | (FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b100 : 0);
+            case SETTLE -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b11 : 0b1;
+            case ATTACH_CONSUMER -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b1 : 0;
             case UNSUBSCRIBE -> FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0;
             case RECEIVE ->
                 FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout)
@@ -140,7 +143,7 @@ public enum CommandType {
                         : FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0;
             case DETACH_CONSUMER -> FormatFeature.SUSPECT_TRIALS.isIn(layout) ? 0b11 : 0;
             case DEFINE_QUEUE, FORWARD -> FormatFeature.LOSSLESS_REDEFINITION.isIn(layout) ? ShardCommand.LOSSLESS : 0;
-            case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
+            case CLOSE_PRODUCER, PICK_MESSAGES -> 0b1;
             default -> 0;
         };
         known |= this == PUBLISH && FormatFeature.TAKEOVER_BARRIER.isIn(layout) ? ShardCommand.FENCED : 0;

@@ -4,6 +4,8 @@ import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueBounds;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.command.ClientTags;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -60,6 +62,33 @@ public sealed interface ShardEvent extends Effect {
             this(sender, epoch, ordersByKey, QueueBounds.NONE);
         }
     }
+
+    /**
+     * The consumer was taken over.
+     *
+     * @param subscription with which another partition would be entered for it
+     * @param held what the client of a part has, by ascending tag. Messages behind the last one are sent again
+     */
+    record Resumed(Subscribed consumer, SubscriptionSpec subscription, List<Held> held) implements ShardEvent {
+        /** @param key see {@link KeyHashes#fold}; 0 if no message follows these when they return */
+        public record Held(ClientTags tags, int key, long bytes) {
+            /** In the partition; 0 if there is none. */
+            public static long lastTag(List<Held> all) {
+                return all.isEmpty() ? 0 : all.get(all.size() - 1).tags().lastTag();
+            }
+        }
+
+        @Override
+        public long sender() {
+            return consumer.sender();
+        }
+    }
+
+    /**
+     * A part has had its oldest message for the queue's time for an ack. Only its gateway knows whether the client has
+     * an older one. This is repeated after each such time.
+     */
+    record AckOverdue(long sender, int epoch, long timeoutMs) implements ShardEvent {}
 
     /**
      * Messages checked out to a consumer.

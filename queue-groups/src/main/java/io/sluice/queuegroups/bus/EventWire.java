@@ -2,7 +2,6 @@ package io.sluice.queuegroups.bus;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
-import io.sluice.protocol.QueueBounds;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Confirmed;
@@ -90,10 +89,11 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         } else if (event instanceof ProducerFenced e) {
             start(out, 6, e).appendInt(e.epoch());
         } else if (event instanceof Subscribed e) {
-            start(out, 7, e).appendInt(e.epoch()).appendByte((byte) (e.ordersByKey() ? 1 : 0));
-            out.appendLong(e.bounds().maxMessages())
-                    .appendLong(e.bounds().maxBytes())
-                    .appendLong(e.bounds().ttlMs());
+            SubscribedWire.write(start(out, 7, e), e);
+        } else if (event instanceof ShardEvent.Resumed e) {
+            SubscribedWire.write(start(out, 26, e), e);
+        } else if (event instanceof ShardEvent.AckOverdue e) {
+            start(out, 27, e).appendInt(e.epoch()).appendLong(e.timeoutMs());
         } else if (event instanceof ConsumerClosed e) {
             refusal(start(out, 8, e).appendInt(e.epoch()), e.code(), e.message());
         } else if (event instanceof Failed e) {
@@ -180,7 +180,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 4 -> new Rejected(sender, in.i64(), in.i64(), ErrorCode.ofWire(in.u8()), in.text());
             case 5 -> new ProducerOpened(sender, in.i32(), in.i64());
             case 6 -> new ProducerFenced(sender, in.i32());
-            case 7 -> new Subscribed(sender, in.i32(), in.u8() != 0, new QueueBounds(in.i64(), in.i64(), in.i64()));
+            case 7 -> SubscribedWire.read(sender, in);
             case 8 -> new ConsumerClosed(sender, in.i32(), ErrorCode.ofWire(in.u8()), in.text());
             case 9 -> failed(sender, in);
             case 10 -> new ConsumerState(sender, in.i32(), in.i64(), in.i64(), in.i32(), in.i64(), in.u8() != 0);
@@ -194,6 +194,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 31 -> new ShardEvent.Returned(sender, in.i64(), in.i32(), in.i32());
             case 32 -> new ShardEvent.RoutingUnchanged(sender);
             case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.i64());
+            case 26 -> SubscribedWire.readResumed(sender, in);
+            case 27 -> new ShardEvent.AckOverdue(sender, in.i32(), in.i64());
             default -> null;
         };
     }

@@ -10,6 +10,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
@@ -40,6 +41,7 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.Sharing;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.command.ClientTags;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
@@ -114,6 +116,20 @@ class WireTest {
                         new ShardEvent.ReceiptsSettled(1, BitSet.valueOf(new long[] {5}), 6),
                         new ShardEvent.Failed(1, CommandType.SUBSCRIBE, ErrorCode.UNAVAILABLE, "retry")));
 
+        assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
+    void eventsOfConsumersOfSeveralPartitionsArriveAsTheyWereSent() {
+        ShardEvent resumed = new ShardEvent.Resumed(
+                new ShardEvent.Subscribed(1, 2, true, new QueueBounds(3, 4, 5)),
+                new SubscriptionSpec("a", "b.#", true)
+                        .withWhere("c = 1")
+                        .withExclusive(true)
+                        .owned(),
+                List.of(new ShardEvent.Resumed.Held(new ClientTags(6, 7, 8), -9, 10)));
+        EventBatch sent =
+                new EventBatch(ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(resumed, new ShardEvent.AckOverdue(1, 2, 3)));
         assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
     }
 

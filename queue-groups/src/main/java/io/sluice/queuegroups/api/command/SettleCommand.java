@@ -1,20 +1,30 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a consumer decided in so many <em>frames</em>: its ACKs and NACKs, numbered 1, 2, 3 … for each epoch. One that
  * was applied before is ignored.
  *
  * <p>Layout 1: {@code u32 epoch, u64 lastFrame, u32 frames, u32 count}, then for each settlement {@code u8 outcome, u64
- * delayMs, u64 firstTag, u64 lastTag}.
+ * delayMs, u64 firstTag, u64 lastTag}. In layout 5, with the flag {@link #PART}, a list of {@link ClientTags} follows.
  *
  * @param frames at least 1
+ * @param sent if not null, the consumer is a part from now on (see {@link SubscribeCommand#part})
  */
-public record SettleCommand(int epoch, long lastFrame, int frames, List<Settlement> settlements) implements Payload {
+public record SettleCommand(
+        int epoch,
+        long lastFrame,
+        int frames,
+        List<Settlement> settlements,
+        @Nullable List<ClientTags> sent) implements Payload {
+    public static final int PART = 2;
+
     /**
      * In place of the delay of a {@code RELEASE}, with the feature {@code PARTITIONS}: no client has seen the first tag
      * or any later one. All of them return, and their delivery does not count.
@@ -23,6 +33,10 @@ public record SettleCommand(int epoch, long lastFrame, int frames, List<Settleme
 
     private static final int HEAD_BYTES = 20;
     private static final int SETTLEMENT_BYTES = 25;
+
+    public SettleCommand(int epoch, long lastFrame, int frames, List<Settlement> settlements) {
+        this(epoch, lastFrame, frames, settlements, null);
+    }
 
     /**
      * What was decided about a range of tags.
@@ -84,10 +98,23 @@ public record SettleCommand(int epoch, long lastFrame, int frames, List<Settleme
     }
 
     @Override
+    public int layout() {
+        return sent == null ? 1 : FormatFeature.MERGED_CONSUMERS.since();
+    }
+
+    @Override
+    public int flags() {
+        return sent == null ? 0 : PART;
+    }
+
+    @Override
     public void write(PayloadWriter out) {
         out.i32(epoch).i64(lastFrame).i32(frames).i32(settlements.size());
         for (Settlement s : settlements) {
             s.write(out);
+        }
+        if (sent != null) {
+            ClientTags.write(sent, out);
         }
     }
 
@@ -100,15 +127,16 @@ public record SettleCommand(int epoch, long lastFrame, int frames, List<Settleme
         for (int i = 0; i < count; i++) {
             settlements.add(Settlement.read(in));
         }
-        in.end();
-        return new SettleCommand(epoch, lastFrame, frames, settlements);
+        List<ClientTags> sent = (in.flags() & PART) == 0 ? null : ClientTags.read(in);
+        return in.whole(new SettleCommand(epoch, lastFrame, frames, settlements, sent));
     }
 
     /** Number of tags in a SETTLE that is not in an entry. Does not read all of it: stops at {@code most}. */
     public static long tagsOf(ShardCommand settle, long most) {
         int first = settle.head().position() + HEAD_BYTES;
-        long tags = 0;
-        for (int at = first; tags < most && at < settle.head().limit(); at += SETTLEMENT_BYTES) {
+        int end = first + SETTLEMENT_BYTES * settle.head().getInt(first - Integer.BYTES);
+        long tags = end < settle.head().limit() ? settle.head().getInt(end) : 0;
+        for (int at = first; tags < most && at < end; at += SETTLEMENT_BYTES) {
             tags += settle.head().getLong(at + SETTLEMENT_BYTES - 8)
                     - settle.head().getLong(at + SETTLEMENT_BYTES - 16)
                     + 1;

@@ -10,11 +10,12 @@ import io.sluice.queuegroups.api.CommandType;
  *
  * <p>Layout 1: {@code u64 queueId, u32 prefetchCount, u64 prefetchBytes, string subscription, string filter, u8 flags,
  * string keyName}. Layout 3, with the flag {@link #OPTIONS}: {@code string options} stands before the key's name.
- * Layout 4 adds the flag {@link #UNRESUMABLE}.
+ * Layout 4 adds the flag {@link #UNRESUMABLE}, and layout 5 the flag {@link #PART}.
  *
  * @param subscription that it shares with others
  * @param keyName with which the client logged in
  * @param resumable whether its client may take it over on another connection
+ * @param part whether it reads one partition for a client that reads all. That client has tags of its own
  */
 public record SubscribeCommand(
         long queueId,
@@ -22,12 +23,24 @@ public record SubscribeCommand(
         long prefetchBytes,
         SubscriptionSpec subscription,
         String keyName,
-        boolean resumable)
+        boolean resumable,
+        boolean part)
         implements Payload {
     public static final int OPTIONS = 1;
     public static final int UNRESUMABLE = 2;
+    public static final int PART = 4;
 
     private static final int DURABLE = 1;
+
+    public SubscribeCommand(
+            long queueId,
+            int prefetchCount,
+            long prefetchBytes,
+            SubscriptionSpec subscription,
+            String keyName,
+            boolean resumable) {
+        this(queueId, prefetchCount, prefetchBytes, subscription, keyName, resumable, false);
+    }
 
     public SubscribeCommand(
             long queueId, int prefetchCount, long prefetchBytes, SubscriptionSpec subscription, String keyName) {
@@ -46,6 +59,9 @@ public record SubscribeCommand(
 
     @Override
     public int layout() {
+        if (part) {
+            return FormatFeature.MERGED_CONSUMERS.since();
+        }
         if (!resumable) {
             return FormatFeature.UNRESUMABLE_CONSUMERS.since();
         }
@@ -57,7 +73,7 @@ public record SubscribeCommand(
 
     @Override
     public int flags() {
-        return (subscription.hasOptions() ? OPTIONS : 0) | (resumable ? 0 : UNRESUMABLE);
+        return (subscription.hasOptions() ? OPTIONS : 0) | (resumable ? 0 : UNRESUMABLE) | (part ? PART : 0);
     }
 
     @Override
@@ -72,7 +88,13 @@ public record SubscribeCommand(
 
     public static SubscribeCommand read(PayloadReader in) {
         return in.whole(new SubscribeCommand(
-                in.i64(), in.count(), in.i64(), readSubscription(in), in.string(), (in.flags() & UNRESUMABLE) == 0));
+                in.i64(),
+                in.count(),
+                in.i64(),
+                readSubscription(in),
+                in.string(),
+                (in.flags() & UNRESUMABLE) == 0,
+                (in.flags() & PART) != 0));
     }
 
     private static SubscriptionSpec readSubscription(PayloadReader in) {

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -95,9 +96,9 @@ public final class Consumers {
     }
 
     /** Gives the consumer to another connection. */
-    void takeOver(Subscriber subscriber, ClientKey client, int epoch, long lastTag) {
+    void takeOver(Subscriber subscriber, ClientKey client, int epoch, AttachConsumerCommand attach) {
         unregister(subscriber);
-        subscription(subscriber).takeOver(subscriber, client, epoch, lastTag);
+        subscription(subscriber).takeOver(subscriber, client, epoch, attach);
         consumers.put(client, subscriber);
     }
 

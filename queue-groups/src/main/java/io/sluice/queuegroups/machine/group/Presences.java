@@ -51,7 +51,7 @@ public final class Presences {
     private final GroupContext context;
     private final Queues queues;
     private final LocalQueues locals;
-    private final OwnedSubscriptions owned;
+    final OwnedSubscriptions owned;
     private final StateMap<Presence> presences = new StateMap<>();
     private final TreeMap<String, Long> byClientId = new TreeMap<>();
     private final TreeMap<String, Long> consumerGroups = new TreeMap<>();

@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Selector;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -62,6 +63,9 @@ final class SubscriberCommands {
         }
         if (known == null) {
             subscriber.resumable(subscribe.resumable());
+        }
+        if (subscribe.part()) {
+            subscriber.becomePart();
         }
         subscriber.prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
         context.emit(client, subscription.subscribed(subscriber));
@@ -179,6 +183,9 @@ final class SubscriberCommands {
         } else if (settle.lastFrame() > subscriber.settledFrames()) {
             subscriber.settled(settle.lastFrame());
             acked = apply(subscriber, settle.settlements());
+            if (settle.sent() != null) {
+                consumers.subscription(subscriber).noteSent(subscriber, settle.sent());
+            }
         }
         ClientKey client = ClientKey.of(command);
         context.emit(client, new Effect.Settled(client.sender(), settle.epoch(), subscriber.settledFrames(), acked));
@@ -220,15 +227,16 @@ final class SubscriberCommands {
     void attach(CommandReader command, IntSupplier epochs) {
         AttachConsumerCommand attach = AttachConsumerCommand.read(command.payload());
         ClientKey older = new ClientKey(attach.oldOrigin(), attach.oldSender());
-        long lastTag = attach.lastTag();
         ClientKey client = ClientKey.of(command);
         Subscriber subscriber = consumers.get(older);
         Subscriber own = consumers.get(client);
         if (subscriber == null && own != null) {
             // Said again, because the answer was lost: the older one is this one now.
-            consumers.subscription(own).repeatTakeOver(own, lastTag);
+            consumers.subscription(own).announceTakeOver(own, attach, describe(own));
         } else if (subscriber == null) {
             context.fail(command, ErrorCode.NOT_FOUND, "the consumer is gone: its grace is over; subscribe again");
+        } else if (subscriber.isPart() && !attach.kind().isPart()) {
+            context.fail(command, ErrorCode.NOT_FOUND, "the consumer reads several partitions; subscribe again");
         } else if (!client.equals(older) && own != null) {
             context.fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is in use");
         } else {
@@ -237,9 +245,20 @@ final class SubscriberCommands {
                 subscription.announceClosed(
                         subscriber, ErrorCode.FORBIDDEN, "another connection took this consumer over");
             }
-            consumers.takeOver(subscriber, client, epochs.getAsInt(), lastTag);
+            consumers.takeOver(subscriber, client, epochs.getAsInt(), attach);
+            subscription.announceTakeOver(subscriber, attach, describe(subscriber));
             consumers.touch(subscriber);
         }
+    }
+
+    private SubscriptionSpec describe(Subscriber subscriber) {
+        NamedSubscriptions named = consumers.queue(subscriber).named();
+        long id = subscriber.subscriptionId();
+        SubscriptionSpec spec = named == null
+                ? SubscriptionSpec.NONE
+                : Objects.requireNonNull(named.all().find(id)).spec();
+        boolean owned = presences.owned.hasOwner(new OwnedSubscriptions.Owned(subscriber.queueId(), id, spec.name()));
+        return subscriber.describe(owned ? spec.owned() : spec);
     }
 
     private @Nullable Subscriber find(CommandReader command) {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
@@ -61,7 +62,15 @@ final class AckTimeouts {
     void end(WorkBudget budget, ObjLongConsumer<Subscriber> fail) {
         while (nextDueMs() <= context.nowMs() && budget.take(1)) {
             Map.Entry<Subscriber, Oldest> first = all.entrySet().iterator().next();
-            fail.accept(first.getKey(), first.getValue().tag());
+            Subscriber late = first.getKey();
+            if (late.isPart()) {
+                all.remove(late);
+                changed(late);
+                context.emit(
+                        late.client(), new ShardEvent.AckOverdue(late.client().sender(), late.epoch(), timeoutMs));
+            } else {
+                fail.accept(late, first.getValue().tag());
+            }
         }
     }
 

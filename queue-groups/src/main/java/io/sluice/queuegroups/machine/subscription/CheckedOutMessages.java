@@ -10,6 +10,7 @@ import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** What is checked out of one queue: gives messages to consumers and takes them back, and keeps the sums. */
 final class CheckedOutMessages {
@@ -130,6 +131,16 @@ final class CheckedOutMessages {
         boolean leased = subscriber.extend(tag, endMs);
         leaseCount += subscriber.leaseCount() - before;
         return leased;
+    }
+
+    /** See {@link Subscriber#replace}. */
+    void replace(Subscriber subscriber, long firstTag, long lastTag, UnaryOperator<Lease> change) {
+        int before = subscriber.leaseCount();
+        subscriber.replace(firstTag, lastTag, lease -> {
+            context.shard().touched(1);
+            return change.apply(lease);
+        });
+        leaseCount += subscriber.leaseCount() - before;
     }
 
     /** Takes back what is checked out under these tags, and frees their keys after {@code then}. */

@@ -7,21 +7,35 @@ import io.sluice.queuegroups.machine.store.Run;
  * {@code attempts}.
  *
  * @param endMs machine time at which they return by themselves; {@link Run#NEVER} for those of consumers
+ * @param clientTag under which the client of a part was sent the first one; 0 if that is not known
  */
-public record Lease(long firstTag, Run run, Attempts attempts, long endMs) {
+public record Lease(long firstTag, Run run, Attempts attempts, long endMs, long clientTag) {
     long lastTag() {
         return firstTag + run.count() - 1;
     }
 
     Lease first(int n) {
-        return new Lease(firstTag, run.first(n), attempts, endMs);
+        return new Lease(firstTag, run.first(n), attempts, endMs, clientTag);
     }
 
     Lease after(int n) {
-        return new Lease(firstTag + n, run.after(n), attempts, endMs);
+        return at(n, run.after(n));
+    }
+
+    /** Of a piece of its run, which begins behind so many messages. */
+    Lease at(long n, Run piece) {
+        return new Lease(firstTag + n, piece, attempts, endMs, clientTag == 0 ? 0 : clientTag + n);
     }
 
     Lease until(long newEndMs) {
-        return new Lease(firstTag, run, attempts, newEndMs);
+        return new Lease(firstTag, run, attempts, newEndMs, clientTag);
+    }
+
+    Lease with(Attempts newAttempts) {
+        return new Lease(firstTag, run, newAttempts, endMs, clientTag);
+    }
+
+    Lease sentAs(long newClientTag) {
+        return new Lease(firstTag, run, attempts, endMs, newClientTag);
     }
 }

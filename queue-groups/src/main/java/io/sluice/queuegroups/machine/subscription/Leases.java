@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +125,19 @@ final class Leases {
         return lease;
     }
 
+    /** Replaces what it has in that range, piece by piece. */
+    void replace(long firstTag, long lastTag, UnaryOperator<Lease> change) {
+        long from = firstTag;
+        while (from <= lastTag) {
+            Lease piece = take(from, lastTag);
+            if (piece == null) {
+                return;
+            }
+            put(change.apply(piece));
+            from = piece.lastTag() + 1;
+        }
+    }
+
     boolean holds(long tag) {
         Lease lease = find(tag);
         return lease != null && lease.firstTag() <= tag;
@@ -147,9 +161,9 @@ final class Leases {
                 .toList();
         for (Lease lease : old) {
             remove(lease);
-            long offset = lease.firstTag() - lease.run().position();
             rewriter.rewrite(
-                    lease.run(), run -> put(new Lease(run.position() + offset, run, lease.attempts(), lease.endMs())));
+                    lease.run(),
+                    run -> put(lease.at(run.position() - lease.run().position(), run)));
         }
     }
 
@@ -176,7 +190,7 @@ final class Leases {
         Check.same(ending, byEnd == null ? 0 : byEnd.size(), "leases of a consumer by end");
     }
 
-    void write(StateWriter out) {
+    void write(StateWriter out, boolean withClientTags) {
         out.varint(byTag.size());
         RunCodec codec = new RunCodec();
         for (Lease lease : byTag.values()) {
@@ -184,17 +198,21 @@ final class Leases {
             lease.attempts().write(out);
             codec.write(lease.run(), out);
             out.varint(lease.endMs() == Run.NEVER ? 0 : lease.endMs());
+            if (withClientTags) {
+                out.varint(lease.clientTag());
+            }
         }
     }
 
-    static void read(StateReader in, Consumer<Lease> taker) {
+    static void read(StateReader in, boolean withClientTags, Consumer<Lease> taker) {
         RunCodec codec = new RunCodec();
         for (int left = in.count(); left > 0; left--) {
             long tag = in.varint();
             Attempts attempts = Attempts.read(in);
             Run run = codec.read(in);
             long endMs = in.varint();
-            taker.accept(new Lease(tag, run, attempts, endMs == 0 ? Run.NEVER : endMs));
+            taker.accept(
+                    new Lease(tag, run, attempts, endMs == 0 ? Run.NEVER : endMs, withClientTags ? in.varint() : 0));
         }
     }
 }

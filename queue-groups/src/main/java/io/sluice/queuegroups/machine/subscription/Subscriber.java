@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.state.Check;
@@ -9,6 +10,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ public final class Subscriber {
     private static final long ATTACHED = Long.MAX_VALUE;
     private static final int EXCLUSIVE = 1;
     private static final int STOPPED = 2;
+    private static final int PART = 4;
     private static final int UNRESUMABLE = 32;
     private static final int OUTLASTED = 64;
     private static final int KEEPS_KEYS = 128;
@@ -40,6 +43,7 @@ public final class Subscriber {
     private long outMessages;
     private long outBytes;
     private boolean resumable = true;
+    private boolean part;
 
     /** Of the suspect message behind which it gets nothing; 0 without one. */
     private long trialTag;
@@ -200,7 +204,7 @@ public final class Subscriber {
         outlastedTag = lastTag();
         Lease tried = trialTag == 0 ? null : checkIn(trialTag, trialTag);
         if (tried != null) {
-            hold(new Lease(tried.firstTag(), tried.run(), tried.attempts().together(), tried.endMs()));
+            hold(tried.with(tried.attempts().together()));
         }
     }
 
@@ -234,7 +238,7 @@ public final class Subscriber {
 
     /** @param endMs {@link Run#NEVER} for a consumer */
     Lease checkOut(Run run, Attempts attempts, long endMs) {
-        Lease lease = new Lease(nextTag, run, attempts, endMs);
+        Lease lease = new Lease(nextTag, run, attempts, endMs, 0);
         nextTag += run.count();
         hold(lease);
         return lease;
@@ -387,6 +391,26 @@ public final class Subscriber {
         resumable = mayResume;
     }
 
+    /** Whether it reads one partition for a client that reads all. */
+    public boolean isPart() {
+        return part;
+    }
+
+    public void becomePart() {
+        part = true;
+    }
+
+    /** What it asked for, apart from its subscription. */
+    public SubscriptionSpec describe(SubscriptionSpec subscription) {
+        SubscriptionSpec spec = subscription.withExclusive(exclusive);
+        return selection == null ? spec : spec.withWhere(selection.selector.text());
+    }
+
+    /** @param change keeps the messages, and whether they must be alone */
+    void replace(long firstTag, long lastTag, UnaryOperator<Lease> change) {
+        leases.replace(firstTag, lastTag, change);
+    }
+
     public void excludeOthers() {
         exclusive = true;
     }
@@ -404,6 +428,7 @@ public final class Subscriber {
         if (out.has(FormatFeature.SUBSCRIPTION_OPTIONS)) {
             out.u8((exclusive ? EXCLUSIVE : 0)
                     | (stopped ? STOPPED : 0)
+                    | (part ? PART : 0)
                     | (resumable ? 0 : UNRESUMABLE)
                     | (outlastedTag > 0 ? OUTLASTED : 0)
                     | (keepsKeys ? KEEPS_KEYS : 0));
@@ -411,7 +436,7 @@ public final class Subscriber {
         if (outlastedTag > 0) {
             out.varint(outlastedTag);
         }
-        leases.write(out);
+        leases.write(out, part);
     }
 
     static Subscriber read(StateReader in, long queueId, long subscriptionId) {
@@ -428,7 +453,8 @@ public final class Subscriber {
         subscriber.resumable = (flags & UNRESUMABLE) == 0;
         subscriber.stopped = (flags & STOPPED) != 0;
         subscriber.outlastedTag = (flags & OUTLASTED) == 0 ? 0 : in.varint();
-        Leases.read(in, subscriber::hold);
+        subscriber.part = (flags & PART) != 0;
+        Leases.read(in, subscriber.part, subscriber::hold);
         return subscriber;
     }
 }

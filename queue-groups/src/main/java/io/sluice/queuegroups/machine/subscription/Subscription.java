@@ -12,6 +12,8 @@ import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.AttachConsumerCommand;
+import io.sluice.queuegroups.api.command.ClientTags;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -250,19 +252,25 @@ public final class Subscription {
         remove(subscriber);
     }
 
-    /** The consumer answers under another name from now on; what lies above {@code lastTag} is sent again. */
-    public void takeOver(Subscriber subscriber, ClientKey newClient, int newEpoch, long lastTag) {
+    /** The consumer answers under another name from now on. {@link #announceTakeOver} must follow. */
+    public void takeOver(Subscriber subscriber, ClientKey newClient, int newEpoch, AttachConsumerCommand attach) {
         subscribers.remove(subscriber.client());
         subscriber.attach(newClient, newEpoch);
         subscribers.put(newClient, subscriber);
         checkedOut.updateTimers(subscriber);
-        context.emit(newClient, subscribed(subscriber));
-        checkedOut.resend(subscriber, lastTag);
+        if (attach.kind().isPart()) {
+            new PartTags(subscriber, checkedOut).continueAfter(attach);
+        }
         dispatcher.lineUp(subscriber);
     }
 
+    /** The client of a part was sent these messages. */
+    public void noteSent(Subscriber subscriber, List<ClientTags> sent) {
+        new PartTags(subscriber, checkedOut).note(sent);
+    }
+
     /** What a consumer is told as it comes. */
-    public Effect subscribed(Subscriber subscriber) {
+    public ShardEvent.Subscribed subscribed(Subscriber subscriber) {
         return new ShardEvent.Subscribed(
                 subscriber.client().sender(),
                 subscriber.epoch(),
@@ -270,10 +278,15 @@ public final class Subscription {
                 totals.definition().bounds());
     }
 
-    /** Tells again who has the consumer and what lies above {@code lastTag}. */
-    public void repeatTakeOver(Subscriber subscriber, long lastTag) {
-        context.emit(subscriber.client(), subscribed(subscriber));
-        checkedOut.resend(subscriber, lastTag);
+    /** Tells the new connection that it has the consumer, and sends again what its client lacks. */
+    public void announceTakeOver(Subscriber subscriber, AttachConsumerCommand attach, SubscriptionSpec spec) {
+        List<ShardEvent.Resumed.Held> held = new PartTags(subscriber, checkedOut).held();
+        context.emit(
+                subscriber.client(),
+                attach.kind() == AttachConsumerCommand.Kind.UNDESCRIBED
+                        ? subscribed(subscriber)
+                        : new ShardEvent.Resumed(subscribed(subscriber), spec, held));
+        checkedOut.resend(subscriber, subscriber.isPart() ? ShardEvent.Resumed.Held.lastTag(held) : attach.lastTag());
     }
 
     /** Repeats the deliveries above {@code afterTag}; changes nothing. */

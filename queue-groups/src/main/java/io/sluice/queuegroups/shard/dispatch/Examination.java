@@ -6,12 +6,12 @@ import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.SelectorEvaluator;
+import io.sluice.queuegroups.api.KeyHashes;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ScreenCommand;
 import io.sluice.queuegroups.api.command.ScreenCommand.Match;
 import io.sluice.queuegroups.machine.context.ScreenRequests;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
-import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.ScreenTask;
 import io.sluice.queuegroups.shard.xml.TextBodies;
@@ -84,7 +84,7 @@ public final class Examination {
         ByteBuffer message = entry.slice(run.ordinal() + inRun, 1);
         long position = run.position() + inRun;
         if (task.wantsKeys()) {
-            keys.add(MessageScanner.fold(MessageFormat.keyHash(message, 0)));
+            keys.add(KeyHashes.fold(MessageFormat.keyHash(message, 0)));
         } else if (matches(message, run.publishedMs())) {
             boolean continues =
                     !matches.isEmpty() && matches.get(matches.size() - 1).end() == position;

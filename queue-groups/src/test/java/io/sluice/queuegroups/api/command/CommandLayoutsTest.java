@@ -161,6 +161,11 @@ class CommandLayoutsTest {
         return Stream.of(
                 new SetPrefetchCommand(1, 2, 3, false, new SetPrefetchCommand.Shared(4, 5)),
                 new DetachConsumerCommand(0, 2, true),
+                new SubscribeCommand(1, 2, 3, SubscriptionSpec.NONE, "key", true, true),
+                new SettleCommand(
+                        1, 2, 3, List.of(new Settlement(Outcome.ACK, 0, 4, 5)), List.of(new ClientTags(6, 7, 8))),
+                new AttachConsumerCommand(
+                        1, 2, 3, AttachConsumerCommand.Kind.DOUBTFUL_PART, List.of(new ClientTags(4, 5, 6))),
                 new SubscribeCommand(1, 2, 3, SubscriptionSpec.NONE, "key", false));
     }
 

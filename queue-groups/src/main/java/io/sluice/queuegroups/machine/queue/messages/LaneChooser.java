@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.queue.messages;
 
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.KeyHashes;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.store.LaneSource;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ public final class LaneChooser {
         if (flag == MessageFormat.HAS_PRIORITY) {
             return LaneSource.ofPriority(MessageFormat.widePriority(entry, at));
         }
-        return MessageScanner.fold(
+        return KeyHashes.fold(
                 flag == MessageFormat.HAS_KEY
                         ? MessageFormat.keyHash(entry, at)
                         : MessageFormat.headerHash(entry, at, header));

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue.messages;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.KeyHashes;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -84,7 +85,7 @@ public final class MessageScanner {
                 boolean own = (MessageFormat.flags(entry, at) & MessageFormat.HAS_DELAY) != 0;
                 delayMs = own ? Math.max(0, MessageFormat.delayMs(entry, at, 0)) : standardDelayMs;
             }
-            int key = keyed ? fold(orderHash(orderHeader)) : 0;
+            int key = keyed ? KeyHashes.fold(orderHash(orderHeader)) : 0;
             int lane = lanes == null ? 0 : lanes.lane(entry, at);
             int priorityLane = priorityLane(looks);
             if (!group.takes(size, ttlMs, delayMs, key, lane, priorityLane)) {
@@ -131,12 +132,6 @@ public final class MessageScanner {
                 | (notesKeys(definition) ? MessageFormat.HAS_KEY : 0)
                 | (definition.dedupes() || definition.ordersByHeader() ? MessageFormat.HAS_HEADERS : 0)
                 | (lanes == null ? 0 : lanes.flag);
-    }
-
-    /** 32 bits are enough: keys that collide only wait for each other. */
-    public static int fold(long hash) {
-        int folded = (int) (hash ^ hash >>> 32);
-        return folded == 0 && hash != 0 ? 1 : folded;
     }
 
     /** The optional fields must lie within the message of that size at that position. */

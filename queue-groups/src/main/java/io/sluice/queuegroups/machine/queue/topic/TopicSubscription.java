@@ -8,6 +8,7 @@ import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.TenantCounts;
@@ -169,6 +170,13 @@ public final class TopicSubscription implements RedriveTarget {
 
     boolean isDurable() {
         return durable;
+    }
+
+    /** What makes the same one in another partition. */
+    public SubscriptionSpec spec() {
+        return new SubscriptionSpec(name, match().filter(), durable)
+                .withWhere(match().selector().text())
+                .withExpireAfterMs(expireAfterMs);
     }
 
     /** A new one continues a durable subscription. It has no users yet, so its expiry begins. */

@@ -1,0 +1,49 @@
+package io.sluice.queuegroups.bus;
+
+import io.sluice.protocol.QueueBounds;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.ShardEvent.Resumed;
+import io.sluice.queuegroups.api.ShardEvent.Subscribed;
+import io.sluice.queuegroups.api.command.ClientTags;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The fields of the events with which a consumer begins; see {@link EventWire}. */
+final class SubscribedWire {
+    private SubscribedWire() {}
+
+    static void write(Buffer out, Subscribed event) {
+        QueueBounds bounds = event.bounds();
+        out.appendInt(event.epoch()).appendByte((byte) (event.ordersByKey() ? 1 : 0));
+        out.appendLong(bounds.maxMessages()).appendLong(bounds.maxBytes()).appendLong(bounds.ttlMs());
+    }
+
+    static Subscribed read(long sender, WireCursor in) {
+        return new Subscribed(sender, in.i32(), in.u8() != 0, new QueueBounds(in.i64(), in.i64(), in.i64()));
+    }
+
+    static void write(Buffer out, Resumed event) {
+        write(out, event.consumer());
+        SubscriptionSpec spec = event.subscription();
+        RecordLayout.writeText(out, spec.name());
+        RecordLayout.writeText(out, spec.filter());
+        RecordLayout.writeText(out.appendByte((byte) (spec.durable() ? 1 : 0)), spec.options());
+        out.appendInt(event.held().size());
+        for (Resumed.Held each : event.held()) {
+            ClientTags tags = each.tags();
+            out.appendLong(tags.firstTag()).appendInt(tags.count()).appendLong(tags.clientTag());
+            out.appendInt(each.key()).appendLong(each.bytes());
+        }
+    }
+
+    static Resumed readResumed(long sender, WireCursor in) {
+        Subscribed consumer = read(sender, in);
+        SubscriptionSpec spec = new SubscriptionSpec(in.text(), in.text(), in.u8() != 0).withOptions(in.text());
+        List<Resumed.Held> held = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            held.add(new Resumed.Held(new ClientTags(in.i64(), in.i32(), in.i64()), in.i32(), in.i64()));
+        }
+        return new Resumed(consumer, spec, held);
+    }
+}
