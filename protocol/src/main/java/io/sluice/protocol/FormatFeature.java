@@ -118,6 +118,8 @@ public enum FormatFeature {
     VALUES_IN_FORCE(5),
     /** Partitions know the tags of their consumers' clients, and leave the time for an ack to the gateway. */
     MERGED_CONSUMERS(5),
+    /** Queues, subscriptions and presences wait for a client that its node has sent away. */
+    AWAITED_CLIENTS(5),
     /** A change of limits can take {@code overRate} away. */
     OVER_RATE_RESET(5),
     /** Control entries and shards check again what a change was allowed to do. */

@@ -305,6 +305,7 @@ final class AmqpConnection extends WiredClient {
 
     /** Asks the client to connect again, after the outcomes of its publishes. */
     void dismiss(String reason) {
+        core.sendingAway();
         AmqpFault fault = new AmqpFault(AmqpFault.FORCED, reason);
         dismissal = fault;
         if (container != null) {

@@ -18,13 +18,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.frame.Replied;
+import io.sluice.queuegroups.api.LocalsPage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -306,6 +309,25 @@ final class RabbitConnectionTest {
         rig.release();
         next(Basic.Ack.class);
         assertThat(next(Connection.Close.class).getReplyCode()).isEqualTo(320);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"drain, 0", "drain, 2", "unhealthy, 2", "client, 2"})
+    void anAutoDeleteQueueWaitsOnlyForAClientThatTheNodeSentAway(String cause, int count) throws IOException {
+        openChannel();
+        call(new Queue.Declare(0, "auto", false, true, false, true, false, Map.of()), Queue.DeclareOk.class);
+        call(new Basic.Consume(0, "auto", "", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        publish("auto", count);
+        switch (cause) {
+            case "drain" -> rig.drain();
+            case "unhealthy" ->
+                rig.loop.diversion().begin(new Dismissal(ErrorCode.UNAVAILABLE, "disk", List.of()), true);
+            default -> send(0, new Connection.Close(200, "", 0, 0));
+        }
+        rig.time.pass(5_000);
+        assertThat(rig.localQueues("amqp"))
+                .extracting(LocalsPage.LocalQueueRow::waiting)
+                .isEqualTo(cause.equals("client") ? List.of() : List.of((long) count));
     }
 
     private void start(String key) throws IOException {

@@ -47,6 +47,9 @@ public final class ClientDiversion {
     }
 
     public void end() {
+        if (reason != null) {
+            connections.forEach(Connection::withdrawAdvice);
+        }
         reason = null;
     }
 

@@ -206,6 +206,8 @@ final class Connection implements ClientConnection {
         }
         if (refusal.code == ErrorCode.BAD_FRAME) {
             loop.node.meters().badFrames.add(1);
+        } else {
+            noteSentAway(true);
         }
         // No protocol tells a time to retry with the end of a connection.
         link.refused(Refusal.of(refusal.code, refusal.reason));
@@ -245,7 +247,7 @@ final class Connection implements ClientConnection {
 
     private void dismiss(Dismissal reason, long graceMs) {
         if (state != State.ENDED) {
-            link.sentAway(reason);
+            sendAway(reason);
             endSession(graceMs, false);
             closeSoon();
         }
@@ -266,7 +268,7 @@ final class Connection implements ClientConnection {
     /** Tells the client to go; it has time to. */
     void announce(Dismissal reason) {
         if (state == State.OPEN) {
-            link.sentAway(reason);
+            sendAway(reason);
         } else {
             dismiss(reason);
         }
@@ -275,7 +277,31 @@ final class Connection implements ClientConnection {
     /** Advises the client to try another node. Clients that are not logged in are refused by the handshake. */
     void advise(Dismissal reason, boolean evenIfItCloses) {
         if (state == State.OPEN && (evenIfItCloses || !link.traits().has(Trait.CLOSES_WHEN_SENT_AWAY))) {
-            link.sentAway(reason);
+            sendAway(reason);
+        }
+    }
+
+    /** The node serves again, so a client that has stayed leaves by its own will. */
+    void withdrawAdvice() {
+        // The others are closing already.
+        if (!link.traits().has(Trait.CLOSES_WHEN_SENT_AWAY)) {
+            noteSentAway(false);
+        }
+    }
+
+    private void sendAway(Dismissal reason) {
+        noteSentAway(true);
+        link.sentAway(reason);
+    }
+
+    @Override
+    public void sendingAway() {
+        noteSentAway(true);
+    }
+
+    private void noteSentAway(boolean on) {
+        if (session != null) {
+            session.sentAway(on);
         }
     }
 

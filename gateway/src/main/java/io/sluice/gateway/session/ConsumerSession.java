@@ -549,6 +549,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         boolean resumable = graceMs > 0 && state == State.ACTIVE;
         if (lastFailingTag != null) {
             unsubscribe(false, crashed);
+        } else if (state == State.ACTIVE && scope.outlastsStop(queue, spec)) {
+            leave(() -> {});
         } else if (state != State.LEAVING) {
             long suspectTag = crashed && state == State.ACTIVE ? deliveries.sentTag() : 0;
             leave(resumable || suspectTag > 0 ? () -> commands.detach(graceMs, suspectTag) : commands::unsubscribe);
@@ -563,6 +565,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         missing.close();
         prefetch.stop();
         settles.flushAll();
+        commands.awaitClient(scope.returnMs());
         command.run();
         timer.requested();
     }

@@ -234,6 +234,10 @@ public final class Loop implements LoopServices {
         List.copyOf(connections).forEach(connection -> connection.dismiss(reason));
     }
 
+    boolean isStopped() {
+        return stopped;
+    }
+
     public int connectionCount() {
         return connections.size();
     }

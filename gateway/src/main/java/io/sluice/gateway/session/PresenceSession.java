@@ -212,7 +212,7 @@ final class PresenceSession {
     void end() {
         for (Held held : List.copyOf(all)) {
             held.remove();
-            held.link.close();
+            held.link.close(scope.returnMs());
         }
     }
 

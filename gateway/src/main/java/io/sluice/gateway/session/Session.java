@@ -505,6 +505,11 @@ final class Session implements Operations {
         scope.rules.end();
     }
 
+    /** See {@link SessionScope#sentAway}. */
+    void sentAway(boolean on) {
+        scope.sentAway = on;
+    }
+
     long presenceIn(String group) {
         return scope.presences.senderIn(group);
     }

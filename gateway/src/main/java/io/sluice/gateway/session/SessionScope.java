@@ -19,6 +19,7 @@ import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ClientTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.tenantmanager.api.GroupView;
@@ -47,6 +48,9 @@ final class SessionScope {
     final Rate published;
     final Rate delivered;
     final PresenceSession presences = new PresenceSession(this);
+
+    /** Whether the node has asked the client to go, or ends the connection for a reason of its own. */
+    boolean sentAway;
 
     private final long features;
     private int toldPublishEpisode;
@@ -85,6 +89,24 @@ final class SessionScope {
     /** Whether all nodes know the feature now. */
     boolean allows(FormatFeature feature) {
         return feature.isIn(loop.directory().version());
+    }
+
+    /** How long what the client leaves now waits for it: as long as if this node had failed, or not at all. */
+    int returnMs() {
+        return sentAway && allows(FormatFeature.AWAITED_CLIENTS)
+                ? loop.node.router().gatewayLostMs()
+                : 0;
+    }
+
+    /**
+     * Whether a consumer must outlast the stop of this node, since its subscription would end with it. The shard then
+     * treats it as after a failure of the node, and the client can resume it.
+     */
+    boolean outlastsStop(QueueRef queue, SubscriptionSpec spec) {
+        return loop.isStopped()
+                && has(Trait.RESUMABLE)
+                && !spec.durable()
+                && !PartitionedQueue.outlastsConsumers(this, queue, spec);
     }
 
     /** As this node knows it now; null once it is deleted. */

@@ -26,6 +26,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     private @Nullable ShardCommand open;
     private @Nullable ShardCommand leave;
     private int patientPrefetch;
+    private int returnMs;
 
     public ConsumerCommands(ShardLink shards, long tenantId, QueueRef queue, long sender) {
         this.shards = shards;
@@ -84,23 +85,30 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         patientPrefetch = bytes < PATIENT_BYTES ? 0 : count;
     }
 
+    /** For the command by which it leaves; see {@link UnsubscribeCommand#returnMs}. */
+    public void awaitClient(int ms) {
+        returnMs = ms;
+    }
+
     public void unsubscribe() {
         unsubscribe(false);
     }
 
     /** @param delete whether its subscription goes too */
     public void unsubscribe(boolean delete) {
-        leave(new UnsubscribeCommand(delete).from(tenantId, queue.groupId(), origin, sender));
+        leave(new UnsubscribeCommand(delete, returnMs).from(tenantId, queue.groupId(), origin, sender));
     }
 
     /** @param suspectTag up to which a message may be why the client is gone, see {@link DetachConsumerCommand} */
     public void detach(long graceMs, long suspectTag) {
-        leave(new DetachConsumerCommand(graceMs, suspectTag).from(tenantId, queue.groupId(), origin, sender));
+        leave(new DetachConsumerCommand(graceMs, suspectTag, false, false, returnMs)
+                .from(tenantId, queue.groupId(), origin, sender));
     }
 
     /** Leaves at once. Each unsettled message up to that tag counts as failed, if its queue counts returns. */
     public void failAll(long lastTag, boolean crashed) {
-        leave(new DetachConsumerCommand(0, lastTag, true, !crashed).from(tenantId, queue.groupId(), origin, sender));
+        leave(new DetachConsumerCommand(0, lastTag, true, !crashed, returnMs)
+                .from(tenantId, queue.groupId(), origin, sender));
     }
 
     private void leave(ShardCommand command) {

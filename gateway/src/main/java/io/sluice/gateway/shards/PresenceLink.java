@@ -32,6 +32,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
     private @Nullable ShardCall claiming;
     private long sender;
     private long serial;
+    private int returnMs;
     private boolean claimed;
     private boolean changing;
     private boolean leaving;
@@ -100,8 +101,9 @@ public final class PresenceLink implements ConsumerProbe.Target {
         }
     }
 
-    /** The connection has ended. Its changes are still applied. */
-    public void close() {
+    /** The connection has ended. Its changes are still applied. See {@link ChangePresenceCommand#returnMs}. */
+    public void close(int clientReturnMs) {
+        returnMs = clientReturnMs;
         end(false);
     }
 
@@ -160,7 +162,8 @@ public final class PresenceLink implements ConsumerProbe.Target {
             expiryMs = next.expiryMs() < 0 ? expiryMs : next.expiryMs();
             bytes += sizeBytes(next);
         }
-        ChangePresenceCommand command = new ChangePresenceCommand(sender, ++serial, dropWill, leave, expiryMs, state);
+        ChangePresenceCommand command =
+                new ChangePresenceCommand(sender, ++serial, dropWill, leave, expiryMs, state, leave ? returnMs : 0);
         changing = true;
         if (command.leave()) {
             forget();

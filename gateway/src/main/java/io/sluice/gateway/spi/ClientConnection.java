@@ -65,6 +65,9 @@ public interface ClientConnection {
     /** The client ends the connection as its protocol has it, so no message can be why. {@link #closed()} follows. */
     void leaving();
 
+    /** The protocol ends the connection for a reason of the node, so queues and subscriptions wait for the client. */
+    void sendingAway();
+
     /** The socket is gone. */
     void closed();
 

@@ -27,8 +27,10 @@ import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.command.TickCommand;
+import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.LocalTokenSource;
 import io.sluice.tenantmanager.api.Credential;
@@ -59,6 +61,7 @@ public final class AdapterRig {
     public final InlineReads reads = new InlineReads(machine, time);
     public final NoMeters meters = new NoMeters();
     public final Loop loop;
+    private long lastPurgeIndex = 1_000_000;
 
     public AdapterRig() {
         this(false);
@@ -126,6 +129,21 @@ public final class AdapterRig {
     public QueueStats jobs() {
         GroupView group = admin.group("amqp", GroupForm.WORK);
         return machine.stats(group.groupId(), group.queues().get("jobs").queueId());
+    }
+
+    public List<LocalsPage.LocalQueueRow> localQueues(String group) {
+        long groupId = admin.group(group, GroupForm.WORK).groupId();
+        return machine.state()
+                .groups()
+                .locals(new LocalsPage.Query(groupId, false, "", 0, 100))
+                .queues();
+    }
+
+    public void purge(String address) {
+        QueueAddress queue = QueueAddress.of(address);
+        GroupView group = admin.group(queue.group(), GroupForm.WORK);
+        long queueId = group.queues().get(queue.queue()).queueId();
+        machine.define(new PurgeQueueCommand(++lastPurgeIndex, queueId, false).forGroup(ACME, group.groupId()));
     }
 
     /** Logs in a client that waits for direct replies, and returns its address for them. */

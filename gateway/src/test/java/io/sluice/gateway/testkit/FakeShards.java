@@ -74,6 +74,11 @@ public final class FakeShards implements ShardRouter {
     }
 
     @Override
+    public int gatewayLostMs() {
+        return 10_000;
+    }
+
+    @Override
     public Contention contention() {
         return contention;
     }

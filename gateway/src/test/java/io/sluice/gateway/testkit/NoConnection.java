@@ -46,6 +46,9 @@ public abstract class NoConnection implements ClientConnection {
     public void writable() {}
 
     @Override
+    public void sendingAway() {}
+
+    @Override
     public void leaving() {}
 
     @Override

@@ -37,17 +37,17 @@ public enum CommandType {
     CLOSE_PRODUCER(17),
     PUBLISH(18, 1, 3, 4),
     SUBSCRIBE(19, 1, 3, 4, 5),
-    UNSUBSCRIBE(20, 1, 3),
+    UNSUBSCRIBE(20, 1, 3, 5),
     SETTLE(21, 1, 5),
     SET_PREFETCH(22, 1, 3, 4),
-    DETACH_CONSUMER(23, 1, 4),
+    DETACH_CONSUMER(23, 1, 4, 5),
     ATTACH_CONSUMER(24, 1, 5),
     GATEWAY_LOST(25),
     SKIP_SEQUENCES(26),
     RECEIVE(27, 1, 2, 3, 4),
     SETTLE_RECEIPTS(28),
     CLAIM(29, 3, 4),
-    CHANGE_PRESENCE(30, 3),
+    CHANGE_PRESENCE(30, 3, 5),
     DECLARE(31, 3, 4),
     CHANGE_ROUTING(60, 3, 4),
     COUNT_READS(63, 4),
@@ -132,7 +132,10 @@ public enum CommandType {
                         | (FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b100 : 0);
             case SETTLE -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b11 : 0b1;
             case ATTACH_CONSUMER -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b1 : 0;
-            case UNSUBSCRIBE -> FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0;
+            case UNSUBSCRIBE ->
+                (FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0)
+                        | (FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b10 : 0);
+            case CHANGE_PRESENCE -> FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b1 : 0;
             case RECEIVE ->
                 FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout)
                         ? 0b11
@@ -141,7 +144,9 @@ public enum CommandType {
                 FormatFeature.SHARED_PREFETCH.isIn(layout)
                         ? 0b11
                         : FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0;
-            case DETACH_CONSUMER -> FormatFeature.SUSPECT_TRIALS.isIn(layout) ? 0b11 : 0;
+            case DETACH_CONSUMER ->
+                (FormatFeature.SUSPECT_TRIALS.isIn(layout) ? 0b11 : 0)
+                        | (FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b100 : 0);
             case DEFINE_QUEUE, FORWARD -> FormatFeature.LOSSLESS_REDEFINITION.isIn(layout) ? ShardCommand.LOSSLESS : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES -> 0b1;
             default -> 0;

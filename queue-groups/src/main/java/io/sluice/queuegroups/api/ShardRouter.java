@@ -20,6 +20,9 @@ public interface ShardRouter {
     /** What the gateway loops and the shards of this node share. */
     Contention contention();
 
+    /** How long the shards count the clients of a silent node as connected. */
+    int gatewayLostMs();
+
     /**
      * Sends a definition command and completes when the shard has applied it; any thread. Retries while the shard has
      * no leader, up to 10 s.

@@ -45,10 +45,18 @@ public final class BusRouter implements ShardRouter {
      * What the ports of a router are told.
      *
      * @param shards of the cluster, as far as this node knows them now
-     * @param keepAliveMs pause between two reports of each gateway loop
+     * @param gatewayLostMs silence after which the shards give a gateway up
      * @param steadyMs a clock that never jumps
      */
-    public record Surroundings(IntSupplier shards, long keepAliveMs, LongSupplier steadyMs, Contention contention) {}
+    public record Surroundings(IntSupplier shards, long gatewayLostMs, LongSupplier steadyMs, Contention contention) {
+        /** So many keep-alives must get lost in a row before a gateway is given up. */
+        private static final int KEEP_ALIVES_PER_LOSS = 8;
+
+        /** The pause between two reports of each gateway loop. */
+        long keepAliveMs() {
+            return gatewayLostMs / KEEP_ALIVES_PER_LOSS;
+        }
+    }
 
     /** @param addressOfShard the event-bus address of the shard's leader as known now */
     public BusRouter(Vertx vertx, NodeIdentity node, Surroundings around, IntFunction<String> addressOfShard) {
@@ -68,6 +76,11 @@ public final class BusRouter implements ShardRouter {
         BusPort port = new BusPort(vertx, new Origin(node.number(), node.boot(), loop), around, addressOfShard, events);
         ports.add(port);
         return port;
+    }
+
+    @Override
+    public int gatewayLostMs() {
+        return (int) around.gatewayLostMs();
     }
 
     @Override

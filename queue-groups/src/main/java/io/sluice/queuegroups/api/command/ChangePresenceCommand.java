@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,10 +14,24 @@ import java.util.TreeMap;
  * @param presence sender of its CLAIM
  * @param serial rises with each change of a connection, so that a repeated one does nothing
  * @param expiryMs negative to keep it
+ * @param returnMs a last {@code u32} with flag 1, in layout 5: the connection leaves because its node has sent the client
+ *     away. The presence's expiry and the delay of its will begin so much later
  */
 public record ChangePresenceCommand(
-        long presence, long serial, boolean dropWill, boolean leave, long expiryMs, Map<String, String> state)
+        long presence,
+        long serial,
+        boolean dropWill,
+        boolean leave,
+        long expiryMs,
+        Map<String, String> state,
+        int returnMs)
         implements Payload {
+    private static final int AWAITED = 1;
+
+    public ChangePresenceCommand(
+            long presence, long serial, boolean dropWill, boolean leave, long expiryMs, Map<String, String> state) {
+        this(presence, serial, dropWill, leave, expiryMs, state, 0);
+    }
 
     @Override
     public CommandType type() {
@@ -25,7 +40,12 @@ public record ChangePresenceCommand(
 
     @Override
     public int layout() {
-        return 3;
+        return returnMs > 0 ? FormatFeature.AWAITED_CLIENTS.since() : 3;
+    }
+
+    @Override
+    public int flags() {
+        return returnMs > 0 ? AWAITED : 0;
     }
 
     @Override
@@ -37,11 +57,20 @@ public record ChangePresenceCommand(
                 .i64(expiryMs)
                 .i32(state.size());
         state.forEach((name, value) -> out.string(name).string(value));
+        if (returnMs > 0) {
+            out.i32(returnMs);
+        }
     }
 
     public static ChangePresenceCommand read(PayloadReader in) {
-        return in.whole(
-                new ChangePresenceCommand(in.i64(), in.i64(), in.u8() != 0, in.u8() != 0, in.i64(), readState(in)));
+        return in.whole(new ChangePresenceCommand(
+                in.i64(),
+                in.i64(),
+                in.u8() != 0,
+                in.u8() != 0,
+                in.i64(),
+                readState(in),
+                (in.flags() & AWAITED) == 0 ? 0 : in.i32()));
     }
 
     static Map<String, String> readState(PayloadReader in) {

@@ -17,11 +17,17 @@ import io.sluice.queuegroups.api.CommandType;
  * @param failsAll flag 1, in layout 4, only without a grace: each message up to that tag counts as failed, if its
  *     queue counts returns
  * @param orderly flag 2, only with flag 1: the client did not crash, so in any other queue nothing fails
+ * @param returnMs a {@code u32} with flag 4, in layout 5: see {@link UnsubscribeCommand}
  */
-public record DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly)
+public record DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly, int returnMs)
         implements Payload {
     private static final int FAILS_ALL = 1;
     private static final int ORDERLY = 2;
+    private static final int AWAITED = 4;
+
+    public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly) {
+        this(graceMs, suspectTag, failsAll, orderly, 0);
+    }
 
     public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll) {
         this(graceMs, suspectTag, failsAll, false);
@@ -33,12 +39,15 @@ public record DetachConsumerCommand(long graceMs, long suspectTag, boolean fails
 
     @Override
     public int layout() {
+        if (returnMs > 0) {
+            return FormatFeature.AWAITED_CLIENTS.since();
+        }
         return failsAll ? FormatFeature.SUSPECT_TRIALS.since() : 1;
     }
 
     @Override
     public int flags() {
-        return (failsAll ? FAILS_ALL : 0) | (orderly ? ORDERLY : 0);
+        return (failsAll ? FAILS_ALL : 0) | (orderly ? ORDERLY : 0) | (returnMs > 0 ? AWAITED : 0);
     }
 
     @Override
@@ -49,10 +58,17 @@ public record DetachConsumerCommand(long graceMs, long suspectTag, boolean fails
     @Override
     public void write(PayloadWriter out) {
         out.i64(graceMs).i64(suspectTag);
+        if (returnMs > 0) {
+            out.i32(returnMs);
+        }
     }
 
     public static DetachConsumerCommand read(PayloadReader in) {
         return in.whole(new DetachConsumerCommand(
-                in.i64(), in.i64(), (in.flags() & FAILS_ALL) != 0, (in.flags() & ORDERLY) != 0));
+                in.i64(),
+                in.i64(),
+                (in.flags() & FAILS_ALL) != 0,
+                (in.flags() & ORDERLY) != 0,
+                (in.flags() & AWAITED) == 0 ? 0 : in.i32()));
     }
 }

@@ -43,7 +43,7 @@ final class CommandHandlers {
         this.queueCommands = queueCommands;
         this.publisher = new PublishCommands(context, queues, producers, presences);
         this.declarations = new DeclareCommands(context, queues, locals, presences, releases);
-        this.subscribers = new SubscriberCommands(context, queues, consumers, presences);
+        this.subscribers = new SubscriberCommands(context, queues, consumers, presences, locals);
         this.pulls = new PullCommands(context, queues, presences, locals);
     }
 

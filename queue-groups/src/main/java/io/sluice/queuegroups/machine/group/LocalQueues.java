@@ -40,7 +40,7 @@ final class LocalQueues {
 
     /** The end of a queue whose presence has ended. */
     private static final long ORPHANED = 0;
-    /** How long an auto-delete queue keeps its messages for consumers whose node has failed. */
+    /** How long an auto-delete queue keeps its messages for consumers whose node has failed or sent them away. */
     private static final long RECONNECT_MS = 300_000;
     /** Ticks remove a lost consumer within this time after its grace. */
     private static final long REMOVAL_MS = 5_000;
@@ -55,7 +55,8 @@ final class LocalQueues {
 
     /**
      * @param inUse whether it had consumers after the last command
-     * @param lostUntilMs a consumer that goes before then is taken to have gone with its node
+     * @param lostUntilMs a consumer that goes before then is taken to have gone with its node. Not 0 for a queue
+     *     without consumers only while an auto-delete one waits for them, with or without messages
      */
     private record Rule(
             long queueId,
@@ -138,8 +139,14 @@ final class LocalQueues {
     }
 
     private void update(Rule rule, boolean inUse, long endMs) {
+        update(rule, inUse, endMs, 0);
+    }
+
+    private void update(Rule rule, boolean inUse, long endMs, long lostUntilMs) {
         if (rule.endMs != ORPHANED) {
-            rules.put(rule.queueId, new Rule(rule.queueId, rule.name, rule.spec, rule.ownerId, inUse, endMs, 0));
+            rules.put(
+                    rule.queueId,
+                    new Rule(rule.queueId, rule.name, rule.spec, rule.ownerId, inUse, endMs, lostUntilMs));
             due.set(rule.queueId, endMs);
         }
     }
@@ -162,13 +169,18 @@ final class LocalQueues {
         }
     }
 
-    /** A node with clients of the queue has failed. */
+    /** Consumers of the queue go through no act of their own, and count as present for the grace. */
     void consumersLost(long queueId, long graceMs) {
         Rule rule = find(queueId);
         if (rule != null && rule.inUse && rule.ownerId == 0 && context.shard().has(FormatFeature.IDLE_CLOCK)) {
             long untilMs = context.idle().nowMs() + graceMs + REMOVAL_MS;
+            untilMs = awaitsClients() ? Math.max(untilMs, rule.lostUntilMs) : untilMs;
             rules.put(queueId, new Rule(queueId, rule.name, rule.spec, 0, true, rule.endMs, untilMs));
         }
+    }
+
+    private boolean awaitsClients() {
+        return context.shard().has(FormatFeature.AWAITED_CLIENTS);
     }
 
     void expectLockout(CommandReader command) {
@@ -230,16 +242,34 @@ final class LocalQueues {
             if (rule == null || rule.inUse == hasConsumers(queue)) {
                 continue;
             }
-            long nowMs = context.idle().nowMs();
-            boolean ends = rule.inUse && rule.spec.autoDelete();
-            if (ends && nowMs < rule.lostUntilMs && queue.heldMessages() > 0) {
-                update(rule, false, Math.min(nowMs + RECONNECT_MS, idleEndMs(rule.queueId, rule.spec)));
-            } else if (ends) {
-                delete(rule.queueId);
+            if (rule.inUse) {
+                lastConsumerLeft(rule, queue);
             } else {
-                update(rule, !rule.inUse, rule.inUse ? idleEndMs(rule.queueId, rule.spec) : Run.NEVER);
+                update(rule, true, Run.NEVER);
             }
         }
+    }
+
+    private void lastConsumerLeft(Rule rule, Queue queue) {
+        long nowMs = context.idle().nowMs();
+        long graceMs = awaitsClients() ? Math.max(0, rule.lostUntilMs - REMOVAL_MS - nowMs) : 0;
+        if (!rule.spec.autoDelete()) {
+            long endMs = idleEndMs(rule.queueId, rule.spec);
+            update(rule, false, endMs == Run.NEVER ? endMs : endMs + graceMs);
+        } else if (graceMs > 0) {
+            update(rule, false, nowMs + graceMs, nowMs + graceMs);
+        } else if (nowMs < rule.lostUntilMs && queue.heldMessages() > 0) {
+            keepMessages(rule);
+        } else {
+            if (awaitsClients() && rule.ownerId == 0) {
+                context.endedUnused(rule.name, "", queue.heldMessages());
+            }
+            delete(rule.queueId);
+        }
+    }
+
+    private void keepMessages(Rule rule) {
+        update(rule, false, Math.min(context.idle().nowMs() + RECONNECT_MS, idleEndMs(rule.queueId, rule.spec)));
     }
 
     private static boolean hasConsumers(Queue queue) {
@@ -260,10 +290,12 @@ final class LocalQueues {
             if (!budget.visit()) {
                 return;
             }
-            if (hasIdleMessages(queueId)) {
-                expire(Objects.requireNonNull(queues.find(queueId)), budget);
-            } else {
+            if (!hasIdleMessages(queueId)) {
                 delete(queueId);
+            } else if (rules.get(queueId).lostUntilMs != 0) {
+                keepMessages(rules.get(queueId));
+            } else {
+                expire(Objects.requireNonNull(queues.find(queueId)), budget);
             }
         }
     }

@@ -88,6 +88,18 @@ final class Presence {
         return isConsumerGroup() && asConsumerGroup().fencesOff(entries);
     }
 
+    /** Its client leaves, and gets so much more time to return. What ends with the connection still does. */
+    void awaitClient(int returnMs) {
+        if (returnMs > 0 && !isConsumerGroup()) {
+            expiryMs = extended(expiryMs, returnMs);
+            will = will == null ? null : will.delayedBy(extended(will.delayMs(), returnMs));
+        }
+    }
+
+    private static long extended(long ms, int returnMs) {
+        return ms <= 0 || ms > Run.NEVER / 4 ? ms : ms + returnMs;
+    }
+
     long endMs() {
         return afterLeaving(expiryMs);
     }

@@ -117,6 +117,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
             presences.dropWill(presence);
         }
         if (change.leave()) {
+            presence.awaitClient(change.returnMs());
             presences.detach(presence);
             presences.doWhatIsDue(presence);
             deleteOrphans();

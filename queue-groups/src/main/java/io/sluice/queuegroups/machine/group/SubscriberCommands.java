@@ -36,12 +36,15 @@ final class SubscriberCommands {
     private final Queues queues;
     private final Consumers consumers;
     private final Presences presences;
+    private final LocalQueues locals;
 
-    SubscriberCommands(GroupContext context, Queues queues, Consumers consumers, Presences presences) {
+    SubscriberCommands(
+            GroupContext context, Queues queues, Consumers consumers, Presences presences, LocalQueues locals) {
         this.context = context;
         this.queues = queues;
         this.consumers = consumers;
         this.presences = presences;
+        this.locals = locals;
     }
 
     /** @param epochs gives one to a new consumer; one that exists keeps its own and is told again */
@@ -106,18 +109,31 @@ final class SubscriberCommands {
     }
 
     void unsubscribe(CommandReader command) {
-        boolean delete = UnsubscribeCommand.read(command.payload()).delete();
+        UnsubscribeCommand unsubscribe = UnsubscribeCommand.read(command.payload());
         Subscriber subscriber = consumers.get(ClientKey.of(command));
         if (subscriber == null) {
             context.fail(command, ErrorCode.NOT_FOUND, "no such consumer");
         } else {
             Subscription subscription = consumers.subscription(subscriber);
-            String kept = delete ? abandon(subscriber) : null;
+            awaitClient(subscriber, unsubscribe.returnMs());
+            String kept = unsubscribe.delete() ? abandon(subscriber) : null;
             consumers.remove(subscriber);
             subscription.announceClosed(
                     subscriber,
                     kept == null ? ErrorCode.NOT_FOUND : ErrorCode.FORBIDDEN,
                     kept == null ? "unsubscribed" : "unsubscribed, but " + kept);
+        }
+    }
+
+    /** Before a consumer leaves: its queue and its subscription count as used for that time. */
+    private void awaitClient(Subscriber subscriber, int returnMs) {
+        if (returnMs > 0) {
+            locals.consumersLost(subscriber.queueId(), returnMs);
+            NamedSubscriptions named = consumers.queue(subscriber).named();
+            if (named != null) {
+                Objects.requireNonNull(named.all().find(subscriber.subscriptionId()))
+                        .awaitClient(returnMs);
+            }
         }
     }
 
@@ -213,6 +229,7 @@ final class SubscriberCommands {
         if (subscriber == null) {
             return;
         }
+        awaitClient(subscriber, detach.returnMs());
         boolean failsAll =
                 detach.failsAll() && consumers.queue(subscriber).definition().countsReturns();
         long suspectTag = detach.orderly() && !failsAll ? 0 : Math.max(0, detach.suspectTag());

@@ -65,12 +65,14 @@ public final class DroppedMessages {
     /** The queue is the subject, so that the subscriptions of a fleet make one event. */
     public void endedUnused(Effect.EndedUnused ended) {
         String what = "Queue " + ended.queue();
+        String remedy = "declare it without auto-delete";
         if (!ended.subscription().isEmpty()) {
             figures.tenant(ended.tenantId()).dropped(DropReason.DELETED, ended.messages());
             what = "Subscription " + ended.subscription() + " of " + ended.queue();
+            remedy = "make it durable";
         }
-        String text = what
-                + " was no longer used, and ended with its messages. To keep them, give it a longer expiry or none.";
+        String text = what + " was no longer used, and ended with its messages. To keep them, " + remedy
+                + ", and give it a longer expiry or none.";
         tell(Kind.MESSAGES_DROPPED, ended.tenantId(), ended.queue(), text, ended.messages());
     }
 

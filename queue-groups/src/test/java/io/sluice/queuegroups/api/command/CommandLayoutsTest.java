@@ -166,6 +166,9 @@ class CommandLayoutsTest {
                         1, 2, 3, List.of(new Settlement(Outcome.ACK, 0, 4, 5)), List.of(new ClientTags(6, 7, 8))),
                 new AttachConsumerCommand(
                         1, 2, 3, AttachConsumerCommand.Kind.DOUBTFUL_PART, List.of(new ClientTags(4, 5, 6))),
+                new DetachConsumerCommand(0, 2, true, true, 3),
+                new UnsubscribeCommand(false, 3),
+                new ChangePresenceCommand(1, 2, false, true, -1, Map.of("a", "b"), 3),
                 new SubscribeCommand(1, 2, 3, SubscriptionSpec.NONE, "key", false));
     }
 

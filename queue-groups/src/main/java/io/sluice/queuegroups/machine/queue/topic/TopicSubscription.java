@@ -59,6 +59,7 @@ public final class TopicSubscription implements RedriveTarget {
     private static final int SCANS = 1024;
     private static final int EXPIRES = 32;
     private static final int FED = 2048;
+    private static final int AWAITS = 4096;
 
     final String name;
     public final TopicLine line;
@@ -87,6 +88,9 @@ public final class TopicSubscription implements RedriveTarget {
 
     /** How long it stays unused; 0 for ever. */
     private long expireAfterMs;
+
+    /** Until then it counts as used by a client that its node has sent away; 0 for none. */
+    private long awaitedUntilMs;
 
     /** Never while it is in use. */
     private long expiryMs = Run.NEVER;
@@ -200,6 +204,7 @@ public final class TopicSubscription implements RedriveTarget {
     void keepForAll() {
         expireAfterMs = 0;
         expiryMs = Run.NEVER;
+        awaitedUntilMs = 0;
         owner = "";
         durable = true;
     }
@@ -212,24 +217,35 @@ public final class TopicSubscription implements RedriveTarget {
 
     /** @param newExpireAfterMs 0 leaves it as it is */
     void use(long newExpireAfterMs) {
+        awaitedUntilMs = 0;
         expiryMs = Run.NEVER;
         if (newExpireAfterMs > 0 && durable && !isDeclared()) {
             expireAfterMs = Math.min(newExpireAfterMs, MessageValidator.MAX_DURATION_MS);
         }
     }
 
+    /** A consumer is about to leave. Without a name, no later one could find the subscription. */
+    public void awaitClient(int returnMs) {
+        if (!name.isEmpty() && (!durable || expireAfterMs > 0)) {
+            awaitedUntilMs = shared.context().idle().nowMs() + returnMs;
+        }
+    }
+
     /** @return whether its last user has just left, and it has an expiry now */
     boolean beginExpiry() {
-        boolean begins =
-                expireAfterMs > 0 && expiryMs == Run.NEVER && subscription().userCount() == 0;
+        boolean begins = mayExpire() && expiryMs == Run.NEVER && subscription().userCount() == 0;
         if (begins) {
             restartExpiry();
         }
         return begins;
     }
 
+    private boolean mayExpire() {
+        return expireAfterMs > 0 || awaitedUntilMs > 0;
+    }
+
     void restartExpiry() {
-        expiryMs = shared.context().idle().nowMs() + expireAfterMs;
+        expiryMs = Math.max(awaitedUntilMs, shared.context().idle().nowMs()) + expireAfterMs;
     }
 
     long expiryMs() {
@@ -245,6 +261,7 @@ public final class TopicSubscription implements RedriveTarget {
             return "subscription " + name + " stays, since others use it: close them first";
         }
         durable = false;
+        awaitedUntilMs = 0;
         return null;
     }
 
@@ -392,7 +409,9 @@ public final class TopicSubscription implements RedriveTarget {
 
     /** Whether it ends now. */
     public boolean isAbandoned() {
-        return !durable && subscription().subscribers().isEmpty();
+        return !durable
+                && awaitedUntilMs <= shared.context().idle().nowMs()
+                && subscription().subscribers().isEmpty();
     }
 
     public SubscriptionStats stats() {
@@ -502,7 +521,8 @@ public final class TopicSubscription implements RedriveTarget {
                 | (feed != null ? FED : 0)
                 | (paused ? PAUSED : 0)
                 | (screened != null ? SCREENED : 0)
-                | (expireAfterMs > 0 ? EXPIRES : 0)
+                | (mayExpire() ? EXPIRES : 0)
+                | (awaitedUntilMs > 0 ? AWAITS : 0)
                 | (active != null ? ACTIVE : 0));
         out.varint(line.id);
         if (screened != null) {
@@ -514,9 +534,12 @@ public final class TopicSubscription implements RedriveTarget {
         if (out.has(FormatFeature.SUBSCRIPTION_LEFT_COUNT)) {
             out.varint(leftCount);
         }
-        if (expireAfterMs > 0) {
+        if (mayExpire()) {
             out.varint(expireAfterMs);
             out.i64(expiryMs);
+        }
+        if (awaitedUntilMs > 0) {
+            out.varint(awaitedUntilMs);
         }
         if (scan != null) {
             scan.write(out);
@@ -546,6 +569,7 @@ public final class TopicSubscription implements RedriveTarget {
             subscription.expireAfterMs = in.varint();
             subscription.expiryMs = in.i64();
         }
+        subscription.awaitedUntilMs = (flags & AWAITS) == 0 ? 0 : in.varint();
         subscription.scan = (flags & SCANS) == 0 ? null : RetainedScan.read(in);
         subscription.feed = (flags & FED) == 0 ? null : SessionFeed.read(in);
         if ((flags & ACTIVE) != 0) {
