@@ -87,19 +87,30 @@ final class ExactDeliveries {
         List<Flight> all = new ArrayList<>();
         stored.readDeliveries((identity, packetId) -> all.add(new Flight(packetId, identity)));
         all.sort(Comparator.comparing(flight -> flight.identity));
-        // Some never get their message again, since it expired or was dropped.
-        int mostRestored = mostInFlight * 3 / 2;
         for (int i = 0; i < all.size(); i++) {
             Flight flight = all.get(i);
             flights.put(flight.packetId, flight);
             charge();
-            if (stored.isReceived(flight.packetId) || i < all.size() - mostRestored) {
+            if (stored.isReceived(flight.packetId) || i < all.size() - mostRestored()) {
                 release(flight);
             } else {
                 flight.step = Step.RESTORED;
                 restoredCount++;
             }
         }
+    }
+
+    int mostInFlight() {
+        return mostInFlight;
+    }
+
+    /** Of the entries of both QoS together. Some never get their message again, since it expired or was dropped. */
+    int mostRestored() {
+        return mostInFlight * 3 / 2;
+    }
+
+    int entryCount() {
+        return flights.size();
     }
 
     boolean isFull() {

@@ -208,6 +208,9 @@ final class MqttLink extends WiredClient {
     }
 
     void fail(ErrorCode code, String why) {
+        if (code == ErrorCode.UNAVAILABLE && !isEnding()) {
+            core.sendingAway();
+        }
         if (request == null) {
             earlyRefusal = why;
         } else {
@@ -275,6 +278,9 @@ final class MqttLink extends WiredClient {
 
     private void stop() {
         if (!isEnding()) {
+            if (session != null) {
+                session.saveLastAcks();
+            }
             gateway.end();
             input.stop();
             if (session != null) {

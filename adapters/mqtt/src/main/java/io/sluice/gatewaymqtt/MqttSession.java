@@ -46,6 +46,7 @@ final class MqttSession {
         filters.restore(stored).onSuccess(done -> {
             accept.run();
             exact.restore(stored);
+            outbound.restore(stored);
             outbound.hold(false);
         });
     }
@@ -110,6 +111,11 @@ final class MqttSession {
             context.gateway().requests.askOnce(session -> session.changePresence(SessionContext.GROUP, last));
         }
         context.link().close();
+    }
+
+    /** While requests can still be made. */
+    void saveLastAcks() {
+        outbound.saveLastAcks();
     }
 
     /** Nothing more is read or written. */

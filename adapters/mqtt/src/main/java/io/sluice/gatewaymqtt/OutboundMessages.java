@@ -14,6 +14,7 @@ import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.spi.session.TagOutcome;
+import io.sluice.gatewaymqtt.UnackedDeliveries.Naming;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.protocol.Interchange;
@@ -23,14 +24,13 @@ import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.tenantmanager.api.Limits;
-import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes deliveries to one client in their order, as far as its Receive Maximum goes. */
 final class OutboundMessages {
-    /** The other packet ids may be taken by deliveries of QoS 2 to earlier connections. */
+    /** The other packet ids may be taken by deliveries to earlier connections. */
     private static final int MOST_IN_FLIGHT = 60_000;
 
     /** A client that names no window gets this part of the tenant's unacked messages, within the two bounds. */
@@ -38,7 +38,6 @@ final class OutboundMessages {
 
     private static final int SMALL_PREFETCH = 100;
     private static final int LARGE_PREFETCH = 4_096;
-    private static final int SENT_BYTES = 40;
     /** Compressed bodies and further copies grow here, so the socket may be full before the core knows. */
     private static final int FULL_PAUSE_MS = 20;
 
@@ -46,9 +45,7 @@ final class OutboundMessages {
     private final ExactDeliveries exact;
     private final int window;
     private final DeliveryBuffer<DeliverySource> waiting;
-    /** Those of QoS 1, by packet id. */
-    private final Int2ObjectOpenHashMap<Sent> inFlight = new Int2ObjectOpenHashMap<>(2);
-
+    private final UnackedDeliveries unacked;
     private final FilterTable filters;
     private final RemovedFilters removed;
     private final Runnable pump = this::pump;
@@ -57,27 +54,35 @@ final class OutboundMessages {
     private @Nullable Outgoing first;
 
     private int sentCopies;
-    private int lastPacketId;
     private boolean held;
     private boolean pumping;
     private boolean resting;
-
-    private record Sent(DeliverySource source, long tag) {}
 
     /**
      * @param offset with the marks of {@link Retain} and {@link SessionEntries}
      * @param knownId under which an earlier connection sent it with QoS 2, or 0
      */
     private record Outgoing(
-            String topic, long offset, boolean retainFlag, boolean repeated, int knownId, List<MessageCopy> copies) {}
+            String topic,
+            long offset,
+            boolean retainFlag,
+            boolean repeated,
+            int knownId,
+            List<MessageCopy> copies,
+            UnackedDeliveries.Message open) {}
 
     OutboundMessages(SessionContext context, ExactDeliveries exact, FilterTable filters, RemovedFilters removed) {
         this.removed = removed;
         this.filters = filters;
         this.context = context;
         this.exact = exact;
+        this.unacked = new UnackedDeliveries(context, exact, pump);
         this.waiting = new DeliveryBuffer<>(context.link().wire);
         this.window = Math.min(MOST_IN_FLIGHT, context.request().receiveMaximum());
+    }
+
+    void restore(StoredMqttSession stored) {
+        unacked.restore(stored);
     }
 
     /** A consumer that competes with others takes no more than its client can. */
@@ -108,12 +113,8 @@ final class OutboundMessages {
 
     /** PUBACK. */
     void acknowledged(int packetId) {
-        Sent sent = inFlight.remove(packetId);
-        if (sent != null) {
-            context.link().core.unackedHeap().add(-SENT_BYTES);
-            sent.source.ack(sent.tag);
-            pump();
-        }
+        unacked.acknowledged(packetId);
+        pump();
     }
 
     void pump() {
@@ -148,7 +149,7 @@ final class OutboundMessages {
                 pump();
             });
         }
-        return writable && !exact.isSaving();
+        return writable && !exact.isSaving() && !unacked.isSaving();
     }
 
     /** @return false if the message has to wait */
@@ -163,7 +164,12 @@ final class OutboundMessages {
         }
         for (; sentCopies < message.copies.size(); sentCopies++) {
             MessageCopy copy = message.copies.get(sentCopies);
-            if (mustWait(copy.qos()) || !hasRoomToExpand(next) || context.link().isEnding()) {
+            Naming naming = copy.qos() == 1
+                    ? unacked.name(next, message.offset, message.copies.size() - 1 - sentCopies, message.repeated)
+                    : Naming.ANY;
+            if (mustWait(copy.qos(), naming)
+                    || !hasRoomToExpand(next)
+                    || context.link().isEnding()) {
                 return false;
             }
             // The gateway has charged the first copy as it is stored.
@@ -173,7 +179,7 @@ final class OutboundMessages {
             if (room == null) {
                 return false;
             }
-            write(next, message, copy, sentCopies == message.copies.size() - 1 ? next.tag() : 0, room);
+            write(next, message, copy, naming, room);
         }
         return true;
     }
@@ -196,7 +202,8 @@ final class OutboundMessages {
                         matching,
                         source.isQueue() ? 1 : envelope.qos(),
                         context.writer().isV5());
-        return new Outgoing(topic, offset, envelope.retain(), repeated, knownId, copies);
+        return new Outgoing(
+                topic, offset, envelope.retain(), repeated, knownId, copies, new UnackedDeliveries.Message(source));
     }
 
     /** None if the key is no topic, or the message ended with its filter. */
@@ -219,11 +226,13 @@ final class OutboundMessages {
                         .toList();
     }
 
-    /** @param tag 0 unless this copy settles the message */
-    private void write(Delivery<DeliverySource> next, Outgoing message, MessageCopy copy, long tag, Reservation room) {
+    private void write(
+            Delivery<DeliverySource> next, Outgoing message, MessageCopy copy, Naming naming, Reservation room) {
+        long tag = sentCopies == message.copies.size() - 1 ? next.tag() : 0;
         DeliverySource source = next.to();
         int qos = copy.qos();
-        int packetId = qos == 0 || message.knownId != 0 ? message.knownId : nextPacketId();
+        int knownId = qos == 2 ? message.knownId : naming.packetId();
+        int packetId = qos == 0 || knownId != 0 ? knownId : unacked.nextPacketId();
         ByteBuf packet =
                 qos == 0 && message.repeated && source.isOwn() ? null : encode(next, message, copy, packetId, room);
         if (packet == null) {
@@ -232,7 +241,7 @@ final class OutboundMessages {
             return;
         }
         if (qos > 0) {
-            Objects.requireNonNull(source.consumer).written(next, inFlight.size() + exact.inFlightCount() + 1L);
+            Objects.requireNonNull(source.consumer).written(next, unacked.count() + exact.inFlightCount() + 1L);
         }
         if (qos == 2) {
             exact.send(
@@ -247,10 +256,8 @@ final class OutboundMessages {
                     });
             room.handOver();
         } else if (qos == 1) {
-            inFlight.put(packetId, new Sent(source, tag));
-            context.link().core.unackedHeap().add(SENT_BYTES);
-            context.writer().deliver(packet);
-            room.sent();
+            unacked.add(packetId, message.open, tag, message.repeated);
+            unacked.send(packetId, naming, packet, room);
         } else {
             context.writer().deliver(packet);
             room.sent();
@@ -258,8 +265,10 @@ final class OutboundMessages {
         }
     }
 
-    private boolean mustWait(int qos) {
-        return qos > 0 && inFlight.size() + exact.inFlightCount() >= window
+    /** Only packets that wait for the same kind of entry keep their order. */
+    private boolean mustWait(int qos, Naming naming) {
+        return qos > 0 && unacked.count() + exact.inFlightCount() >= window
+                || unacked.isSaving() && !naming.isStored()
                 || (qos == 2 ? exact.isFull() : exact.isSaving());
     }
 
@@ -270,13 +279,6 @@ final class OutboundMessages {
         } else {
             source.ack(tag);
         }
-    }
-
-    private int nextPacketId() {
-        do {
-            lastPacketId = lastPacketId % StoredMqttSession.LAST_PACKET_ID + 1;
-        } while (inFlight.containsKey(lastPacketId) || exact.uses(lastPacketId));
-        return lastPacketId;
     }
 
     /** Returns null if the packet is too large for the client. */
@@ -313,5 +315,9 @@ final class OutboundMessages {
 
     void clear() {
         waiting.clear();
+    }
+
+    void saveLastAcks() {
+        unacked.saveLastAcks();
     }
 }

@@ -14,8 +14,8 @@ import java.util.TreeMap;
  * @param presence sender of its CLAIM
  * @param serial rises with each change of a connection, so that a repeated one does nothing
  * @param expiryMs negative to keep it
- * @param returnMs a last {@code u32} with flag 1, in layout 5: the connection leaves because its node has sent the client
- *     away. The presence's expiry and the delay of its will begin so much later
+ * @param returnMs a last {@code u32} with flag 1, in layout 5: the connection leaves because its node has sent the
+ *     client away. The presence's expiry and the delay of its will begin so much later
  */
 public record ChangePresenceCommand(
         long presence,

@@ -17,6 +17,14 @@ public record StoredMqttSession(Map<String, String> entries) {
     /** Followed by a filter. The value has its number in the order of removal, a comma, and its options. */
     private static final String UNSUBSCRIBED_PREFIX = "u:";
 
+    /**
+     * Followed by the packet id of a delivery of QoS 1. Like the next one, it counts among the deliveries, and releases
+     * before format 5 ignore it.
+     */
+    private static final String UNACKED_PREFIX = SessionEntries.DELIVERY_PREFIX + "a";
+
+    private static final String LAST_GIVEN_ID = SessionEntries.DELIVERY_PREFIX + "last";
+
     /** Marks up to this one stand for the client's packet ids, and higher ones for those of deliveries. */
     public static final int LAST_PACKET_ID = 0xffff;
 
@@ -118,6 +126,26 @@ public record StoredMqttSession(Map<String, String> entries) {
 
     public static Map<String, String> delivery(int packetId, String identity) {
         return Map.of(SessionEntries.DELIVERY_PREFIX + packetId, identity);
+    }
+
+    /** @param reader gets the identity and the packet id of each delivery of QoS 1 that has an entry */
+    public void readUnacked(ObjIntConsumer<String> reader) {
+        readPacketIds(UNACKED_PREFIX, reader);
+    }
+
+    /** @param lastPacketId from which the next connection counts on */
+    public static Map<String, String> unacked(int packetId, String identity, int lastPacketId) {
+        return Map.of(UNACKED_PREFIX + packetId, identity, LAST_GIVEN_ID, Integer.toString(lastPacketId));
+    }
+
+    public static Map<String, String> unackedRemoval(int packetId) {
+        return Map.of(UNACKED_PREFIX + packetId, "");
+    }
+
+    /** 0 for none. */
+    public int lastPacketId() {
+        return (int)
+                Math.max(0, Math.min(LAST_PACKET_ID, SessionEntries.number(entries.getOrDefault(LAST_GIVEN_ID, ""))));
     }
 
     /** The mark that says that the client has answered a delivery with PUBREC. */
