@@ -120,6 +120,10 @@ public enum FormatFeature {
     MERGED_CONSUMERS(5),
     /** Queues, subscriptions and presences wait for a client that its node has sent away. */
     AWAITED_CLIENTS(5),
+    /** A message that fails behind another one of its consumer does not use up its attempts. */
+    EXCUSED_FAILURES(5),
+    /** The leader grants unacked runs by the heap, and ticks return those of a consumer that had many. */
+    UNACKED_GRANTS(5),
     /** A change of limits can take {@code overRate} away. */
     OVER_RATE_RESET(5),
     /** Control entries and shards check again what a change was allowed to do. */

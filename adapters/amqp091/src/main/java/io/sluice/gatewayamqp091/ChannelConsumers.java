@@ -240,7 +240,7 @@ final class ChannelConsumers {
     /** Whether the prefetch and the socket allow one more delivery. */
     boolean mayDeliver(boolean noAck) {
         return channel.takesDeliveries()
-                && (isExempt(noAck) || unackedCount < global.count() && !channel.tags.isFull())
+                && (isExempt(noAck) || unackedCount < global.count())
                 && session.isWritableFor(this);
     }
 

@@ -51,9 +51,6 @@ final class ChannelGets {
         if (host.isStream(queue)) {
             throw ReplyCode.NOT_IMPLEMENTED.because(host.describe(queue) + " is a stream: use basic.consume");
         }
-        if (channel.tags.isFull()) {
-            throw ReplyCode.PRECONDITION_FAILED.because("the channel has too many unacked messages: ack some first");
-        }
         Pull pull = new Pull(host.address(queue), SubscriptionSpec.NONE, 1, 0, 0, LEASE_MS);
         Future<Pulled> answer = session.requests.ask(core -> core.receive(new Object(), pull));
         // Where a message is likely, the count shares a log entry with the receive.

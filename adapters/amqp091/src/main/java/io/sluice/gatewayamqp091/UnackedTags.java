@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The delivery tags of one channel. They count over all its consumers and gets. */
+/**
+ * The delivery tags of one channel. They count over all its consumers and gets. Tags stay valid when their queue is
+ * deleted or their ack times out, so only their heap charge bounds them.
+ */
 final class UnackedTags {
-    /** Tags stay valid when their queue is deleted or their ack times out, so no prefetch bounds them. */
-    private static final int MAX_COUNT = 250_000;
-
     private static final int PUSHED_BYTES = 85;
     /** With the receipt. */
     private static final int PULLED_BYTES = 254;
@@ -53,10 +53,6 @@ final class UnackedTags {
 
     private static int sizeBytes(@Nullable RabbitConsumer consumer) {
         return consumer == null ? PULLED_BYTES : PUSHED_BYTES;
-    }
-
-    boolean isFull() {
-        return ascending.size() >= MAX_COUNT;
     }
 
     /** Removes a tag, or all up to it. All up to 0 means all. */

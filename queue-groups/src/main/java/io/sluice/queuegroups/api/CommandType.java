@@ -66,6 +66,7 @@ public enum CommandType {
     OUTAGE(40, 4),
     SUSPEND_GROUP(41, 4),
     DROP(47, 4),
+    GRANT_UNACKED(71, 5),
     /** A group's way to another shard: the first two at the shard it leaves, the others at the one it comes to. */
     HOLD_GROUP(48),
     LEAVE_GROUP(49),

@@ -24,6 +24,7 @@ import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.GrantUnackedCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
@@ -144,9 +145,7 @@ public final class CommandCheck {
             case SETTLE_RECEIPTS -> SettleReceiptsCommand.read(in);
             case COUNT_READS -> CountReadsCommand.read(in);
             case CHANGE_ROUTING -> ChangeRoutingCommand.read(in);
-            case CLAIM -> checkClaim(ClaimCommand.read(in));
-            case CHANGE_PRESENCE -> ChangePresenceCommand.read(in);
-            case END_PRESENCE -> EndPresenceCommand.read(in);
+            case CLAIM, CHANGE_PRESENCE, END_PRESENCE -> readForPresence(type, in);
             case DECLARE -> DeclareCommand.read(in);
             case TICK, FAN_OUT -> checkEmpty(in);
             case SORT_LANES -> SortLanesCommand.read(in);
@@ -158,12 +157,21 @@ public final class CommandCheck {
             case FORGET_USAGE -> ForgetUsageCommand.read(in);
             case RAISE_VERSION -> RaiseVersionCommand.read(in);
             case STATE_HASH -> StateHashCommand.read(in);
+            case GRANT_UNACKED -> GrantUnackedCommand.read(in);
             case SET_LIMITS -> MachineLimits.read(in);
             case FORWARD -> checkForward(ForwardCommand.read(in));
             case FORWARDED -> ForwardedCommand.read(in);
             case SCREEN -> ScreenCommand.read(in);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
                 readMove(type, in);
+        };
+    }
+
+    private static Object readForPresence(CommandType type, PayloadReader in) {
+        return switch (type) {
+            case CLAIM -> checkClaim(ClaimCommand.read(in));
+            case CHANGE_PRESENCE -> ChangePresenceCommand.read(in);
+            default -> EndPresenceCommand.read(in);
         };
     }
 

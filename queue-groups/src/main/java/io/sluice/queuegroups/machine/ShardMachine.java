@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.GrantUnackedCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.OutageCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
@@ -134,6 +135,7 @@ public final class ShardMachine {
             case STATE_HASH -> hashes.apply(command, scope.index(), this::beginHash);
             case FORGET_USAGE -> scope.usage().forget(ForgetUsageCommand.read(command.payload()), scope.nowMs());
             case SET_LIMITS -> limit(MachineLimits.read(command.payload()));
+            case GRANT_UNACKED -> ledgers().grant(GrantUnackedCommand.read(command.payload()));
             case GATEWAY_LOST -> sweeps.loseGateway(GatewayLostCommand.read(command.payload()));
             case DEFINE_GROUP -> commands.defineGroup(command);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
@@ -251,6 +253,7 @@ public final class ShardMachine {
         moves.write(out);
         sweeps.write(out);
         scope.usage().write(out);
+        ledgers().writeGrants(out);
     }
 
     private void read(StateReader in) {
@@ -268,6 +271,7 @@ public final class ShardMachine {
         moves.read(in);
         sweeps.read(in);
         scope.usage().read(in);
+        ledgers().readGrants(in);
         if (in.remaining() != 0) {
             throw new IllegalArgumentException(in.remaining() + " bytes too many in a snapshot");
         }

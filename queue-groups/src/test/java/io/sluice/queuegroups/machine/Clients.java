@@ -8,6 +8,7 @@ import static io.sluice.queuegroups.machine.Harness.publish;
 
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Nack;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -18,6 +19,7 @@ import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.TickCommand;
@@ -100,6 +102,14 @@ final class Clients {
         void unsubscribe() {
             takers.remove(sender);
             apply(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, sender));
+        }
+
+        /** Gives all back as basic.recover of AMQP 0-9-1 does, and takes nothing more. */
+        void recoverAndStop() {
+            takers.remove(sender);
+            take(h.apply(
+                    new SetPrefetchCommand(0, 1).from(TENANT, GROUP, ORIGIN, sender),
+                    h.settle(sender, consumerEpoch, ++settles, Harness.requeue(1, 1_000, Nack.NOT_REJECTED))));
         }
 
         /** Its channel of AMQP is closed. */

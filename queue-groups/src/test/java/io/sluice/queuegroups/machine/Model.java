@@ -231,7 +231,10 @@ final class Model {
         if (tags.size() > 1 && queue.timesSuspects()) {
             blameSeveral(consumer, tags);
         } else if (!tags.isEmpty()) {
-            queue.fail(this, takeBack(consumer, tags.get(0)), -1, true, 0);
+            Message only = takeBack(consumer, tags.get(0));
+            boolean first = tags.equals(List.of(1L));
+            boolean oneMore = only.excused > 0 && queue.options.get(QueueOption.MAX_DELIVERIES) == 1;
+            queue.fail(this, only, -1, true, first ? -only.excused : oneMore ? 1 : 0);
         }
         remove(consumer);
     }
@@ -247,6 +250,7 @@ final class Model {
             for (long tag : tags) {
                 Message message = takeBack(consumer, tag);
                 boolean lastAttempt = message.failures + 2 >= queue.options.get(QueueOption.MAX_DELIVERIES);
+                message.excused += tag != tags.get(0) && version >= 5 ? 1 : 0;
                 queue.fail(this, message, -1, lastAttempt, tag == tags.get(0) ? 4 : Integer.MAX_VALUE);
             }
         }

@@ -103,6 +103,7 @@ final class ModelQueue {
         long givenMs;
         int deliveries;
         int failures;
+        int excused;
         /** Must be given out with nothing else beside. */
         boolean alone;
         /** It waited for a consumer for so long that it may be delivered with others. */
@@ -377,6 +378,7 @@ final class ModelQueue {
         message.deliveries = 0;
         message.wentByLane = false;
         message.failures = 0;
+        message.excused = 0;
         message.alone = false;
         message.exhausted = false;
         message.dead = false;
@@ -416,7 +418,8 @@ final class ModelQueue {
         message.failures++;
         message.alone = lost;
         message.mayHaveCompany = false;
-        message.exhausted = message.failures >= options.get(QueueOption.MAX_DELIVERIES) + extraFailures;
+        message.exhausted =
+                message.failures - message.excused >= options.get(QueueOption.MAX_DELIVERIES) + extraFailures;
         long backOff = options.get(QueueOption.REDELIVERY_DELAY_MS) << Math.min(20, message.failures - 1);
         long most = Math.max(
                 options.get(QueueOption.REDELIVERY_DELAY_MS), options.get(QueueOption.MAX_REDELIVERY_DELAY_MS));

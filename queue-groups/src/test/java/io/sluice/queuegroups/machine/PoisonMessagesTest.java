@@ -19,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers that crash, keep messages or die slowly: the poison ends, and nothing else does. */
@@ -90,6 +91,62 @@ class PoisonMessagesTest {
     void poisonThatOutlastsItsTrialsEndsToo(long dyingMs) {
         clients.send(10, plain(1, 20));
         assertThat(work(0, 2, dyingMs, true)).isLessThanOrEqualTo(LIMIT + 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "crash, 3, 0", "close, 3, 0", "native, 3, 0", "recover, 3, 0",
+        "crash, 1, 0", "crash, 2, 0", "crash, 3, 20000", "native, 3, 20000"
+    })
+    void aProgramThatEndsAfterEachMessageGetsThemAll(String end, long limit, long workMs) {
+        h.queue(10, OPTIONS.with(QueueOption.MAX_DELIVERIES, limit), 11);
+        clients.send(10, plain(1, 12));
+        for (long id = 1; id <= 12; id++) {
+            Taker program = clients.subscribe(10, 50);
+            clients.pass(workMs);
+            assertThat(program.ids()).startsWith(id);
+            program.ack(id);
+            switch (end) {
+                case "close" -> program.closeFailingAll();
+                case "recover" -> program.recoverAndStop();
+                default -> crash(program, end.equals("crash"));
+            }
+        }
+        assertThat(h.stats(11).ready()).isZero();
+    }
+
+    @Test
+    void aMessageThatWasOnlyPrefetchedKeepsItsAttemptsForNacks() {
+        clients.send(10, plain(1, 2));
+        for (int i = 1; i < LIMIT; i++) {
+            crash(clients.subscribe(10, 2), true);
+        }
+        Taker taker = clients.subscribe(10, 2);
+        taker.ack(1);
+        for (int i = 0; i < LIMIT; i++) {
+            assertThat(h.stats(11).ready()).isZero();
+            taker.fail(2);
+        }
+        assertThat(h.stats(11).ready()).isOne();
+    }
+
+    @Test
+    void poisonThatWasPrefetchedEndsAlsoAtWorkersThatHaveDoneOtherJobs() {
+        clients.send(10, plain(1, 2));
+        for (int i = 1; i < LIMIT; i++) {
+            crash(clients.subscribe(10, 2), true);
+        }
+        Taker worker = clients.subscribe(10, 1);
+        worker.ack(1);
+        for (long job = 3; job < 3 + LIMIT; job++) {
+            assertThat(worker.ids()).containsExactly(2L);
+            Taker next = clients.subscribe(10, 1);
+            clients.send(10, plain(job, 1));
+            next.ack(job);
+            crash(worker, true);
+            worker = next;
+        }
+        assertThat(clients.subscribe(11, 10).ids()).containsExactly(2L);
     }
 
     @Test

@@ -30,12 +30,14 @@ import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.command.TickCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.figures.DroppedMessages;
@@ -185,6 +187,7 @@ final class StateHeapTest {
                 kind("unacked message", 8_000, WORK, StateHeapTest::unacked),
                 kind("unacked message of a key", 8_000, Map.of("orderByKey", true), StateHeapTest::unacked),
                 kind("unacked message of a topic", 8_000, TOPIC, StateHeapTest::unacked),
+                kind("message of a lost consumer", 8_000, WORK, StateHeapTest::returned),
                 kind("pulled message", 5_000, WORK, (t, i) -> {
                     t.publish("");
                     t.pull(i, SubscriptionSpec.NONE);
@@ -313,6 +316,17 @@ final class StateHeapTest {
             subscribe(i, 10_000, SubscriptionSpec.NONE);
         }
         publish("key" + i);
+    }
+
+    /** The consumer has them all until the last call, which has the number 8,100. */
+    private void returned(int i) {
+        unacked(i);
+        if (i == 8_100) {
+            apply(100, new DetachConsumerCommand(0, i, true));
+            for (int tick = 0; tick < 9; tick++) {
+                h.applyUnverified(new TickCommand().forShard());
+            }
+        }
     }
 
     private void publish(String key) {

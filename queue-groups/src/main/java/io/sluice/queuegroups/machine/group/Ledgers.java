@@ -1,6 +1,10 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.TenantCounts;
+import io.sluice.queuegroups.api.command.GrantUnackedCommand;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PinTable;
@@ -9,10 +13,12 @@ import io.sluice.queuegroups.machine.store.TenantUsage;
 import io.sluice.queuegroups.machine.store.UnpacedGrowth;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What each tenant holds in one shard, and which log entries that pins. Its public methods change no state. */
+/** What each tenant holds in one shard, and which log entries that pins. */
 public final class Ledgers {
     final PinTable pins = new PinTable();
     private final ShardTotals totals = new ShardTotals();
@@ -30,8 +36,33 @@ public final class Ledgers {
         return tenants.get(tenantId);
     }
 
-    Collection<Ledger> all() {
+    public Collection<Ledger> all() {
         return tenants.values();
+    }
+
+    public void grant(GrantUnackedCommand grant) {
+        of(grant.tenantId()).grant(grant.runCount());
+    }
+
+    /** All else in a ledger follows from its tenant's groups. */
+    public void writeGrants(StateWriter out) {
+        if (out.has(FormatFeature.UNACKED_GRANTS)) {
+            List<Ledger> granted = all().stream()
+                    .filter(ledger -> ledger.grantedRuns() > 0)
+                    .sorted(Comparator.comparingLong(Ledger::tenantId))
+                    .toList();
+            out.varint(granted.size());
+            for (Ledger ledger : granted) {
+                out.i64(ledger.tenantId());
+                out.varint(ledger.grantedRuns());
+            }
+        }
+    }
+
+    public void readGrants(StateReader in) {
+        for (int left = in.has(FormatFeature.UNACKED_GRANTS) ? in.count() : 0; left > 0; left--) {
+            of(in.i64()).grant(in.varint());
+        }
     }
 
     public TenantUsage usage(long tenantId) {

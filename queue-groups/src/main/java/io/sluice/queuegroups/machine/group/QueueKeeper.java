@@ -93,6 +93,7 @@ record QueueKeeper(
                 pulls.releaseAll();
             }
             consumers.lose(queue, subscription, client -> true, 0);
+            subscription.finishDepartures();
         }
     }
 

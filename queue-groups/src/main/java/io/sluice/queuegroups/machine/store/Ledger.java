@@ -27,6 +27,7 @@ public final class Ledger implements Storage {
     private long unacked;
     private long producerBytes;
     private long looseRuns;
+    private long grantedRuns;
     private long subscriptions;
     private long dedupeIds;
     private long lanes;
@@ -110,8 +111,28 @@ public final class Ledger implements Storage {
 
     /** So many more runs are checked out or wait, or fewer. */
     public void loosen(long moreRuns) {
+        totals.looseRuns += beyondGrant(looseRuns + moreRuns) - beyondGrant(looseRuns);
         looseRuns += moreRuns;
-        totals.looseRuns += moreRuns;
+    }
+
+    /** The tenant may have so many loose runs, which take nothing from the bound that all tenants share. */
+    public void grant(long runCount) {
+        totals.looseRuns -= beyondGrant(looseRuns);
+        grantedRuns = runCount;
+        totals.looseRuns += beyondGrant(looseRuns);
+    }
+
+    public long grantedRuns() {
+        return grantedRuns;
+    }
+
+    /** How many of so many loose runs count against the shared bound. */
+    public long beyondGrant(long runCount) {
+        return grantedRuns == 0 ? runCount : Math.max(0, runCount - grantedRuns);
+    }
+
+    public long unacked() {
+        return unacked;
     }
 
     /** So many more ids of messages are remembered, or fewer. */
@@ -161,7 +182,7 @@ public final class Ledger implements Storage {
         return looseRuns;
     }
 
-    /** Of all tenants together. */
+    /** Of all tenants together, without the granted ones. */
     public long looseRunsOfShard() {
         return totals.looseRuns;
     }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
@@ -12,7 +13,9 @@ import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
  * nothing.
  *
  * @param deliveries times they were given out; consumers are told
- * @param failures times a consumer returned them as failed or was lost over them; {@code maxDeliveries} limits it
+ * @param failures times a consumer returned them as failed or was lost over them
+ * @param excused those of the failures at which their consumer held an older message, so that it may not have begun
+ *     them; {@code maxDeliveries} limits the others
  * @param alone whether a consumer was lost over them: the next one gets them with nothing else beside
  * @param exhausted whether they had all the failures that they may have, and were not taken by a dead-letter queue
  * @param dead whether they wait for room in the dead-letter queue: no consumer gets them any more, and they hold up no
@@ -27,6 +30,7 @@ import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 public record Attempts(
         int deliveries,
         int failures,
+        int excused,
         boolean alone,
         boolean exhausted,
         boolean dead,
@@ -34,8 +38,8 @@ public record Attempts(
         long pulledMs,
         boolean visibility,
         boolean prepaid) {
-    public static final Attempts NONE = new Attempts(0, 0, false, false, false, false, 0, false);
-    private static final Attempts FIRST = new Attempts(1, 0, false, false, false, false, 0, false);
+    public static final Attempts NONE = new Attempts(0, 0, 0, false, false, false, false, 0, false, false);
+    private static final Attempts FIRST = new Attempts(1, 0, 0, false, false, false, false, 0, false, false);
 
     private static final int ALONE = 1;
     private static final int EXHAUSTED = 2;
@@ -46,16 +50,14 @@ public record Attempts(
     private static final int VISIBILITY = 64;
     private static final int PREPAID = 128;
 
-    public Attempts(
-            int deliveries,
-            int failures,
-            boolean alone,
-            boolean exhausted,
-            boolean dead,
-            boolean discarded,
-            long pulledMs,
-            boolean visibility) {
-        this(deliveries, failures, alone, exhausted, dead, discarded, pulledMs, visibility, false);
+    /** Of a message that an archive brings. */
+    public Attempts(int deliveries, int failures) {
+        this(deliveries, failures, 0, false, false, false, false, 0, false, false);
+    }
+
+    /** The failures that {@code maxDeliveries} limits. */
+    int ownFailures() {
+        return failures - excused;
     }
 
     /** Their last delivery has reached no client. */
@@ -64,6 +66,7 @@ public record Attempts(
         return new Attempts(
                 deliveries - 1,
                 failures,
+                excused,
                 alone,
                 exhausted,
                 dead,
@@ -80,11 +83,13 @@ public record Attempts(
                 : new Attempts(
                         Math.max(deliveries, deliveries + 1),
                         failures,
+                        excused,
                         alone,
                         exhausted,
                         false,
                         discarded,
                         pulledMs,
+                        false,
                         false);
     }
 
@@ -94,12 +99,14 @@ public record Attempts(
         return new Attempts(
                 Math.max(deliveries, deliveries + 1),
                 failures,
+                excused,
                 alone,
                 exhausted,
                 false,
                 discarded,
                 firstMs,
-                withVisibility);
+                withVisibility,
+                false);
     }
 
     /**
@@ -108,27 +115,64 @@ public record Attempts(
      * @param most failures that they may have
      */
     Attempts failed(int most) {
-        return new Attempts(deliveries, failures + 1, false, failures + 1 >= most, false, false, pulledMs, visibility);
+        return new Attempts(
+                deliveries,
+                failures + 1,
+                excused,
+                false,
+                ownFailures() + 1 >= most,
+                false,
+                false,
+                pulledMs,
+                visibility,
+                false);
     }
 
     /** They had all their failures. */
     Attempts spent() {
-        return new Attempts(deliveries, failures, alone, true, false, discarded, pulledMs, visibility);
+        return new Attempts(deliveries, failures, excused, alone, true, false, discarded, pulledMs, visibility, false);
     }
 
     /** A consumer was lost over them, perhaps through their fault. */
     Attempts lost(int most) {
-        return new Attempts(deliveries, failures + 1, true, failures + 1 >= most, false, false, pulledMs, visibility);
+        return new Attempts(
+                deliveries,
+                failures + 1,
+                excused,
+                true,
+                ownFailures() + 1 >= most,
+                false,
+                false,
+                pulledMs,
+                visibility,
+                false);
+    }
+
+    /** Their consumer gave them back, or was lost, while it held an older message. */
+    Attempts excusedFailure() {
+        return new Attempts(
+                deliveries, failures + 1, excused + 1, true, false, false, false, pulledMs, visibility, false);
     }
 
     /** No consumer could be had for them alone. */
     Attempts together() {
-        return new Attempts(deliveries, failures, false, exhausted, dead, discarded, pulledMs, visibility, prepaid);
+        return new Attempts(
+                deliveries, failures, excused, false, exhausted, dead, discarded, pulledMs, visibility, prepaid);
     }
 
     /** A consumer gave them up. */
     Attempts discarded(int most) {
-        return new Attempts(deliveries, Math.max(failures + 1, most), false, true, false, true, pulledMs, visibility);
+        return new Attempts(
+                deliveries,
+                Math.max(failures + 1, most),
+                excused,
+                false,
+                true,
+                false,
+                true,
+                pulledMs,
+                visibility,
+                false);
     }
 
     /**
@@ -137,12 +181,24 @@ public record Attempts(
      */
     Attempts refused() {
         return new Attempts(
-                deliveries, dead ? failures + 1 : failures, alone, true, true, discarded, pulledMs, visibility);
+                deliveries,
+                dead ? failures + 1 : failures,
+                excused,
+                alone,
+                true,
+                true,
+                discarded,
+                pulledMs,
+                visibility,
+                false);
     }
 
     /** They may be given out again, since there is no dead-letter queue any more. */
     Attempts revived() {
-        return dead ? new Attempts(deliveries, failures, alone, true, false, discarded, pulledMs, visibility) : this;
+        return dead
+                ? new Attempts(
+                        deliveries, failures, excused, alone, true, false, discarded, pulledMs, visibility, false)
+                : this;
     }
 
     /** Why a dead-letter queue takes them. */
@@ -171,6 +227,9 @@ public record Attempts(
         if (failures > 0) {
             out.varint(failures);
         }
+        if (failures > 0 && out.has(FormatFeature.EXCUSED_FAILURES)) {
+            out.varint(excused);
+        }
         if (pulledMs > 0) {
             out.varint(pulledMs);
         }
@@ -183,10 +242,12 @@ public record Attempts(
             return deliveries == 0 ? NONE : FIRST;
         }
         int failures = (flags & FAILED) != 0 ? (int) in.varint() : 0;
+        int excused = failures > 0 && in.has(FormatFeature.EXCUSED_FAILURES) ? (int) in.varint() : 0;
         long pulledMs = (flags & PULLED) != 0 ? in.varint() : 0;
         return new Attempts(
                 deliveries,
                 failures,
+                excused,
                 (flags & ALONE) != 0,
                 (flags & EXHAUSTED) != 0,
                 (flags & DEAD) != 0,

@@ -15,6 +15,8 @@ import java.util.function.UnaryOperator;
 /** What is checked out of one queue: gives messages to consumers and takes them back, and keeps the sums. */
 final class CheckedOutMessages {
     final SuspectTrials trials;
+    /** Whether {@link Departures} has messages to return. */
+    boolean returning;
 
     private final GroupContext context;
     private final QueueTotals totals;
@@ -105,7 +107,8 @@ final class CheckedOutMessages {
     /** As above, for a question: changes nothing. Leaves out leases above {@code upToTag}, but never the first one. */
     void resend(Subscriber subscriber, long lastTag, long upToTag, BiConsumer<ClientKey, Effect> emit) {
         long previousTag = lastTag;
-        for (Lease lease : subscriber.leases()) {
+        Lease next = subscriber.leaseOf(lastTag);
+        for (Lease lease : subscriber.leases(next == null ? lastTag : next.firstTag(), Long.MAX_VALUE)) {
             if (lease.lastTag() > lastTag) {
                 if (lease.firstTag() > upToTag && previousTag > lastTag) {
                     return;

@@ -133,6 +133,7 @@ public final class Dispatcher {
     /** Messages that were given out before the queue ordered by key must be settled before any other follows. */
     private boolean paused() {
         return pausedAlone
+                || checkedOut.returning
                 || totals.definition().paused()
                 || redeliveries.anyIdleKeyIsOut() && totals.definition().orderByKey()
                 || redeliveries.anyUnnotedKeyIsOut() && totals.definition().orderedLate()

@@ -1,10 +1,13 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.queuegroups.api.command.Standing;
+
 /**
  * Decides which messages of a lost consumer have failed, and which of them are suspects now.
  *
- * <p>A message uses up its failures only if the consumer had no other one, since any of them may be the cause. The
- * exception is one that has failed far beyond the limit: some consumers are never lost during a trial.
+ * <p>A message uses up its failures only if the client had no other one, since any of them may be the cause. The
+ * exception is one that has failed far beyond the limit: some consumers are never lost during a trial. The failure of a
+ * message behind the oldest is {@linkplain Attempts#excused excused}, since it may only have been prefetched.
  *
  * @param failsAll whether its protocol counts each message, as the brokers of AMQP do
  */
@@ -17,54 +20,85 @@ record LostConsumer(
     /** Losses beyond the limit, during trials beside other messages. */
     private static final int MOST_DOUBTFUL_TRIALS = 16;
 
+    /** A program that ends after each message is lost once over a message that it never began. */
+    private static final int LEAST_OWN_FAILURES = 2;
+
     private static final long NONE = 0;
     private static final long ALL = Long.MAX_VALUE;
 
-    void blame() {
+    /** Fails the one message that may be the cause. Returns which of the others fail with it. */
+    Departures.Blame blame(Standing told) {
         long oldestTag = subscriber.firstLeasedTag();
         long lastTag = Math.min(subscriber.suspectTag(), subscriber.lastTag());
         Lease oldest = subscriber.leaseOf(oldestTag);
-        Lease tried = subscriber.onTrial();
         if (oldest == null || oldestTag > lastTag) {
-            return;
+            return Departures.Blame.NONE;
         }
-        if (!failsAll && !checkedOut.trials.areTimed() || !subscriber.holdsSeveral(lastTag)) {
-            fail(oldestTag, oldestTag, failsAll ? NONE : ALL, 0);
-        } else if (tried != null && tried.firstTag() <= lastTag) {
-            fail(tried.firstTag(), tried.firstTag(), ALL, MOST_DOUBTFUL_TRIALS);
-        } else if (!failsAll && oldest.attempts().failures() == 0) {
-            fail(oldestTag, oldestTag, ALL, SuspectTrials.MOST_DOUBLINGS);
+        Standing standing = told == Standing.WHOLE ? standing(oldestTag, lastTag) : told;
+        Attempts attempts = oldest.attempts();
+        if (standing == Standing.FIRST || standing == Standing.ALONE || blamesOnlyOldest()) {
+            if (standing != Standing.BEHIND) {
+                fail(oldestTag, failsAll ? NONE : ALL, ownLimit(attempts, standing));
+            }
+        } else if (standing == Standing.TRIED) {
+            fail(triedTag(lastTag), ALL, (long) mostFailures + MOST_DOUBTFUL_TRIALS);
+        } else if (standing == Standing.OLDEST && !failsAll && attempts.failures() == 0) {
+            fail(oldestTag, ALL, (long) mostFailures + SuspectTrials.MOST_DOUBLINGS);
         } else {
             long suspectsEnd = failsAll ? endOfLastAttempts(lastTag) : NONE;
-            fail(oldestTag, oldestTag, suspectsEnd, SuspectTrials.MOST_DOUBLINGS);
-            fail(oldestTag + 1, lastTag, suspectsEnd, Integer.MAX_VALUE);
+            if (standing == Standing.OLDEST) {
+                fail(oldestTag, suspectsEnd, (long) mostFailures + SuspectTrials.MOST_DOUBLINGS);
+            }
+            return new Departures.Blame(lastTag, suspectsEnd, failsAll);
         }
+        return Departures.Blame.NONE;
+    }
+
+    /** A gateway's trial may outlast that of the partition. */
+    private long triedTag(long lastTag) {
+        Lease tried = subscriber.onTrial();
+        return Math.min(lastTag, tried == null ? subscriber.lastLeasedTag() : tried.firstTag());
+    }
+
+    private boolean blamesOnlyOldest() {
+        return !failsAll && !checkedOut.trials.areTimed();
+    }
+
+    private Standing standing(long oldestTag, long lastTag) {
+        Lease tried = subscriber.onTrial();
+        if (!subscriber.holdsSeveral(lastTag)) {
+            return oldestTag == 1 ? Standing.FIRST : Standing.ALONE;
+        }
+        return tried != null && tried.firstTag() <= lastTag ? Standing.TRIED : Standing.OLDEST;
+    }
+
+    /**
+     * A client that was sent nothing else cannot have ended over another message, so all failures count then. Otherwise
+     * it may have ended after the message before, and this one had just arrived.
+     */
+    private long ownLimit(Attempts attempts, Standing standing) {
+        if (standing == Standing.FIRST || attempts.excused() == 0) {
+            return (long) mostFailures - attempts.excused();
+        }
+        return Math.max(mostFailures, LEAST_OWN_FAILURES);
     }
 
     /** Suspects go first. So the messages before the last one become suspects too, which keeps their order. */
     private long endOfLastAttempts(long lastTag) {
         long end = NONE;
         for (Lease lease : subscriber.leases(1, lastTag)) {
-            if (isLastAttemptAfter(lease.attempts().failures() + 1)) {
+            if (lease.attempts().failures() + 2L >= mostFailures) {
                 end = Math.max(end, lease.run().endPosition());
             }
         }
         return end;
     }
 
-    private boolean isLastAttemptAfter(int failures) {
-        return failures + 1 >= mostFailures;
-    }
-
-    /**
-     * @param suspectsEnd those before this position get a trial even if they have more than one failure left
-     * @param extraFailures that they may have beyond the limit
-     */
-    private void fail(long firstTag, long lastTag, long suspectsEnd, long extraFailures) {
-        checkedOut.takeBack(subscriber, firstTag, lastTag, lease -> {
-            Attempts lost = lease.attempts().lost((int) Math.min(Integer.MAX_VALUE, mostFailures + extraFailures));
-            boolean suspect = lease.run().position() < suspectsEnd || isLastAttemptAfter(lost.failures());
-            returned.lose(lease.run(), suspect ? lost : lost.together(), failsAll);
+    /** @param mostOwn failures that it may have, apart from the excused ones */
+    private void fail(long tag, long suspectsEnd, long mostOwn) {
+        checkedOut.takeBack(subscriber, tag, tag, lease -> {
+            Attempts lost = lease.attempts().lost((int) Math.min(Integer.MAX_VALUE, mostOwn));
+            returned.lose(lease.run(), lost, suspectsEnd, failsAll);
         });
     }
 }

@@ -145,12 +145,40 @@ final class ReturnedMessages {
         }
     }
 
-    /** A consumer was lost over them. @param mustEnd whether poison leaves also a queue that would keep it */
-    void lose(Run run, Attempts attempts, boolean mustEnd) {
+    /** The attempts of messages that have failed behind an older one of their consumer. */
+    Attempts behind(Lease lease) {
+        return context.shard().has(FormatFeature.EXCUSED_FAILURES)
+                ? lease.attempts().excusedFailure()
+                : lease.attempts().lost(Integer.MAX_VALUE);
+    }
+
+    /** A client gave back all that it held, begun or not. @param oldest whether its oldest message is among these */
+    void recover(Lease lease, boolean oldest) {
+        if (oldest) {
+            settle(lease.first(1), Outcome.REQUEUE, 0);
+            if (lease.run().count() > 1) {
+                recover(lease.after(1), false);
+            }
+        } else if (totals.supersede(lease.run())) {
+            totals.release(lease.run());
+        } else {
+            fail(lease.run(), behind(lease).together(), 0, false);
+        }
+    }
+
+    /**
+     * A consumer was lost over them.
+     *
+     * @param suspectsEnd those before this position get a trial even if they have more than one failure left
+     * @param mustEnd whether poison leaves also a queue that would keep it
+     */
+    void lose(Run run, Attempts lost, long suspectsEnd, boolean mustEnd) {
+        boolean suspect = run.position() < suspectsEnd
+                || lost.failures() + 1 >= totals.definition().maxDeliveries();
         if (totals.supersede(run)) {
             totals.release(run);
         } else {
-            fail(run, attempts, -1, mustEnd);
+            fail(run, suspect ? lost : lost.together(), -1, mustEnd);
         }
     }
 
@@ -200,7 +228,7 @@ final class ReturnedMessages {
     /** Whether it had its last visibility timeout, and goes to the dead-letter queue instead of to a receiver. */
     boolean isSpent(Waiting waiting) {
         return waiting.attempts().visibility()
-                && waiting.attempts().failures() >= totals.definition().maxDeliveries()
+                && waiting.attempts().ownFailures() >= totals.definition().maxDeliveries()
                 && hasWayOut(waiting.run());
     }
 

@@ -15,6 +15,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.ClientTags;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.Standing;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
@@ -60,6 +61,7 @@ public final class Subscription {
     private final Dispatcher dispatcher;
     private final ServedConsumers served;
     private final AckTimeouts timeouts;
+    private final Departures departures;
     private @Nullable Pulls pulls;
 
     /** @param id unique in its queue @param source messages that were not delivered yet */
@@ -70,6 +72,7 @@ public final class Subscription {
         this.returned = new ReturnedMessages(id, context, totals, redeliveries, deadLetters);
         this.timeouts = new AckTimeouts(context, totals);
         this.checkedOut = new CheckedOutMessages(context, totals, redeliveries, deadLetters, timeouts);
+        this.departures = new Departures(context, totals, checkedOut, returned);
         this.dispatcher = new Dispatcher(context, totals, source, redeliveries, checkedOut, returned);
         this.served = new ServedConsumers(context, totals, subscribers.values(), dispatcher::lineUp);
         redeliveries.expireBy(totals.definition().ttl());
@@ -98,13 +101,16 @@ public final class Subscription {
         return subscribers.get(client);
     }
 
-    /** The consumers, and who holds what was given to pull receives. */
+    /** The consumers, those that have left and still have messages, and the holder for pull receives. */
     public Collection<Subscriber> holders() {
-        if (pulls == null) {
+        if (pulls == null && !checkedOut.returning) {
             return subscribers.values();
         }
         List<Subscriber> all = new ArrayList<>(subscribers.values());
-        all.add(pulls.holder());
+        all.addAll(departures.holders());
+        if (pulls != null) {
+            all.add(pulls.holder());
+        }
         return all;
     }
 
@@ -238,9 +244,16 @@ public final class Subscription {
         }
     }
 
-    /** The consumer goes; what it has returns to its place at once, without a failure. */
+    /** The consumer goes; what it has returns to its place, without a failure. */
     public void remove(Subscriber subscriber) {
-        settle(subscriber, Outcome.RELEASE, 0, 1, subscriber.lastTag());
+        remove(subscriber, Departures.Blame.NONE);
+    }
+
+    private void remove(Subscriber subscriber, Departures.Blame blame) {
+        if (!departures.defer(subscriber, blame)) {
+            departures.fail(subscriber, blame, Long.MAX_VALUE);
+            settle(subscriber, Outcome.RELEASE, 0, 1, subscriber.lastTag());
+        }
         subscribers.remove(subscriber.client());
         dispatcher.leave(subscriber);
         served.leave(subscriber);
@@ -248,8 +261,13 @@ public final class Subscription {
 
     /** The consumer's connection was lost, and no other one took it over. See {@link LostConsumer}. */
     public void lose(Subscriber subscriber, boolean failsAll) {
-        new LostConsumer(subscriber, failsAll, totals.definition().maxDeliveries(), checkedOut, returned).blame();
-        remove(subscriber);
+        int most = totals.definition().maxDeliveries();
+        remove(subscriber, new LostConsumer(subscriber, failsAll, most, checkedOut, returned).blame(Standing.WHOLE));
+    }
+
+    /** Returns now what ticks would return of consumers that have left. */
+    public void finishDepartures() {
+        departures.finish();
     }
 
     /** The consumer answers under another name from now on. {@link #announceTakeOver} must follow. */
@@ -309,16 +327,23 @@ public final class Subscription {
     }
 
     private long takeBack(Subscriber subscriber, Outcome outcome, long delayMs, long firstTag, long lastTag) {
-        if (delayMs == Nack.NOT_REJECTED
+        boolean recovers = delayMs == Nack.NOT_REJECTED
                 && outcome == Outcome.REQUEUE
-                && context.shard().has(FormatFeature.SUSPECT_TRIALS)) {
-            return takeBack(
-                    subscriber, totals.definition().countsReturns() ? outcome : Outcome.RELEASE, 0, firstTag, lastTag);
+                && context.shard().has(FormatFeature.SUSPECT_TRIALS);
+        if (recovers && !totals.definition().countsReturns()) {
+            return takeBack(subscriber, Outcome.RELEASE, 0, firstTag, lastTag);
         }
+        boolean excuses =
+                recovers && subscriber.firstTimedTag() > 0 && context.shard().has(FormatFeature.EXCUSED_FAILURES);
+        long oldestTag = excuses ? subscriber.firstLeasedTag() : 0;
         long unackedBefore = checkedOut.unacked();
         IntSet returnedKeys = outcome.returns() ? new IntLinkedOpenHashSet() : IntSets.EMPTY_SET;
         checkedOut.takeBack(subscriber, firstTag, lastTag, lease -> {
-            returned.settle(lease, outcome, delayMs);
+            if (excuses) {
+                returned.recover(lease, lease.firstTag() == oldestTag);
+            } else {
+                returned.settle(lease, outcome, recovers ? 0 : delayMs);
+            }
             if (lease.run().key() != 0
                     && outcome.returns()
                     && !subscriber.keepsKeys
@@ -367,6 +392,7 @@ public final class Subscription {
 
     /** Lets what is due happen to messages that are not ready, as far as the budget goes. */
     public void sweep(WorkBudget budget) {
+        departures.step(budget);
         if (pulls != null) {
             pulls.endLeases(budget);
         }
@@ -382,7 +408,7 @@ public final class Subscription {
     public long nextDueMs() {
         return Math.min(
                 Math.min(timeouts.nextDueMs(), checkedOut.trials.nextDueMs()),
-                Math.min(dispatcher.nextDueMs(), returned.nextDueMs()));
+                Math.min(dispatcher.nextDueMs(), Math.min(returned.nextDueMs(), departures.nextDueMs())));
     }
 
     /** Releases what consumers have and what waits. The consumers stay, and their old tags settle nothing. */
@@ -394,8 +420,18 @@ public final class Subscription {
         holders().forEach(holder -> takeBack(holder, Outcome.ACK, 0, 1, holder.lastTag()));
     }
 
-    /** Releases everything that waits. */
+    private void releaseDeparted() {
+        departures.holders().forEach(this::release);
+        departures.clear();
+    }
+
+    private void release(Subscriber holder) {
+        checkedOut.takeBack(holder, 1, holder.lastTag(), lease -> totals.release(lease.run()));
+    }
+
+    /** Releases everything that waits, or is on its way back from a consumer that has left. */
     public void purge() {
+        releaseDeparted();
         for (Waiting waiting = redeliveries.first(); waiting != null; waiting = redeliveries.first()) {
             redeliveries.remove(waiting);
             totals.release(waiting.run());
@@ -420,8 +456,9 @@ public final class Subscription {
 
     /** The same without an event. */
     public void leave() {
+        releaseDeparted();
         for (Subscriber subscriber : holders()) {
-            checkedOut.takeBack(subscriber, 1, subscriber.lastTag(), lease -> totals.release(lease.run()));
+            release(subscriber);
             dispatcher.leave(subscriber);
         }
         subscribers.clear();
@@ -492,6 +529,7 @@ public final class Subscription {
                         .toList(),
                 upToDate);
         served.verify();
+        departures.verify();
         checkedOut.trials.verify();
         if (pulls != null) {
             pulls.verify();
@@ -513,6 +551,7 @@ public final class Subscription {
         if (pulls != null) {
             pulls.write(out);
         }
+        departures.write(out);
         timeouts.write(out);
         checkedOut.trials.write(out);
         dispatcher.write(out);
@@ -538,6 +577,7 @@ public final class Subscription {
             openPulls(holder).read(in);
         }
         served.recount();
+        departures.read(in);
         timeouts.read(in, subscribers);
         checkedOut.trials.read(in, subscribers);
         dispatcher.read(in, subscribers);

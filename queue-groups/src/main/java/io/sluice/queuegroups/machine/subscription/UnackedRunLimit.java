@@ -1,8 +1,10 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.Run;
 
 /**
@@ -14,7 +16,7 @@ import io.sluice.queuegroups.machine.store.Run;
  * share, so that one where nothing moves does not hold up the tenant's others.
  *
  * <p>All tenants of a shard share twice the bound of one: each may have as many as are still free, and some in any
- * case.
+ * case. Within a grant of the leader, only the runs that wait are bounded, per queue.
  *
  * <p><em>Invariant:</em> outside a command the tenant's ledger has the count of each of its queues.
  */
@@ -30,7 +32,7 @@ final class UnackedRunLimit {
     private final RedeliveryQueue redeliveries;
     private final CheckedOutMessages checkedOut;
     private int counted;
-    /** When to look again whether other queues of the tenant have made room. */
+    /** When to look again whether other queues of the tenant have made room, or a grant has come. */
     private long retryMs = Run.NEVER;
 
     UnackedRunLimit(GroupContext context, RedeliveryQueue redeliveries, CheckedOutMessages checkedOut) {
@@ -44,7 +46,16 @@ final class UnackedRunLimit {
     }
 
     boolean full() {
-        return count() >= context.limits().maxLooseRunsPerQueue() || tenantIsFull();
+        int most = context.limits().maxLooseRunsPerQueue();
+        return isGranted() ? redeliveries.runs() >= most : count() >= most || tenantIsFull();
+    }
+
+    private boolean isGranted() {
+        return context.ledger().grantedRuns() > Math.max(0, ofTenant());
+    }
+
+    private long ofTenant() {
+        return context.ledger().looseRuns() - counted + count();
     }
 
     /** Whether runs may be made loose that no delivery needs yet. */
@@ -54,8 +65,10 @@ final class UnackedRunLimit {
 
     private boolean tenantIsFull() {
         long most = context.limits().maxLooseRunsPerTenant();
-        long ofTenant = context.ledger().looseRuns() - counted + count();
-        long free = 2 * most - (context.ledger().looseRunsOfShard() - counted + count());
+        Ledger ledger = context.ledger();
+        long ofTenant = ofTenant();
+        long unsettled = ledger.beyondGrant(ofTenant) - ledger.beyondGrant(ledger.looseRuns());
+        long free = 2 * most - ledger.looseRunsOfShard() - unsettled;
         // The shares of thousands of queues would take all that is left for other tenants.
         long ofQueue = free > most / 2 || ofTenant < most / 16 ? most / SHARE : 0;
         return ofTenant >= Math.max(free, most / TENANT_SHARE) && count() >= Math.max(1, ofQueue);
@@ -70,7 +83,10 @@ final class UnackedRunLimit {
     /** @param wanted whether a consumer would take more */
     void dispatched(boolean wanted) {
         settle();
-        retryMs = wanted && tenantIsFull() ? context.nowMs() + RETRY_MS : Run.NEVER;
+        boolean mayOpen = context.shard().has(FormatFeature.UNACKED_GRANTS)
+                ? full() && redeliveries.runs() < context.limits().maxLooseRunsPerQueue()
+                : tenantIsFull();
+        retryMs = wanted && mayOpen ? context.nowMs() + RETRY_MS : Run.NEVER;
     }
 
     long nextDueMs() {

@@ -47,6 +47,10 @@ final class HeapGuard {
         this.account = account;
     }
 
+    UnackedGrants grants() {
+        return new UnackedGrants(account);
+    }
+
     /** The shard is a memory shard. */
     void holdBodies() {
         holdsBodies = true;

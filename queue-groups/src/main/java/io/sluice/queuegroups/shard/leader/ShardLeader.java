@@ -47,12 +47,15 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     private final Ticker ticker;
     private final StateHashes hashes;
     private final FanOuts fanOuts;
+    private final UnackedGrants grants;
     private final EventOutbox outbox;
     private final ShardMeters meters;
     private final WorkerExecutor worker;
     private Runnable afterEntry = () -> {};
     private boolean closing;
     private boolean counting;
+    private boolean granting;
+    private long grantedAtCount = -1;
     private boolean limitsProposed;
 
     /**
@@ -92,6 +95,7 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
         Recovery.Reads reads = new Recovery.Reads(worker, machine, parts.figures());
         this.recovery = new Recovery(reads, outbox, this, parts.steadyMs(), node, parts.patience());
         this.hashes = new StateHashes(machine, parts.steadyMs(), this::propose);
+        this.grants = intake.heap().grants();
         this.fanOuts = new FanOuts(machine, this::propose);
     }
 
@@ -153,9 +157,26 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     /** Called about every half a second on every replica: updates figures and detects lost bus messages. */
     public void lookAfterGateways() {
         recovery.tick();
+        grantUnacked();
         if (intake.heap().hasUncounted()) {
             countHeap();
         }
+    }
+
+    /** One look at a time, after the count of the state, so that the account knows what earlier grants have cost. */
+    private void grantUnacked() {
+        long changeCount = machine.changeCount();
+        if (granting || !leads() || changeCount == grantedAtCount) {
+            return;
+        }
+        granting = true;
+        grantedAtCount = changeCount;
+        recovery.look().compose(counted -> ask(grants::due)).onComplete(due -> {
+            granting = false;
+            if (due.succeeded()) {
+                due.result().forEach(grant -> propose(new Pending(grant.forShard(), failure -> {})));
+            }
+        });
     }
 
     /** One count at a time, and a pause after it: it holds the machine. */

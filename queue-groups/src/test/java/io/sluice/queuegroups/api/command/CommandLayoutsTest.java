@@ -249,10 +249,20 @@ class CommandLayoutsTest {
                 new Stamp(5, 6, 7, true)));
     }
 
+    static Stream<Payload> ofHeldMessages() {
+        return Stream.of(new GrantUnackedCommand(1, 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofHeldMessages")
+    void theCommandsAboutHeldMessagesReadWhatTheyWrite(Payload payload) throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(payload);
+    }
+
     @Test
     void eachTypeIsTriedHere() {
         Set<CommandType> tried = EnumSet.of(CommandType.TICK, CommandType.FAN_OUT, CommandType.SET_LIMITS);
-        Stream.of(payloads(), ofVersionTwo(), ofVersionThree(), ofDeletions(), ofLockouts())
+        Stream.of(payloads(), ofVersionTwo(), ofVersionThree(), ofDeletions(), ofLockouts(), ofHeldMessages())
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
         assertThat(tried).containsExactlyInAnyOrder(CommandType.values());

@@ -40,8 +40,7 @@ public final class Restoration {
                 // Counted from the due time itself, so that it is not rounded a second time.
                 case DELAYED -> log.delayed().add(Math.min(command.notBeforeMs(), run.expiryMs()), 0, run);
                 case RETURNED -> {
-                    Attempts attempts = new Attempts(
-                            command.deliveries(), command.failures(), false, false, false, false, 0, false);
+                    Attempts attempts = new Attempts(command.deliveries(), command.failures());
                     subscription.redeliveries().add(new Waiting(log.place(run), attempts, command.notBeforeMs()));
                 }
             }

@@ -1,0 +1,65 @@
+package io.sluice.queuegroups.shard.leader;
+
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapUse;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.command.GrantUnackedCommand;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.store.Ledger;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides how many loose runs each tenant may have beyond the machine's own bounds (docs/adr/0205). The machine cannot
+ * ask the heap account, since that differs between replicas.
+ *
+ * <p>A grant is at most twice what its tenant has, so all tenants together cannot overrun the account between two
+ * looks. Safe for any thread.
+ */
+public record UnackedGrants(HeapAccount account) {
+    /** At most, with its key and with its tag in a gateway. */
+    private static final int RUN_BYTES = 500;
+
+    /** A tenant that holds less than this part of its bound is not held up even in a crowded shard. */
+    private static final int SMALL_PART = 128;
+
+    /** The grants that should change. */
+    public List<GrantUnackedCommand> due(ShardMachine machine) {
+        List<GrantUnackedCommand> due = new ArrayList<>();
+        if (FormatFeature.UNACKED_GRANTS.isIn(machine.machineVersion())) {
+            for (Ledger ledger : machine.ledgers().all()) {
+                long wanted = wanted(ledger, machine.limits());
+                if (isWorthLogging(ledger, wanted)) {
+                    due.add(new GrantUnackedCommand(ledger.tenantId(), (int) wanted));
+                }
+            }
+        }
+        return due;
+    }
+
+    private long wanted(Ledger ledger, MachineLimits limits) {
+        long most = limits.maxLooseRunsPerTenant();
+        long loose = ledger.looseRuns();
+        boolean nearBound = loose >= limits.maxLooseRunsPerQueue() / 4 || ledger.looseRunsOfShard() > most;
+        if (ledger.unacked() <= most / SMALL_PART || ledger.grantedRuns() == 0 && !nearBound) {
+            return 0;
+        }
+        long roomBytes = account.roomBytes(ledger.tenantId(), HeapUse.UNACKED);
+        boolean allowed = account.allows(ledger.tenantId(), HeapUse.UNACKED, 0);
+        // Half, since other shards and the tenant's publishes need the same room.
+        long moreRuns = (allowed ? roomBytes : Math.min(0, roomBytes)) / 2 / RUN_BYTES;
+        // Messages that only wait for their key or their time must not take the tenant's heap.
+        long useful = Math.min(Integer.MAX_VALUE, most + 2 * ledger.unacked());
+        return Math.max(0, Math.min(useful, loose + Math.min(loose, moreRuns)));
+    }
+
+    /** A grant follows when less than half, or more than twice, the wanted headroom is left. */
+    private static boolean isWorthLogging(Ledger ledger, long wanted) {
+        long left = ledger.grantedRuns() - ledger.looseRuns();
+        long wantedLeft = wanted - ledger.looseRuns();
+        return wanted > ledger.grantedRuns()
+                ? 2 * left < wantedLeft
+                : wanted < ledger.grantedRuns() && left > 2 * wantedLeft;
+    }
+}
