@@ -85,7 +85,7 @@ public interface FrameLink extends ClientLink {
     }
 
     @Override
-    default void partitions(String group, List<GroupPartitions.Divided> queues) {
+    default void partitions(String group, List<GroupPartitions.Divided> queues, int maxProducers) {
         send(new GroupPartitions(group, queues));
     }
 

@@ -10,6 +10,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.JsonBody;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.frame.GroupPartitions;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Received;
 import io.vertx.core.json.JsonArray;
@@ -56,6 +57,19 @@ final class JsonFrames {
                 .put("maxTextBytes", connected.maxFrameBytes())
                 .put("heartbeatMs", connected.heartbeatMs());
         return resumable ? json.put("resumeToken", base64(connected.resumeToken())) : json;
+    }
+
+    static JsonObject partitions(String group, List<GroupPartitions.Divided> divided) {
+        JsonArray queues = new JsonArray();
+        for (GroupPartitions.Divided each : divided) {
+            queues.add(new JsonObject()
+                    .put("queue", each.queue())
+                    .put("partitions", each.partitioner().count())
+                    .put("orderHeader", each.partitioner().orderHeader())
+                    .put("idHeader", each.partitioner().idHeader())
+                    .put("neutralKey", each.partitioner().neutralKey()));
+        }
+        return op("partitions", null).put("group", group).put("queues", queues);
     }
 
     /** One object for each message. */

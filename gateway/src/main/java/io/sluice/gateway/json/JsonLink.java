@@ -17,10 +17,12 @@ import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
+import io.sluice.protocol.frame.GroupPartitions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +114,11 @@ final class JsonLink implements JsonClient {
     @Override
     public void durability(String group, Durability durability) {
         write(JsonFrames.op("durability", null).put("group", group).put("durability", durability.label()));
+    }
+
+    @Override
+    public void partitions(String group, List<GroupPartitions.Divided> queues, int maxProducers) {
+        write(JsonFrames.partitions(group, queues).put("maxProducers", maxProducers));
     }
 
     /** Takes note of a consumer, and returns the answer to its request. */

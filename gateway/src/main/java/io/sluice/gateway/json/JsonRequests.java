@@ -153,6 +153,7 @@ final class JsonRequests implements WireReceiver {
         long features = (resumable ? Features.SETTLED : 0)
                 | Features.REPLIES
                 | (fields.flag("durability", false) ? Features.DURABILITY : 0)
+                | (fields.flag("partitions", false) ? Features.PARTITIONS : 0)
                 | Features.SUBSCRIPTION_OPTIONS;
         Login login = new Login(
                 new Credential.Key(fields.required("tenant"), fields.required("key")),

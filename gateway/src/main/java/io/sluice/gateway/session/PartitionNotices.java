@@ -39,7 +39,7 @@ final class PartitionNotices {
             groups.add(group);
             List<GroupPartitions.Divided> queues = divided(group, told, null);
             if (!queues.isEmpty()) {
-                scope.link.partitions(group, queues);
+                send(group, queues);
             }
         }
     }
@@ -55,10 +55,14 @@ final class PartitionNotices {
         }
         for (String group : List.copyOf(groups)) {
             if (!divided(group, now, null).equals(divided(group, before, null))) {
-                scope.link.partitions(group, divided(group, now, before));
+                send(group, divided(group, now, before));
             }
         }
         groups.removeIf(group -> now == null || now.group(group) == null);
+    }
+
+    private void send(String group, List<GroupPartitions.Divided> queues) {
+        scope.link.partitions(group, queues, scope.loop.settings().maxProducersPerConnection());
     }
 
     /** The first sibling has just the queues with partitions, however many others the group has. */

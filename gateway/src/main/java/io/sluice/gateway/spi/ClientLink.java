@@ -64,8 +64,12 @@ public interface ClientLink extends ConsumerListener {
     /** What confirms mean in a group that it uses. This and the next two need their feature in the {@link Login}. */
     default void durability(String group, Durability durability) {}
 
-    /** The queues with partitions in a group that it publishes to. */
-    default void partitions(String group, List<Divided> queues) {}
+    /**
+     * The queues with partitions in a group that it publishes to.
+     *
+     * @param maxProducers of its connection; it needs one for each partition that it reaches directly
+     */
+    default void partitions(String group, List<Divided> queues, int maxProducers) {}
 
     /** That node leads all shards that it uses. */
     default void betterNode(String endpoint) {}
