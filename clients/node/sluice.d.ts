@@ -27,7 +27,8 @@ export interface ConnectOptions {
   name?: string;
   /**
    * A name for what this client publishes. Its numbers go on after a restart, and a second client with the name takes
-   * it over from the first one. Without it the client picks a name that it forgets when it closes.
+   * it over from the first one. Without it the client picks a name that it forgets when it closes. With a name,
+   * all messages for a queue with partitions pass partition 0, which then bounds their rate.
    */
   producer?: string;
   /** Most publishes without an outcome, 1,000 if not given. 1 keeps their order even when some are refused for now. */
@@ -233,7 +234,10 @@ export interface Client {
    * as released after `CONFLICT`, as failed after any other error. Those of `receive` stay leased.
    */
   transaction(transaction: Transaction): Promise<number>;
-  /** Fulfilled once nothing waits to be sent: await it in a loop that may be faster than the server. */
+  /**
+   * Fulfilled once nothing waits to be sent: await it in a loop that may be faster than the server. Up to 1 MB may stay
+   * behind for partitions that do not answer.
+   */
   ready(): Promise<void>;
   /**
    * Gives each message of `group/queue` to the handler. Fulfilled once the server has accepted the subscription.

@@ -18,7 +18,21 @@ const MAX_SILENT_TICKS = 4;
 const WINDOW_BYTES = 250_000;
 /** Feature bit of servers that know subscription options and `mandatory`. */
 const SUBSCRIPTION_OPTIONS = 4;
-/** What a publish costs of that beside its text, at most. */
+/** Feature bit of servers that tell which queues have partitions. */
+const PARTITIONS = 1 << 24;
+/** A producer that has waited for the server for so long is stalled. */
+const STALLED_MS = 1_000;
+/** So much may wait for silent partitions before `ready` waits for them. */
+const BACKLOG_BYTES = 1_000_000;
+/** After the server had no room for a publish, stalled producers count against the window for so long. */
+const CROWDED_MS = 5_000;
+/** Messages without a key go to one partition while it is busy, up to so many. */
+const TURN_COUNT = 16;
+/** The part of a connection's producers that direct publishing may fill. The rest is for further groups. */
+const DIRECT_SHARE = 0.75;
+/** A node that lags behind may not know a partition yet. So many attempts to open it take about 5 s. */
+const MOST_REFUSALS = 7;
+/** What a publish costs of the window beside its text, at most. */
 const PUBLISH_OVERHEAD_BYTES = 200;
 /** An ack names at most 4,096 runs of tags. */
 const MAX_ACKS = 1_000;
@@ -160,10 +174,15 @@ class Client {
     /** What the end of the client calls, so that no timer and no attempt to connect outlives it. */
     this.atEnd = new Set();
     this.producers = new Map();
+    /** Group → its router. A producer with a name has one sequence for each group, and so uses none. */
+    this.routers = new Map();
+    /** False after a server that cannot tell partitions: it confirms messages that a direct one could overtake. */
+    this.asksForPartitions = !producer;
+    this.lastOrder = 0;
     this.consumers = new Map();
     this.consumersByHandle = new Map();
     this.lastConsumer = 0;
-    this.inFlightBytes = 0;
+    this.window = new SharedWindow();
     this.waiters = new Set();
     this.requests = new Requests(this);
     this.pulls = new Pulls(this);
@@ -178,7 +197,35 @@ class Client {
 
   async produce(message, timeoutMs) {
     this.needs({ mandatory: message.mandatory });
-    return this.producerOf(message.queue).publish({ ...message, op: "publish" }, timeoutMs);
+    return this.enqueue(message.queue.split("/")[0], { ...message, op: "publish" }, timeoutMs);
+  }
+
+  /** Fulfilled with the number of the message or transaction, once that is on disk. */
+  enqueue(group, fields, timeoutMs = Infinity) {
+    if (this.ended) {
+      throw this.ended;
+    }
+    return new Promise((resolve, reject) => {
+      const cancel = timeoutMs === Infinity ? doNothing : this.later(timeoutMs, () => this.expire(item));
+      const item = {
+        fields,
+        timeoutMs,
+        order: ++this.lastOrder,
+        resolve: (sequence) => (cancel(), resolve(item.router?.wasDivided ? item.number : sequence)),
+        reject: (error) => (cancel(), reject(error)),
+      };
+      const isRouted = this.forgetProducer && !group.includes("~");
+      (isRouted ? this.routerOf(group) : this.producerOf(group)).add(item);
+    });
+  }
+
+  /** A message that has a sequence stays under way, since a gap would stop all later ones. The window bounds those. */
+  expire(item) {
+    item.expired = true;
+    item.owner.withdraw(item);
+    const unknown = "the outcome is unknown, and the message may still be stored";
+    item.reject(new SluiceError("TIMEOUT", `no confirm within ${item.timeoutMs} ms: ${unknown}`));
+    this.progress();
   }
 
   /** Returns the fields of a message: its checked options, and a copy of its body. */
@@ -234,11 +281,11 @@ class Client {
     });
     // The partition of the acks commits.
     const { queue, partition } = acked[0]?.fields ?? publish[0];
-    const producer = this.producerOf(partition ? queue.replace(/(~\d+)?\//, `~${partition}/`) : queue);
+    const [group] = (partition ? queue.replace(/(~\d+)?\//, `~${partition}/`) : queue).split("/");
     const settle = acked.filter(({ receipt }) => !receipt);
     const receipts = acked.flatMap(({ receipt }) => receipt ?? []);
     const ack = receipts.length ? receipts : undefined;
-    return producer.publish({ op: "transaction", group: producer.group, settle, ack, publish, mandatory });
+    return this.enqueue(group, { op: "transaction", group, settle, ack, publish, mandatory });
   }
 
   transactionMessage(name, message) {
@@ -252,11 +299,14 @@ class Client {
     return { queue: queueName(`${name}.queue`, queue), ...this.encode(body, options) };
   }
 
-  producerOf(queue) {
-    if (this.ended) {
-      throw this.ended;
+  routerOf(group) {
+    if (!this.routers.has(group)) {
+      this.routers.set(group, new Router(this, group));
     }
-    const [group] = queue.split("/");
+    return this.routers.get(group);
+  }
+
+  producerOf(group) {
     if (!this.producers.has(group)) {
       this.producers.set(group, new Producer(this, group));
     }
@@ -315,12 +365,12 @@ class Client {
     return this.durabilities.get(text("group", group)) ?? "unknown";
   }
 
-  /** Fulfilled once nothing waits to be sent. */
+  /** Fulfilled once nothing waits to be sent, except for a bounded backlog of silent partitions. */
   ready() {
-    return this.when((producer) => producer.isFlushed());
+    return this.when((each) => each.isFlushed() || this.window.excuses(each));
   }
 
-  /** Fulfilled once this holds for all producers. */
+  /** Fulfilled once this holds for all routers and producers. */
   when(holds) {
     return new Promise((done) => {
       this.waiters.add({ holds, done });
@@ -330,14 +380,37 @@ class Client {
 
   /** A publish has its outcome: others may go. */
   progress() {
-    const producers = [...this.producers.values()];
-    producers.forEach((producer) => producer.pump());
+    this.window.serveLine();
+    this.routers.forEach((router) => router.pump());
+    this.producers.forEach((producer) => producer.pump());
     for (const waiter of this.waiters) {
-      if (producers.every(waiter.holds)) {
+      if ([...this.routers.values(), ...this.producers.values()].every(waiter.holds)) {
         this.waiters.delete(waiter);
         waiter.done();
       }
     }
+  }
+
+  toldPartitions({ group, queues, maxProducers }) {
+    this.mostProducers = maxProducers * DIRECT_SHARE;
+    if (!this.window.isShared) {
+      this.window.isShared = true;
+      this.watchStalls();
+    }
+    this.routers.get(group)?.learn(queues);
+    this.progress();
+  }
+
+  /** Lets other partitions go on while a shard is away. */
+  watchStalls() {
+    this.later(STALLED_MS / 2, () => {
+      const stalled = [...this.producers.values()].filter((producer) => this.socket && producer.isStalled());
+      stalled.forEach((producer) => producer.returnKeyless());
+      this.window.leaveOut(stalled);
+      this.window.countBacklog(this.producers.values());
+      this.progress();
+      this.watchStalls();
+    });
   }
 
   /** Gives each message of the queue to the handler. Fulfilled once the server has accepted the subscription. */
@@ -485,7 +558,8 @@ class Client {
         const fail = (reason) => reject(unavailable(reason));
         cancel = this.later(CONNECT_TIMEOUT_MS, () => fail(`no answer within ${CONNECT_TIMEOUT_MS} ms`), true);
         const hello = { op: "connect", tenant: this.tenant, key, client: this.name, resumeToken: this.resumeToken };
-        socket.onopen = () => socket.send(JSON.stringify({ ...hello, durability: true }));
+        const wishes = { durability: true, partitions: this.asksForPartitions };
+        socket.onopen = () => socket.send(JSON.stringify({ ...hello, ...wishes }));
         // Some platforms close without an error, some fail without a close.
         socket.onerror = ({ message }) =>
           fail(`${message || "it failed"} (is a node running there, and is this its HTTP port?)`);
@@ -536,6 +610,9 @@ class Client {
       this.received(JSON.parse(data));
     };
     this.watch();
+    this.asksForPartitions &&= Boolean(features & PARTITIONS);
+    // The server tells the partitions of a group when its plain name is opened.
+    this.routers.forEach(({ group, layouts }) => layouts.size && this.producerOf(group));
     this.producers.forEach((producer) => producer.open());
     this.consumers.forEach((consumer) => consumer.connected());
     this.requests.open();
@@ -610,6 +687,7 @@ class Client {
       this.atEnd.forEach((task) => task());
       this.pulls.end();
       this.requests.failAll(reason);
+      this.routers.forEach((router) => router.end(reason));
       this.producers.forEach((producer) => producer.end(reason));
       this.consumers.forEach((consumer) => consumer.end(reason));
       this.progress();
@@ -639,6 +717,8 @@ class Client {
         return producer?.opened(message);
       case "producerClosed":
         return producer?.closed(error);
+      case "partitions":
+        return this.toldPartitions(message);
       case "subscribed":
         return consumer?.accepted(message);
       case "deliver":
@@ -893,7 +973,231 @@ class Pulls {
   }
 }
 
-/** Publishes to one group. Numbers the messages, so that the server stores each once, however often it is sent. */
+/**
+ * Gives each message for the plain name of one group to a producer: that of its partition, or the group's own.
+ *
+ * A message that has a sequence stays with its producer, which stores it once. When the way of such a message
+ * changes, all later messages wait here for its outcome, which keeps their order.
+ */
+class Router {
+  constructor(client, group) {
+    Object.assign(this, { client, group, lastNumber: 0, turn: 0, leftInTurn: 0 });
+    /** GROUP/QUEUE → what the server told about its partitions. */
+    this.layouts = new Map();
+    this.wasDivided = false;
+    /** Whether the server has told the partitions since the group's producer was last asked to open. */
+    this.told = false;
+    /** Queues that got results of a transaction. The server forwards those, so a direct message could overtake them. */
+    this.forwardedQueues = new Set();
+    /** Partitions, as GROUP~N, for which there is no producer to be had. */
+    this.forwardedPartitions = new Set();
+    /** Messages that took another way than they would now. */
+    this.earlier = [];
+    this.waiting = new Set();
+  }
+
+  add(item) {
+    Object.assign(item, { router: this, owner: this, number: ++this.lastNumber });
+    this.waiting.add(item);
+    if (this.noteResults(item)) {
+      this.reroute();
+    }
+    this.pump();
+  }
+
+  withdraw(item) {
+    this.waiting.delete(item);
+  }
+
+  /** Returns whether the item is a transaction that ends the direct way to a queue. */
+  noteResults({ fields }) {
+    const before = this.forwardedQueues.size;
+    for (const result of fields.publish ?? []) {
+      if (this.layouts.has(result.queue) && partitionKey(this.layouts.get(result.queue), result) !== undefined) {
+        this.forwardedQueues.add(result.queue);
+      }
+    }
+    return this.forwardedQueues.size > before;
+  }
+
+  learn(queues) {
+    const layouts = new Map(queues.map((layout) => [`${this.group}/${layout.queue}`, layout]));
+    this.told = true;
+    if (JSON.stringify([...layouts]) !== JSON.stringify([...this.layouts])) {
+      Object.assign(this, { layouts, wasDivided: true });
+      this.forwardedQueues.forEach((queue) => layouts.has(queue) || this.forwardedQueues.delete(queue));
+      this.forwardedPartitions.clear();
+      this.reroute();
+    }
+  }
+
+  /** The request to open the group's producer has its answer. Before that the server tells partitions, if any. */
+  answered() {
+    if (!this.told) {
+      this.learn([]);
+    }
+  }
+
+  /** Takes back the messages that have no sequence, and finds those that later ones must wait for. */
+  reroute() {
+    const producers = [...this.client.producers.values()];
+    const isOwn = (item) => item.router === this;
+    const unsent = [this, ...producers].flatMap(({ waiting }) => [...waiting].filter(isOwn));
+    const begun = producers.flatMap(({ sent, again }) => [...sent.values(), ...again].filter(isOwn));
+    unsent.sort((a, b) => a.order - b.order).forEach((item) => this.takeBack(item));
+    [...begun, ...unsent].forEach((item) => this.noteResults(item));
+    this.earlier = begun.filter(({ fields, owner }) => (this.wayOf(fields) ?? owner.group) !== owner.group);
+  }
+
+  takeBack(item) {
+    item.owner.waiting.delete(item);
+    item.owner = this;
+    this.waiting.add(item);
+  }
+
+  pump() {
+    while (this.earlier.length && !this.earlier.at(-1).owner.isUnderWay(this.earlier.at(-1))) {
+      this.earlier.pop();
+    }
+    for (const item of this.earlier.length ? [] : this.waiting) {
+      this.waiting.delete(item);
+      const way = this.wayOf(item.fields);
+      item.isKeyless = way === undefined;
+      this.client.producerOf(way ?? this.wayInTurn(this.layouts.get(item.fields.queue).partitions)).add(item);
+    }
+  }
+
+  /** The group of the producer for a message, or undefined if any partition will do. */
+  wayOf(fields) {
+    const layout = this.layouts.get(fields.queue);
+    if (!layout || this.forwardedQueues.has(fields.queue)) {
+      return this.group;
+    }
+    const key = partitionKey(layout, fields);
+    return key === undefined ? undefined : this.wayTo((murmur2(utf8.encode(key)) & 0x7fffffff) % layout.partitions);
+  }
+
+  wayTo(partition) {
+    const { producers, mostProducers } = this.client;
+    const group = `${this.group}~${partition}`;
+    if (producers.size >= mostProducers && !producers.has(group)) {
+      this.forwardedPartitions.add(group);
+    }
+    return this.forwardedPartitions.has(group) ? this.group : group;
+  }
+
+  /** By chance, since a counter would fall in step with a program that alternates between queues. */
+  wayInTurn(count) {
+    const producerAt = (turn) => this.client.producers.get(this.wayTo(turn % count));
+    if (--this.leftInTurn <= 0 || !producerAt(this.turn)?.isBusy()) {
+      Object.assign(this, { turn: Math.floor(Math.random() * 2 ** 30), leftInTurn: TURN_COUNT });
+    }
+    for (let skipped = 0; skipped < count && producerAt(this.turn)?.isStalled(); skipped++) {
+      this.turn++;
+    }
+    return this.wayTo(this.turn % count);
+  }
+
+  isFlushed() {
+    return this.waiting.size === 0;
+  }
+
+  isDone() {
+    return this.isFlushed();
+  }
+
+  end(reason) {
+    this.waiting.forEach((item) => item.reject(reason));
+    this.waiting.clear();
+  }
+}
+
+/** The text that decides the partition of a message, or undefined. */
+function partitionKey({ orderHeader, idHeader, neutralKey }, { key, headers = {} }) {
+  if (key && !orderHeader) {
+    return key === neutralKey ? undefined : key;
+  }
+  const name = orderHeader || idHeader;
+  return Object.hasOwn(headers, name) ? headers[name] : undefined;
+}
+
+/** MurmurHash2 with Kafka's seed. */
+function murmur2(bytes) {
+  const times = (value) => Math.imul(value, 0x5bd1e995);
+  let hash = 0x9747b28c ^ bytes.length;
+  for (let at = 0; at < bytes.length; at += 4) {
+    // Bytes beyond the end count as 0.
+    const word = bytes[at] | (bytes[at + 1] << 8) | (bytes[at + 2] << 16) | (bytes[at + 3] << 24);
+    const mixed = times(word);
+    hash = at + 4 <= bytes.length ? times(hash) ^ times(mixed ^ (mixed >>> 24)) : times(hash ^ word);
+  }
+  hash = times(hash ^ (hash >>> 13));
+  return hash ^ (hash >>> 15);
+}
+
+/** Bounds the bytes of all publishes without an outcome. With partitions, no producer can keep it from the others. */
+class SharedWindow {
+  constructor() {
+    Object.assign(this, { bytes: 0, isShared: false, stalledBytes: 0, crowdedUntil: 0 });
+    /** What waits in the producers of partitions that are stalled or not open. */
+    this.backlogBytes = 0;
+    /** Producers that wait with nothing under way. They go first, so small messages cannot starve a large one. */
+    this.line = new Set();
+  }
+
+  admits(producer, bytes) {
+    if (!this.isShared) {
+      return this.bytes === 0 || this.bytes + bytes <= WINDOW_BYTES;
+    } else if (producer.bytes > 0) {
+      // It leaves as much free as it has.
+      return this.line.size === 0 && this.bytes + producer.bytes + bytes <= WINDOW_BYTES;
+    }
+    const busyBytes = this.bytes - this.stalledBytes;
+    if (this.line.size > 0 || (busyBytes > 0 && busyBytes + bytes > WINDOW_BYTES)) {
+      this.line.add(producer);
+    }
+    return this.line.size === 0;
+  }
+
+  charge(producer, bytes) {
+    producer.bytes += bytes;
+    this.bytes += bytes;
+  }
+
+  /** The bytes of these producers do not keep another from having one message under way. */
+  leaveOut(stalled) {
+    this.stalledBytes = performance.now() < this.crowdedUntil ? 0 : stalled.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  countBacklog(producers) {
+    this.backlogBytes = 0;
+    for (const producer of producers) {
+      if (this.excuses(producer)) {
+        producer.waiting.forEach((item) => this.queued(producer, item));
+      }
+    }
+  }
+
+  queued(producer, { fields }) {
+    if (this.excuses(producer)) {
+      this.backlogBytes += JSON.stringify(fields).length + PUBLISH_OVERHEAD_BYTES;
+    }
+  }
+
+  /** Whether `ready` passes over what waits in this producer. */
+  excuses(producer) {
+    const hasRoom = this.isShared && this.backlogBytes <= BACKLOG_BYTES;
+    return hasRoom && producer.group.includes("~") && (producer.state !== "open" || producer.isStalled());
+  }
+
+  serveLine() {
+    const line = [...this.line];
+    this.line.clear();
+    line.forEach((producer) => producer.pump());
+  }
+}
+
+/** Publishes to one group or partition. Numbers the messages, so that the server stores each once. */
 class Producer {
   constructor(client, group) {
     Object.assign(this, { client, group });
@@ -905,7 +1209,10 @@ class Producer {
     /** Most messages under way: one after the server refused one for now, then double with each that it accepts. */
     this.window = client.maxInFlight;
     this.pausedUntil = 0;
-    this.lastOrder = 0;
+    /** What it has of the client's window. */
+    this.bytes = 0;
+    /** When it began to wait for the server's next answer. */
+    this.sinceMs = performance.now();
     this.lastSequence = null;
     /** closed, opening, open, or pausing before it is opened again */
     this.state = "closed";
@@ -914,36 +1221,40 @@ class Producer {
     this.failures = 0;
   }
 
-  publish(fields, timeoutMs = Infinity) {
-    return new Promise((resolve, reject) => {
-      if (this.failure) {
-        throw this.failure;
-      }
-      const cancel = timeoutMs === Infinity ? doNothing : this.client.later(timeoutMs, () => this.expire(item));
-      const item = {
-        fields,
-        timeoutMs,
-        order: ++this.lastOrder,
-        resolve: (sequence) => (cancel(), resolve(sequence)),
-        reject: (error) => (cancel(), reject(error)),
-      };
-      this.waiting.add(item);
-      if (this.state === "closed") {
-        this.open();
-      }
-      this.pump();
-    });
+  add(item) {
+    item.owner = this;
+    if (this.failure) {
+      item.reject(this.failure);
+      return;
+    }
+    this.waiting.add(item);
+    this.client.window.queued(this, item);
+    if (this.state === "closed") {
+      this.open();
+    }
+    this.pump();
   }
 
-  /** A message that has a sequence stays under way, since a gap would stop all later ones. The window bounds those. */
-  expire(item) {
-    item.expired = true;
+  withdraw(item) {
     if (!this.waiting.delete(item)) {
       this.again = this.again.filter((each) => each !== item);
     }
-    const unknown = "the outcome is unknown, and the message may still be stored";
-    item.reject(new SluiceError("TIMEOUT", `no confirm within ${item.timeoutMs} ms: ${unknown}`));
-    this.client.progress();
+  }
+
+  isUnderWay(item) {
+    return this.sent.get(item.sequence) === item || this.again.includes(item);
+  }
+
+  isBusy() {
+    return this.sent.size > 0 || this.state !== "open";
+  }
+
+  isStalled() {
+    return this.isBusy() && performance.now() - this.sinceMs > STALLED_MS;
+  }
+
+  returnKeyless() {
+    this.waiting.forEach((item) => item.isKeyless && item.router.takeBack(item));
   }
 
   // Opening: the server says where the sequences stand
@@ -952,6 +1263,9 @@ class Producer {
     if (this.client.socket && !this.failure) {
       this.state = "opening";
       const { group } = this;
+      if (this.client.routers.has(group)) {
+        this.client.routers.get(group).told = false;
+      }
       this.client.send({ op: "openProducer", id: `open ${group}`, group, producer: this.client.producerName });
     }
   }
@@ -962,6 +1276,7 @@ class Producer {
   }
 
   opened({ lastSeq: lastSequence }) {
+    this.client.routers.get(this.group)?.answered();
     this.state = "open";
     this.lastSequence ??= lastSequence;
     const [firstSent = this.lastSequence + 1] = this.sent.keys();
@@ -984,12 +1299,24 @@ class Producer {
   }
 
   refused(error) {
-    if (error.retryable) {
+    const { client, group } = this;
+    const router = client.routers.get(group.split("~")[0]);
+    const isDirect = router && group !== router.group;
+    const hasBegun = this.sent.size + this.again.length > 0;
+    if (error.retryable || (isDirect && hasBegun && this.failures < MOST_REFUSALS)) {
       this.openLater(error);
-    } else {
-      // The next publish tries again, since the operator may have changed the cause.
-      this.client.producers.delete(this.group);
-      this.end(error);
+      return;
+    } else if (isDirect) {
+      router.forwardedPartitions.add(group);
+      router.reroute();
+    }
+    // The next publish tries again, since the operator may have changed the cause.
+    client.producers.delete(group);
+    this.end(error);
+    if (router && !isDirect) {
+      router.answered();
+      router.wasDivided || client.routers.delete(group);
+      client.progress();
     }
   }
 
@@ -1007,7 +1334,8 @@ class Producer {
 
   text({ fields }, seq) {
     const id = `publish ${this.group} ${seq}`;
-    return JSON.stringify({ ...fields, id, producer: this.client.producerName, seq });
+    const queue = fields.queue && this.group + fields.queue.slice(fields.queue.indexOf("/"));
+    return JSON.stringify({ ...fields, queue, id, producer: this.client.producerName, seq });
   }
 
   isFlushed() {
@@ -1023,20 +1351,25 @@ class Producer {
     const { client, sent } = this;
     while (this.state === "open" && sent.size < this.window && Date.now() >= this.pausedUntil && !this.isFlushed()) {
       const [item] = this.again.length ? this.again : this.waiting;
+      // Its size from the last attempt spares encoding it for each outcome of another partition.
+      if (item.bytes && !client.window.admits(this, item.bytes)) {
+        return;
+      }
       const sequence = this.lastSequence + 1;
       const text = this.text(item, sequence);
       const bytes = utf8.encode(text).length;
       const isTooLarge = bytes > client.maxTextBytes;
       item.bytes = bytes + PUBLISH_OVERHEAD_BYTES;
-      if (!isTooLarge && client.inFlightBytes > 0 && client.inFlightBytes + item.bytes > WINDOW_BYTES) {
+      if (!isTooLarge && !client.window.admits(this, item.bytes)) {
         return;
       }
       this.waiting.delete(item) || this.again.shift();
       if (isTooLarge) {
         item.reject(tooLarge(bytes, client.maxTextBytes));
       } else {
-        client.inFlightBytes += item.bytes;
-        this.lastSequence = sequence;
+        client.window.charge(this, item.bytes);
+        this.sinceMs = sent.size ? this.sinceMs : performance.now();
+        this.lastSequence = item.sequence = sequence;
         sent.set(sequence, item);
         client.send(text);
       }
@@ -1049,7 +1382,8 @@ class Producer {
   take(sequences) {
     const items = sequences.map((sequence) => this.sent.get(sequence)).filter(Boolean);
     sequences.forEach((sequence) => this.sent.delete(sequence));
-    items.forEach((item) => (this.client.inFlightBytes -= item.bytes));
+    items.forEach((item) => this.client.window.charge(this, -item.bytes));
+    this.sinceMs = performance.now();
     return items;
   }
 
@@ -1064,6 +1398,9 @@ class Producer {
   rejected(sequence, error, overRate) {
     if (["OUT_OF_SEQUENCE", "UNKNOWN_PRODUCER", "UNAVAILABLE"].includes(error.code)) {
       // The sequence is still free: all that has no outcome is sent again once the producer is open again.
+      if (error.retryAfterMs) {
+        this.client.window.crowdedUntil = performance.now() + CROWDED_MS;
+      }
       if (this.state === "open" && this.sent.has(sequence)) {
         this.openLater(error);
       }

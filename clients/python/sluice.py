@@ -70,7 +70,21 @@ MAX_SILENT_TICKS = 4
 WINDOW_BYTES = 250_000
 # Feature bit of servers that know subscription options and ``mandatory``.
 _SUBSCRIPTION_OPTIONS = 4
-# What a publish costs of that beside its text, at most.
+# Feature bit of servers that tell which queues have partitions.
+_PARTITIONS = 1 << 24
+# A producer that has waited for the server for so long is stalled.
+_STALLED_S = 1
+# So much may wait for silent partitions before ``ready`` waits for them.
+_BACKLOG_BYTES = 1_000_000
+# After the server had no room for a publish, stalled producers count against the window for so long.
+_CROWDED_S = 5
+# Messages without a key go to one partition while it is busy, up to so many.
+_TURN_COUNT = 16
+# The part of a connection's producers that direct publishing may fill. The rest is for further groups.
+_DIRECT_SHARE = 0.75
+# A node that lags behind may not know a partition yet. So many attempts to open it take about 5 s.
+_MOST_REFUSALS = 7
+# What a publish costs of the window beside its text, at most.
 PUBLISH_OVERHEAD_BYTES = 200
 # An ack names at most 4,096 runs of tags.
 MAX_ACKS = 1_000
@@ -139,6 +153,7 @@ async def connect(url="ws://127.0.0.1:7611/ws", *, tenant: str | None = None, ke
     :param name: shown to the operator
     :param producer: a name for what this client publishes. Its numbers go on after a restart, and a second client with
         the name takes it over from the first one. Without it the client picks a name that it forgets when it closes.
+        With a name, all messages for a queue with partitions pass partition 0, which then bounds their rate.
     :param max_in_flight: most publishes without an outcome; 1 keeps their order even when some are refused for now
     :param on_error: called with each exception that no awaited call reports; without it they are logged
     :param on_throttled: called with a dict (limit, scope, waitMs, tokensLeft, perSecond) when the tenant exceeds a rate
@@ -212,10 +227,17 @@ class Client:
         self._timers = set()
         self._tasks = set()
         self._producers = {}
+        # By group. A producer with a name has one sequence for each group, and so uses none.
+        self._routers: dict[str, _Router] = {}
+        # False after a server that cannot tell partitions: it confirms messages that a direct one could overtake.
+        self._asks_for_partitions = not producer
+        self._most_producers = math.inf
+        self._last_order = 0
+        self._progress_is_due = False
         self._consumers = {}
         self._consumers_by_handle = {}
         self._last_consumer = 0
-        self._in_flight_bytes = 0
+        self._window = _Window()
         self._waiters = []
         self._requests = _Requests(self)
         self._pulls = _Pulls(self)
@@ -369,9 +391,50 @@ class Client:
         if self._ended:
             _fail(done, self._ended)
             return
+        self._last_order += 1
+        item = _Item(fields, done, self._last_order)
+        timer = timeout_ms < math.inf and self._loop.call_later(timeout_ms / 1000, _time_out, done, timeout_ms)
+        done.add_done_callback(lambda _: self._withdraw(item, timer))
+        is_routed = self._forget_producer and "~" not in group
+        (self._router_of(group) if is_routed else self._producer_of(group)).add(item)
+
+    def _withdraw(self, item: _Item, timer: asyncio.TimerHandle | Literal[False]) -> None:
+        """Forgets a publish that nobody waits for. One that has a sequence keeps it, and is sent until it is used."""
+        if timer:
+            timer.cancel()
+        if item.owner.waiting.pop(item.order, None) or item.done.cancelled() or timer:
+            if isinstance(item.owner, _Producer):
+                item.owner.again = [other for other in item.owner.again if other is not item]
+            self._progress_soon()
+
+    def _router_of(self, group: str) -> _Router:
+        if group not in self._routers:
+            self._routers[group] = _Router(self, group)
+        return self._routers[group]
+
+    def _producer_of(self, group: str) -> _Producer:
         if group not in self._producers:
             self._producers[group] = _Producer(self, group)
-        self._producers[group].publish(fields, timeout_ms, done)
+        return self._producers[group]
+
+    def _told_partitions(self, message: dict) -> None:
+        self._most_producers = message["maxProducers"] * _DIRECT_SHARE
+        if not self._window.is_shared:
+            self._window.is_shared = True
+            self._watch_stalls()
+        if router := self._routers.get(message["group"]):
+            router.learn(message["queues"])
+        self._progress()
+
+    def _watch_stalls(self) -> None:
+        """Lets other partitions go on while a shard is away."""
+        stalled = [producer for producer in self._producers.values() if self._socket and producer.is_stalled()]
+        for producer in stalled:
+            producer.return_keyless()
+        self._window.leave_out(stalled)
+        self._window.count_backlog(self._producers.values())
+        self._progress_soon()
+        self._later(_STALLED_S / 2, self._watch_stalls)
 
     def _on_loop(self, task: Callable[..., object], *arguments: object) -> None:
         """Handlers that are plain functions run in threads of their own."""
@@ -434,11 +497,14 @@ class Client:
         return self._durabilities.get(_text("group", group, MAX_OPTION_BYTES), "unknown")
 
     async def ready(self) -> None:
-        """Returns once nothing waits to be sent: await it in a loop that may be faster than the server."""
-        await self._when(_Producer.is_flushed)
+        """Returns once nothing waits to be sent: await it in a loop that may be faster than the server.
+
+        Up to 1 MB may stay behind for partitions that do not answer.
+        """
+        await self._when(lambda each: each.is_flushed() or self._window.excuses(each))
 
     def _when(self, holds):
-        """Done once this holds for all producers."""
+        """Done once this holds for all routers and producers."""
         done = self._loop.create_future()
         self._waiters.append((holds, done))
         self._progress()
@@ -446,13 +512,20 @@ class Client:
 
     def _progress(self):
         """A publish has its outcome: others may go."""
-        producers = [*self._producers.values()]
-        for producer in producers:
-            producer.pump()
+        self._progress_is_due = False
+        self._window.serve_line()
+        for each in [*self._routers.values(), *self._producers.values()]:
+            each.pump()
         for holds, done in self._waiters:
-            if all(map(holds, producers)):
+            if all(map(holds, [*self._routers.values(), *self._producers.values()])):
                 _finish(done)
         self._waiters = [waiter for waiter in self._waiters if not waiter[1].done()]
+
+    def _progress_soon(self) -> None:
+        """Once for all outcomes that arrive together, since it visits the producer of each partition."""
+        if not self._progress_is_due:
+            self._progress_is_due = True
+            self._loop.call_soon(self._progress)
 
     async def consume(
         self,
@@ -642,7 +715,7 @@ class Client:
             own._after.append(self._start_close_timer)
             return False
         if self._pulls.held_by(_caller()):
-            await asyncio.wait([self._when(_Producer.is_idle)], timeout=_or_none(self._close_timeout))
+            await asyncio.wait([self._when(lambda each: each.is_idle())], timeout=_or_none(self._close_timeout))
             return False
         self._start_close_timer()
         if interrupts and any(consumer._settles_later() for consumer in self._consumers.values()):
@@ -694,7 +767,7 @@ class Client:
             await asyncio.shield(consumer._closed)
         while self._pulls.in_hand() and not self._ended:
             await asyncio.sleep(POLL_S)
-        await self._when(_Producer.is_idle)
+        await self._when(lambda each: each.is_idle())
         if self._pulls.settling:
             await asyncio.wait(self._pulls.settling)
 
@@ -786,6 +859,7 @@ class Client:
         )
         try:
             hello = {"op": "connect", "tenant": self._tenant, "key": key, "client": self._name, "durability": True}
+            hello["partitions"] = self._asks_for_partitions
             hello["heartbeatMs"] = self._asked_heartbeat_ms or 0
             await socket.send(json.dumps({**hello, "resumeToken": self._resume_token}))
             return socket, json.loads(await socket.recv())
@@ -806,6 +880,11 @@ class Client:
         self._spawn(self._write(socket, self._outbox))
         self._spawn(self._read(socket))
         self._watch()
+        self._asks_for_partitions &= bool(self._features & _PARTITIONS)
+        # The server tells the partitions of a group when its plain name is opened.
+        for router in self._routers.values():
+            if router.layouts:
+                self._producer_of(router.group)
         for producer in self._producers.values():
             producer.open()
         for consumer in [*self._consumers.values()]:
@@ -907,8 +986,8 @@ class Client:
             _finish(self._left)
         for timer in self._timers:
             timer.cancel()
-        for producer in [*self._producers.values()]:
-            producer.end(reason)
+        for each in [*self._routers.values(), *self._producers.values()]:
+            each.end(reason)
         for consumer in [*self._consumers.values()]:
             consumer._end(reason)
         self._progress()
@@ -935,6 +1014,8 @@ class Client:
             producer.opened(message["lastSeq"])
         elif op == "producerClosed" and producer:
             producer.closed(error)
+        elif op == "partitions":
+            self._told_partitions(message)
         elif op == "subscribed" and consumer:
             consumer._accepted(message)
         elif op == "deliver" and consumer:
@@ -1175,8 +1256,223 @@ class _Pulls:
             _fail(asked, SluiceError("UNAVAILABLE", "there is no connection to a server"))
 
 
+class _Item:
+    """A publish or a transaction without an outcome."""
+
+    owner: _Router | _Producer
+
+    def __init__(self, fields: dict, done: asyncio.Future, order: int) -> None:
+        self.fields = fields
+        self.done = done
+        self.order = order
+        self.bytes = 0
+        self.sequence = 0
+        self.router: _Router | None = None
+        # Among the messages of its router.
+        self.number = 0
+        self.is_keyless = False
+
+
+class _Router:
+    """Gives each message for the plain name of one group to a producer: that of its partition, or the group's own.
+
+    A message that has a sequence stays with its producer, which stores it once. When the way of such a message
+    changes, all later messages wait here for its outcome, which keeps their order.
+    """
+
+    def __init__(self, client: Client, group: str) -> None:
+        self.client = client
+        self.group = group
+        # GROUP/QUEUE: what the server told about its partitions.
+        self.layouts: dict[str, dict] = {}
+        self.was_divided = False
+        # Whether the server has told the partitions since the group's producer was last asked to open.
+        self.told = False
+        # Queues that got results of a transaction. The server forwards those, so a direct message could overtake them.
+        self.forwarded_queues: set[str] = set()
+        # Partitions, as GROUP~N, for which there is no producer to be had.
+        self.forwarded_partitions: set[str] = set()
+        # Messages that took another way than they would now.
+        self.earlier: list[_Item] = []
+        self.waiting: OrderedDict[int, _Item] = OrderedDict()
+        self.last_number = 0
+        self.turn = 0
+        self.left_in_turn = 0
+
+    def add(self, item: _Item) -> None:
+        self.last_number += 1
+        item.router = item.owner = self
+        item.number = self.last_number
+        self.waiting[item.order] = item
+        if self.note_results(item):
+            self.reroute()
+        self.pump()
+
+    def note_results(self, item: _Item) -> bool:
+        """Returns whether the item is a transaction that ends the direct way to a queue."""
+        before = len(self.forwarded_queues)
+        for result in item.fields.get("publish", ()):
+            if result["queue"] in self.layouts and _partition_key(self.layouts[result["queue"]], result) is not None:
+                self.forwarded_queues.add(result["queue"])
+        return len(self.forwarded_queues) > before
+
+    def learn(self, queues: list[dict]) -> None:
+        layouts = {f"{self.group}/{layout['queue']}": layout for layout in queues}
+        self.told = True
+        if layouts != self.layouts:
+            self.layouts = layouts
+            self.was_divided = True
+            self.forwarded_queues.intersection_update(layouts)
+            self.forwarded_partitions.clear()
+            self.reroute()
+
+    def answered(self) -> None:
+        """The request to open the group's producer has its answer. Before that the server tells partitions, if any."""
+        if not self.told:
+            self.learn([])
+
+    def reroute(self) -> None:
+        """Takes back the messages that have no sequence, and finds those that later ones must wait for."""
+        producers = [*self.client._producers.values()]
+        unsent = [item for each in [self, *producers] for item in each.waiting.values() if item.router is self]
+        begun = [item for each in producers for item in [*each.sent.values(), *each.again] if item.router is self]
+        for item in sorted(unsent, key=lambda item: item.order):
+            self.take_back(item)
+        for item in begun + unsent:
+            self.note_results(item)
+        self.earlier = [item for item in begun if self.way_of(item.fields) not in (None, item.owner.group)]
+
+    def take_back(self, item: _Item) -> None:
+        del item.owner.waiting[item.order]
+        item.owner = self
+        self.waiting[item.order] = item
+
+    def pump(self) -> None:
+        while self.earlier and not self.earlier[-1].owner.is_under_way(self.earlier[-1]):
+            self.earlier.pop()
+        while self.waiting and not self.earlier:
+            _, item = self.waiting.popitem(last=False)
+            way = self.way_of(item.fields)
+            item.is_keyless = way is None
+            way = way or self.way_in_turn(self.layouts[item.fields["queue"]]["partitions"])
+            self.client._producer_of(way).add(item)
+
+    def way_of(self, fields: dict) -> str | None:
+        """The group of the producer for a message, or None if any partition will do."""
+        layout = self.layouts.get(fields.get("queue", ""))
+        if not layout or fields["queue"] in self.forwarded_queues:
+            return self.group
+        key = _partition_key(layout, fields)
+        return None if key is None else self.way_to((_murmur2(key.encode()) & 0x7FFFFFFF) % layout["partitions"])
+
+    def way_to(self, partition: int) -> str:
+        group = f"{self.group}~{partition}"
+        if len(self.client._producers) >= self.client._most_producers and group not in self.client._producers:
+            self.forwarded_partitions.add(group)
+        return self.group if group in self.forwarded_partitions else group
+
+    def way_in_turn(self, count: int) -> str:
+        """By chance, since a counter would fall in step with a program that alternates between queues."""
+        self.left_in_turn -= 1
+        last = self.client._producers.get(self.way_to(self.turn % count))
+        if self.left_in_turn <= 0 or not (last and last.is_busy()):
+            self.turn = secrets.randbits(30)
+            self.left_in_turn = _TURN_COUNT
+        for _ in range(count):
+            producer = self.client._producers.get(self.way_to(self.turn % count))
+            if not (producer and producer.is_stalled()):
+                break
+            self.turn += 1
+        return self.way_to(self.turn % count)
+
+    def is_flushed(self) -> bool:
+        return not self.waiting
+
+    is_idle = is_flushed
+
+    def end(self, reason: BaseException) -> None:
+        for item in self.waiting.values():
+            _fail(item.done, reason)
+        self.waiting.clear()
+
+
+def _partition_key(layout: dict, fields: dict) -> str | None:
+    """The text that decides the partition of a message."""
+    key = fields.get("key")
+    if key and not layout["orderHeader"]:
+        return None if key == layout["neutralKey"] else key
+    return fields.get("headers", {}).get(layout["orderHeader"] or layout["idHeader"])
+
+
+def _murmur2(data: bytes) -> int:
+    """MurmurHash2 with Kafka's seed."""
+    factor, mask = 0x5BD1E995, 0xFFFFFFFF
+    value = 0x9747B28C ^ len(data)
+    whole = len(data) & ~3
+    for at in range(0, whole, 4):
+        word = int.from_bytes(data[at : at + 4], "little") * factor & mask
+        value = (value * factor ^ (word ^ word >> 24) * factor) & mask
+    if whole < len(data):
+        value = (value ^ int.from_bytes(data[whole:], "little")) * factor & mask
+    value = (value ^ value >> 13) * factor & mask
+    return value ^ value >> 15
+
+
+class _Window:
+    """Bounds the bytes of all publishes without an outcome. With partitions, no producer can keep it from others."""
+
+    def __init__(self) -> None:
+        self.bytes = 0
+        self.is_shared = False
+        self.stalled_bytes = 0
+        self.crowded_until = 0.0
+        # What waits in the producers of partitions that are stalled or not open.
+        self.backlog_bytes = 0
+        # Producers that wait with nothing under way. They go first, so small messages cannot starve a large one.
+        self.line: dict[_Producer, None] = {}
+
+    def admits(self, producer: _Producer, size: int) -> bool:
+        if not self.is_shared:
+            return self.bytes == 0 or self.bytes + size <= WINDOW_BYTES
+        if producer.bytes > 0:
+            # It leaves as much free as it has.
+            return not self.line and self.bytes + producer.bytes + size <= WINDOW_BYTES
+        busy_bytes = self.bytes - self.stalled_bytes
+        if self.line or (busy_bytes > 0 and busy_bytes + size > WINDOW_BYTES):
+            self.line[producer] = None
+        return not self.line
+
+    def charge(self, producer: _Producer, size: int) -> None:
+        producer.bytes += size
+        self.bytes += size
+
+    def leave_out(self, stalled: list[_Producer]) -> None:
+        """The bytes of these producers do not keep another from having one message under way."""
+        self.stalled_bytes = 0 if time.monotonic() < self.crowded_until else sum(each.bytes for each in stalled)
+
+    def count_backlog(self, producers: Iterable[_Producer]) -> None:
+        self.backlog_bytes = 0
+        for producer in filter(self.excuses, producers):
+            for item in producer.waiting.values():
+                self.queued(producer, item)
+
+    def queued(self, producer: _Producer, item: _Item) -> None:
+        if self.excuses(producer):
+            self.backlog_bytes += len(str(item.fields)) + PUBLISH_OVERHEAD_BYTES
+
+    def excuses(self, producer: Any) -> bool:
+        """Whether ``ready`` passes over what waits in this producer."""
+        has_room = self.is_shared and self.backlog_bytes <= _BACKLOG_BYTES
+        return has_room and "~" in producer.group and (producer.state != "open" or producer.is_stalled())
+
+    def serve_line(self) -> None:
+        line, self.line = self.line, {}
+        for producer in line:
+            producer.pump()
+
+
 class _Producer:
-    """Publishes to one group. Numbers the messages, so that the server stores each once, however often it is sent."""
+    """Publishes to one group or partition. Numbers the messages, so that the server stores each once."""
 
     def __init__(self, client, group):
         self.client = client
@@ -1190,7 +1486,10 @@ class _Producer:
         # Most messages under way: one after the server refused one for now, then twice as many with each that it takes.
         self.window = client._max_in_flight
         self.paused_until = 0.0
-        self.last_order = 0
+        # What it has of the client's window.
+        self.bytes = 0
+        # When it began to wait for the server's next answer.
+        self.since_s = time.monotonic()
         self.last_sequence = None
         # closed, opening, open, or pausing before it is opened again
         self.state = "closed"
@@ -1199,31 +1498,37 @@ class _Producer:
         self.failures = 0
         self.failure = None
 
-    def publish(self, fields, timeout_ms, done):
+    def add(self, item: _Item) -> None:
+        item.owner = self
         if self.failure:
-            _fail(done, self.failure)
+            _fail(item.done, self.failure)
             return
-        self.last_order += 1
-        item = self.waiting[self.last_order] = SimpleNamespace(fields=fields, done=done, order=self.last_order, bytes=0)
-        timer = timeout_ms < math.inf and self.client._loop.call_later(timeout_ms / 1000, _time_out, done, timeout_ms)
-        done.add_done_callback(lambda _: self.withdraw(item, timer))
+        self.waiting[item.order] = item
+        self.client._window.queued(self, item)
         if self.state == "closed":
             self.open()
         self.pump()
 
-    def withdraw(self, item: SimpleNamespace, timer: asyncio.TimerHandle | Literal[False]) -> None:
-        """Forgets a publish that nobody waits for. One that has a sequence keeps it, and is sent until it is used."""
-        if timer:
-            timer.cancel()
-        if self.waiting.pop(item.order, None) or item.done.cancelled() or timer:
-            self.again = [other for other in self.again if other is not item]
-            self.client._progress()
+    def is_under_way(self, item: _Item) -> bool:
+        return self.sent.get(item.sequence) is item or item in self.again
+
+    def is_busy(self) -> bool:
+        return bool(self.sent) or self.state != "open"
+
+    def is_stalled(self) -> bool:
+        return self.is_busy() and time.monotonic() - self.since_s > _STALLED_S
+
+    def return_keyless(self) -> None:
+        for item in [item for item in self.waiting.values() if item.is_keyless]:
+            item.router.take_back(item)
 
     # Opening: the server says where the sequences stand
 
     def open(self):
         if self.client._socket and not self.failure:
             self.state = "opening"
+            if router := self.client._routers.get(self.group):
+                router.told = False
             names = {"group": self.group, "producer": self.client._producer_name}
             self.client._send({"op": "openProducer", "id": f"open {self.group}", **names})
 
@@ -1232,6 +1537,8 @@ class _Producer:
         self.state = "closed"
 
     def opened(self, last_sequence):
+        if router := self.client._routers.get(self.group):
+            router.answered()
         self.state = "open"
         if self.last_sequence is None:
             self.last_sequence = last_sequence
@@ -1254,12 +1561,23 @@ class _Producer:
         self.client._later_here(wait_s, lambda: self.open() if self.state == "pausing" else None)
 
     def refused(self, error):
-        if error.retryable:
+        client = self.client
+        router = client._routers.get(self.group.partition("~")[0])
+        is_direct = router and router.group != self.group
+        if error.retryable or (is_direct and (self.sent or self.again) and self.failures < _MOST_REFUSALS):
             self.open_later(error)
-        else:
-            # The next publish tries again, since the operator may have changed the cause.
-            del self.client._producers[self.group]
-            self.end(error)
+            return
+        if is_direct:
+            router.forwarded_partitions.add(self.group)
+            router.reroute()
+        # The next publish tries again, since the operator may have changed the cause.
+        del client._producers[self.group]
+        self.end(error)
+        if router and not is_direct:
+            router.answered()
+            if not router.was_divided:
+                del client._routers[self.group]
+            client._progress()
 
     def closed(self, error):
         by_itself = error.code == "ALREADY_EXISTS" and (self.client._forget_producer or self.lost_opens > 0)
@@ -1273,6 +1591,8 @@ class _Producer:
 
     def text(self, item, sequence):
         identity = {"producer": self.client._producer_name, "seq": sequence}
+        if item.router and "queue" in item.fields:
+            identity["queue"] = f"{self.group}/{item.fields['queue'].partition('/')[2]}"
         if "settle" in item.fields:
             # A consumer has another handle on each connection.
             identity["settle"] = [message._settlement() for message in item.fields["settle"]]
@@ -1291,12 +1611,15 @@ class _Producer:
             if self.is_flushed():
                 return
             item = self.again[0] if self.again else next(iter(self.waiting.values()))
+            # Its size from the last attempt spares encoding it for each outcome of another partition.
+            if item.bytes and not client._window.admits(self, item.bytes):
+                return
             sequence = self.last_sequence + 1
             text = self.text(item, sequence)
             size = len(text)  # json.dumps writes ASCII
             too_large = size > client._max_text_bytes
             item.bytes = size + PUBLISH_OVERHEAD_BYTES
-            if not too_large and client._in_flight_bytes > 0 and client._in_flight_bytes + item.bytes > WINDOW_BYTES:
+            if not too_large and not client._window.admits(self, item.bytes):
                 return
             if self.again:
                 del self.again[0]
@@ -1308,8 +1631,9 @@ class _Producer:
                 problem = f"the message has {size} bytes as JSON, the server takes {client._max_text_bytes}"
                 _fail(item.done, SluiceError("TOO_LARGE", problem))
             else:
-                client._in_flight_bytes += item.bytes
-                self.last_sequence = sequence
+                client._window.charge(self, item.bytes)
+                self.since_s = self.since_s if self.sent else time.monotonic()
+                self.last_sequence = item.sequence = sequence
                 self.sent[sequence] = item
                 client._send(text)
 
@@ -1318,20 +1642,23 @@ class _Producer:
     def take(self, sequences):
         """Removes what has an outcome."""
         items = [self.sent.pop(sequence) for sequence in sequences if sequence in self.sent]
-        self.client._in_flight_bytes -= sum(item.bytes for item in items)
+        self.client._window.charge(self, -sum(item.bytes for item in items))
+        self.since_s = time.monotonic()
         return items
 
     def confirmed(self, sequence):
         self.failures = 0
         self.window = min(2 * self.window, self.client._max_in_flight)
         for item in self.take([sequence]):
-            _finish(item.done, sequence)
-        self.client._progress()
+            _finish(item.done, item.number if item.router and item.router.was_divided else sequence)
+        self.client._progress_soon()
 
     def rejected(self, sequence, error, tenant_rejects):
         """:param tenant_rejects: whether the tenant's limits ask for an error in place of a wait"""
         if error.code in ("OUT_OF_SEQUENCE", "UNKNOWN_PRODUCER", "UNAVAILABLE"):
             # The sequence is still free: all that has no outcome is sent again once the producer is open again.
+            if error.retry_after_ms:
+                self.client._window.crowded_until = time.monotonic() + _CROWDED_S
             if self.state == "open" and sequence in self.sent:
                 self.open_later(error)
             return
