@@ -88,6 +88,11 @@ final class Pair implements AutoCloseable {
         receiver.await(sender.confirmed().cardinality(), OUTCOME_TIMEOUT_MS);
     }
 
+    /** Waits until so many messages of another producer are received. */
+    void await(long count) throws InterruptedException {
+        receiver.await(count, OUTCOME_TIMEOUT_MS);
+    }
+
     /** Throws when a message was lost, doubled or out of order. */
     void check() {
         DeliveryChecker checker = receiver.checker();

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,6 +53,13 @@ final class PartitionsBench implements Callable<Integer> {
             description = "bytes a second that the logs of a capped node write (default: ${DEFAULT-VALUE})")
     private long diskBytesPerSecond;
 
+    @Option(
+            names = "--clients",
+            split = ",",
+            defaultValue = "java",
+            description = "that publish to the capped disks: java, node, python (default: ${DEFAULT-VALUE})")
+    private List<String> clients = List.of();
+
     @Mixin
     private Warmup warmup;
 
@@ -64,10 +72,27 @@ final class PartitionsBench implements Callable<Integer> {
             description = "instead, compare a queue without partitions with the node of another build")
     private String before = "";
 
-    /** One of two that are compared. */
-    private record Side(String name, Cluster cluster, Pair pair) implements AutoCloseable {
+    /** One of two that are compared. @param script publishes in place of the pair's producer */
+    private record Side(
+            String name,
+            Cluster cluster,
+            Pair pair,
+            @Nullable ScriptPublisher script) implements AutoCloseable {
+        /** Publishes for so long, and waits until all is received. */
+        void flood(long ms) throws IOException, InterruptedException {
+            if (script == null) {
+                pair.sender().flood(ms * 1_000_000);
+                pair.settle();
+            } else {
+                pair.await(script.flood(ms));
+            }
+        }
+
         @Override
         public void close() {
+            if (script != null) {
+                script.close();
+            }
             pair.close();
         }
     }
@@ -76,6 +101,9 @@ final class PartitionsBench implements Callable<Integer> {
     public Integer call() throws Exception {
         if (!List.of("", "disks", "cpu").contains(only)) {
             throw new ParameterException(spec.commandLine(), "--only takes disks or cpu, not '" + only + "'");
+        }
+        if (!List.of("java", "node", "python").containsAll(clients)) {
+            throw new ParameterException(spec.commandLine(), "--clients takes java, node and python, not " + clients);
         }
         if (partitions < 2 || keyCount < 0 || diskBytesPerSecond < 1) {
             throw new ParameterException(
@@ -98,11 +126,17 @@ final class PartitionsBench implements Callable<Integer> {
         Path file = folder("disk-order");
         DiskOrder order = new DiskOrder(file);
         try (Cluster one = capped(1, file);
-                Cluster three = capped(NODES, file);
-                Side base = open("1 node", one, partitions, NARROW);
-                Side other = open(NODES + " nodes", three, partitions, NARROW)) {
-            order.give(DiskOrder.RATE + diskBytesPerSecond);
-            compare(partitions + " partitions, disks of " + diskBytesPerSecond / 1e6 + " MB/s", base, other);
+                Cluster three = capped(NODES, file)) {
+            for (String client : clients) {
+                try (Side base = open("1 node", one, partitions, NARROW, client);
+                        Side other = open(NODES + " nodes", three, partitions, NARROW, client)) {
+                    order.give(DiskOrder.RATE + diskBytesPerSecond);
+                    compare(
+                            client + ", " + partitions + " partitions, disks of " + diskBytesPerSecond / 1e6 + " MB/s",
+                            base,
+                            other);
+                }
+            }
         } finally {
             order.withdraw();
         }
@@ -110,8 +144,8 @@ final class PartitionsBench implements Callable<Integer> {
 
     private void compareQueues() throws Exception {
         try (Cluster node = start(node("one"));
-                Side base = open("1 partition", node, 1, USUAL);
-                Side other = open(partitions + " partitions", node, partitions, USUAL)) {
+                Side base = open("1 partition", node, 1, USUAL, "java");
+                Side other = open(partitions + " partitions", node, partitions, USUAL, "java")) {
             compare("one node", base, other);
         }
     }
@@ -119,8 +153,8 @@ final class PartitionsBench implements Callable<Integer> {
     private void compareBuilds() throws Exception {
         try (Cluster old = start(Cluster.node(options, "before", before));
                 Cluster own = start(node("now"));
-                Side base = open("before", old, 1, USUAL);
-                Side other = open("this build", own, 1, USUAL)) {
+                Side base = open("before", old, 1, USUAL, "java");
+                Side other = open("this build", own, 1, USUAL, "java")) {
             compare("no partitions", base, other);
         }
     }
@@ -147,8 +181,9 @@ final class PartitionsBench implements Callable<Integer> {
                 .withPlaces(Collections.nCopies(nodeCount, place)));
     }
 
-    private Side open(String name, Cluster cluster, int count, PublisherOptions publishing) throws IOException {
-        String tenant = "bench" + count;
+    private Side open(String name, Cluster cluster, int count, PublisherOptions publishing, String client)
+            throws IOException {
+        String tenant = "bench" + count + client;
         String key = cluster.onboard(tenant, List.of(), new JsonObject());
         JsonObject queue = count == 1 ? new JsonObject() : JsonObject.of("partitions", count);
         // Through each node, so that all of them know the queue before the clients come.
@@ -156,7 +191,13 @@ final class PartitionsBench implements Callable<Integer> {
             node.admin("PUT", "/v1/tenants/" + tenant + "/groups/bench/queues/q", queue.encode());
         }
         Pair.Messages messages = new Pair.Messages(SIZE_BYTES, keyCount, count > 1);
-        return new Side(name, cluster, new Pair(cluster, tenant, key, "q", messages, publishing));
+        Pair pair = new Pair(cluster, tenant, key, "q", messages, publishing);
+        LocalNode entry = cluster.node(cluster.leader(tenant) + 1);
+        return new Side(
+                name,
+                cluster,
+                pair,
+                client.equals("java") ? null : new ScriptPublisher(client, entry, tenant, key, messages));
     }
 
     private void compare(String title, Side base, Side other) throws Exception {
@@ -182,12 +223,11 @@ final class PartitionsBench implements Callable<Integer> {
         Report.print(medians, "lost 0, doubled 0, out of order within a key 0");
     }
 
-    private static void measure(Side side, long ms, Medians medians) throws InterruptedException {
+    private static void measure(Side side, long ms, Medians medians) throws IOException, InterruptedException {
         long earlier = side.pair.receiver().received();
         long cpuNs = side.cluster.cpuNs();
         long startNs = System.nanoTime();
-        side.pair.sender().flood(ms * 1_000_000);
-        side.pair.settle();
+        side.flood(ms);
         double count = (double) (side.pair.receiver().received() - earlier);
         double perSecond = count * 1e9 / (System.nanoTime() - startNs);
         double eachNs = (side.cluster.cpuNs() - cpuNs) / count;
