@@ -29,6 +29,7 @@ import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.TickCommand;
 import io.sluice.tenantmanager.admission.AdmissionControl;
@@ -42,8 +43,8 @@ import java.util.Objects;
 import java.util.Random;
 
 /**
- * Runs an adapter without a node: a real event loop of the gateway and a shard's real machine, in the test's thread. The
- * tenant {@code acme} has the work queue {@link #JOBS}, which takes three messages.
+ * Runs an adapter without a node: a real event loop of the gateway and a shard's real machine, in the test's thread.
+ * The tenant {@code acme} has the work queue {@link #JOBS}, which takes three messages.
  */
 public final class AdapterRig {
     public static final long ACME = 1;
@@ -127,8 +128,23 @@ public final class AdapterRig {
 
     /** The figures of {@link #JOBS}. */
     public QueueStats jobs() {
-        GroupView group = admin.group("amqp", GroupForm.WORK);
-        return machine.stats(group.groupId(), group.queues().get("jobs").queueId());
+        return stats(JOBS);
+    }
+
+    public QueueStats stats(String address) {
+        return machine.stats(groupOf(address).groupId(), queueIdOf(address));
+    }
+
+    public List<SubscriptionStats> subscriptions(String address) {
+        return machine.subscriptions(groupOf(address).groupId(), queueIdOf(address), "", 100);
+    }
+
+    private GroupView groupOf(String address) {
+        return admin.group(QueueAddress.of(address).group(), GroupForm.WORK);
+    }
+
+    private long queueIdOf(String address) {
+        return groupOf(address).queues().get(QueueAddress.of(address).queue()).queueId();
     }
 
     public List<LocalsPage.LocalQueueRow> localQueues(String group) {
@@ -140,10 +156,8 @@ public final class AdapterRig {
     }
 
     public void purge(String address) {
-        QueueAddress queue = QueueAddress.of(address);
-        GroupView group = admin.group(queue.group(), GroupForm.WORK);
-        long queueId = group.queues().get(queue.queue()).queueId();
-        machine.define(new PurgeQueueCommand(++lastPurgeIndex, queueId, false).forGroup(ACME, group.groupId()));
+        machine.define(new PurgeQueueCommand(++lastPurgeIndex, queueIdOf(address), false)
+                .forGroup(ACME, groupOf(address).groupId()));
     }
 
     /** Logs in a client that waits for direct replies, and returns its address for them. */
