@@ -122,6 +122,8 @@ public enum FormatFeature {
     AWAITED_CLIENTS(5),
     /** A message that fails behind another one of its consumer does not use up its attempts. */
     EXCUSED_FAILURES(5),
+    /** A gateway tries suspects for all partitions, and tells each where its messages stood at the client's end. */
+    MERGED_TRIALS(5),
     /** The leader grants unacked runs by the heap, and ticks return those of a consumer that had many. */
     UNACKED_GRANTS(5),
     /** A change of limits can take {@code overRate} away. */

@@ -67,6 +67,10 @@ final class PrunePlanner {
                 .forEach((name, queue) ->
                         usedLater.add(deadLetterQueue(group + "/" + name, known.getOrDefault(name, queue), queue)));
         Map<String, JsonNode> left = missing(before, stays, "queues");
+        if (known.values().stream().anyMatch(PrunePlanner::needsDefaultDeadLetters)) {
+            // The node has made it. A later run deletes it if no queue needs it any more.
+            left.remove(QueueOption.DEFAULT_DEAD_LETTER_QUEUE);
+        }
         while (!left.isEmpty()) {
             Set<String> unused = new TreeSet<>(left.keySet());
             unused.removeAll(usedLater);
@@ -85,6 +89,12 @@ final class PrunePlanner {
             }
             left.keySet().removeAll(unused);
         }
+    }
+
+    private static boolean needsDefaultDeadLetters(JsonNode queue) {
+        return queue.path(QueueOption.PARTITIONS.label()).asInt() > 1
+                && queue.path(QueueOption.POISON.label()).asText().equals("dead-letter")
+                && queue.path(DEAD_LETTER_QUEUE).asText().isEmpty();
     }
 
     private static Set<String> deadLetterQueues(Map<String, JsonNode> queues) {

@@ -217,6 +217,10 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         return deliveries;
     }
 
+    ConsumerCommands commands() {
+        return commands;
+    }
+
     SettleBatcher settles() {
         return settles;
     }
@@ -300,6 +304,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             resumed(taken);
         } else if (event instanceof ShardEvent.AckOverdue overdue && isCurrent(overdue.epoch())) {
             deliveries.ackOverdue(overdue.timeoutMs());
+        } else if (event instanceof ShardEvent.OnTrial trial && isCurrent(trial.epoch())) {
+            deliveries.trial = trial;
         } else if (event instanceof ShardEvent.ConsumerState now) {
             compare(now);
         } else if (event instanceof ShardEvent.PrefetchApplied applied && isCurrent(applied.epoch())) {

@@ -11,6 +11,7 @@ import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
+import io.sluice.queuegroups.api.ShardEvent.OnTrial;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.TenantView;
@@ -28,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class Deliveries {
     private static final int TEXT_STEP_COUNT = 64;
     private static final int TEXT_STEP_BYTES = 16 * 1024;
+
+    /** The last suspect that the shard has announced to one partition of a {@link MergedConsumer}. */
+    @Nullable
+    OnTrial trial;
 
     private final SessionScope scope;
     private final ConsumerTrace trace;

@@ -457,7 +457,7 @@ final class MergedConsumer implements ClientConsumer {
         starts.forEach(PartitionStarts::stop);
         prefetch.close();
         if (lastFailingTag != null) {
-            Map<ConsumerPart, Long> failing = tags.lastTagsUpTo(lastFailingTag.getAsLong());
+            Map<ConsumerPart, Long> failing = prefetch.trials.blame(lastFailingTag.getAsLong(), true);
             parts.stream()
                     .filter(part -> part.session.isActive())
                     .forEach(part -> part.session.failUnsettledAtEnd(() -> failing.getOrDefault(part, 0L)));
@@ -498,10 +498,10 @@ final class MergedConsumer implements ClientConsumer {
             returnAll(crashed);
         }
         state = State.CLOSED;
-        // As without partitions, a crash is blamed on the oldest message.
-        MergedTags.Stretch first = tags.oldest();
-        ConsumerPart oldest = first == null ? null : first.part();
-        parts.forEach(part -> part.session.end(stayMs, crashed && (lastFailingTag != null || part.equals(oldest))));
+        Set<ConsumerPart> blamed = crashed && lastFailingTag == null
+                ? prefetch.trials.blame(tags.lastTag(), false).keySet()
+                : parts;
+        parts.forEach(part -> part.session.end(stayMs, crashed && blamed.contains(part)));
         parts.clear();
         timers.cancel();
         handles.closed(this, handle);
@@ -530,7 +530,7 @@ final class MergedConsumer implements ClientConsumer {
         @Override
         public void delivered(Run run) {
             long firstTag = tags.add(part, run, settlements.ordersByKey);
-            prefetch.sent(part);
+            prefetch.sent(part, run);
             ackTimeout.changed();
             if (resumable && !logsSoon) {
                 logsSoon = true;

@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.shards.ShardSilence;
+import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.vertx.core.Promise;
@@ -27,6 +28,8 @@ final class MergedPrefetch {
     private static final int MOST_OVERBOOKED = 4;
 
     private static final int WAKE_FACTOR = 4;
+
+    final MergedTrials trials;
 
     private final SessionScope scope;
     private final MergedTags tags;
@@ -56,6 +59,7 @@ final class MergedPrefetch {
     MergedPrefetch(SessionScope scope, MergedTags tags, Prefetch limit, int partitionCount) {
         this.scope = scope;
         this.tags = tags;
+        this.trials = new MergedTrials(scope, tags, parts);
         this.limit = limit;
         this.dividedCount = limit.count();
         this.partitionCount = partitionCount;
@@ -158,12 +162,17 @@ final class MergedPrefetch {
     }
 
     private long room() {
+        return trials.holdsAll() ? 0 : prefetchRoom();
+    }
+
+    private long prefetchRoom() {
         long byBytes = Math.max(tags.count() == 0 ? 1 : 0, (bytes() - tags.bytes()) / nextBytes);
         return handle == 0 ? 0 : Math.max(0, Math.min(limit.count() - tags.count(), byBytes));
     }
 
     /** See {@link ConsumerOutlet#room}. */
     int room(ConsumerPart part, Delivered run) {
+        trials.offered(part, run);
         boolean hasTurn = due.isEmpty() || part.equals(served);
         nextBytes = hasTurn ? run.messages().remaining() / run.count() : nextBytes;
         int room = hasTurn ? (int) room() : 0;
@@ -176,7 +185,8 @@ final class MergedPrefetch {
     }
 
     /** A partition that has used up its share gets a larger one, so that it alone can fill the client's prefetch. */
-    void sent(ConsumerPart part) {
+    void sent(ConsumerPart part, Run run) {
+        trials.sent(part, run);
         part.dueSinceNs = scope.loop.timers().nowNs();
         if (room() == 0) {
             wakeCount = 1;
@@ -226,7 +236,8 @@ final class MergedPrefetch {
             wake();
         }
         while (!due.isEmpty() && room() > 0) {
-            serve(due.removeFirst());
+            ConsumerPart suspect = trials.awaited();
+            serve(suspect != null && due.remove(suspect) ? suspect : due.removeFirst());
         }
         planned = false;
         Promise<Long> awaited = answer;
@@ -234,7 +245,7 @@ final class MergedPrefetch {
             answer = null;
             awaited.complete(tags.lastTag());
         }
-        if (!ticking && (answer != null || !due.isEmpty() || !parked.isEmpty() && room() > 0)) {
+        if (!ticking && (answer != null || !due.isEmpty() || !parked.isEmpty() && prefetchRoom() > 0)) {
             ticking = true;
             scope.loop.timers().after(TICK_MS, this::tick);
         }
@@ -267,11 +278,18 @@ final class MergedPrefetch {
         ticking = false;
         if (!due.isEmpty()
                 && (parked.contains(due.first()) || scope.loop.timers().nowNs() - due.first().dueSinceNs >= HOLD_NS)) {
-            List.copyOf(due).forEach(this::park);
+            List.copyOf(due).forEach(this::parkUnlessAwaited);
             // Else they would refill the client at each ack, before a parked one has woken.
-            parts.stream().filter(part -> part.outCount > 0).forEach(this::park);
+            parts.stream().filter(part -> part.outCount > 0).forEach(this::parkUnlessAwaited);
         }
         plan();
+    }
+
+    /** A suspect stays while the client settles what it has. Otherwise the other partitions would refill the client. */
+    private void parkUnlessAwaited(ConsumerPart part) {
+        if (!trials.awaits(part) || prefetchRoom() == 0) {
+            park(part);
+        }
     }
 
     private void park(ConsumerPart part) {

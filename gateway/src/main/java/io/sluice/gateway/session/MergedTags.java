@@ -250,6 +250,20 @@ final class MergedTags {
         return null;
     }
 
+    /** Whether the client holds a message with a higher tag. */
+    boolean holdsAbove(long tag) {
+        return holdsWithin(tag + 1, lastTag);
+    }
+
+    boolean holdsWithin(long first, long last) {
+        for (Stretch each : open.tailMap(first).values()) {
+            if (each.eachBytes > 0) {
+                return Math.max(first, each.first) <= last;
+            }
+        }
+        return false;
+    }
+
     int stretchCount() {
         return open.size();
     }

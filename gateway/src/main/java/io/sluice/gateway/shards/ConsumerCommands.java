@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.Standing;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     private final QueueRef queue;
     private final Route route;
     private final long sender;
+    private Standing standing = Standing.WHOLE;
     private @Nullable ShardCommand open;
     private @Nullable ShardCommand leave;
     private int patientPrefetch;
@@ -47,6 +49,11 @@ public final class ConsumerCommands implements SettleBatcher.Target {
 
     public void attach(AttachConsumerCommand attach) {
         open(attach.from(tenantId, queue.groupId(), origin, sender));
+    }
+
+    /** For the command with which one partition of a consumer leaves. */
+    public void stood(Standing where) {
+        standing = where;
     }
 
     private void open(ShardCommand command) {
@@ -101,13 +108,13 @@ public final class ConsumerCommands implements SettleBatcher.Target {
 
     /** @param suspectTag up to which a message may be why the client is gone, see {@link DetachConsumerCommand} */
     public void detach(long graceMs, long suspectTag) {
-        leave(new DetachConsumerCommand(graceMs, suspectTag, false, false, returnMs)
+        leave(new DetachConsumerCommand(graceMs, suspectTag, false, false, returnMs, standing)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 
     /** Leaves at once. Each unsettled message up to that tag counts as failed, if its queue counts returns. */
     public void failAll(long lastTag, boolean crashed) {
-        leave(new DetachConsumerCommand(0, lastTag, true, !crashed, returnMs)
+        leave(new DetachConsumerCommand(0, lastTag, true, !crashed, returnMs, standing)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 

@@ -175,7 +175,12 @@ final class PartitionedResumeTest {
 
         assertThat(reconnect(lost, Break.SILENT, 4, 0).link.last(Failure.class).code())
                 .isEqualTo(ErrorCode.NOT_FOUND);
-        assertThat(other.read())
+        // The suspect waits for the acks of messages that other partitions have returned a moment earlier.
+        List<Got> returned = new ArrayList<>(other.read());
+        returned.forEach(other::ack);
+        returned.addAll(other.read());
+        assertThat(returned)
+                .hasSize(4)
                 .filteredOn(got -> got.run().failureCount() > 0)
                 .extracting(Got::body)
                 .containsExactly(oldest);

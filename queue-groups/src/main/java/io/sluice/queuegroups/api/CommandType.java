@@ -145,9 +145,7 @@ public enum CommandType {
                 FormatFeature.SHARED_PREFETCH.isIn(layout)
                         ? 0b11
                         : FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0;
-            case DETACH_CONSUMER ->
-                (FormatFeature.SUSPECT_TRIALS.isIn(layout) ? 0b11 : 0)
-                        | (FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b100 : 0);
+            case DETACH_CONSUMER -> detachFlags(layout);
             case DEFINE_QUEUE, FORWARD -> FormatFeature.LOSSLESS_REDEFINITION.isIn(layout) ? ShardCommand.LOSSLESS : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES -> 0b1;
             default -> 0;
@@ -161,6 +159,12 @@ public enum CommandType {
         known |= layout >= overLimitSince() ? ShardCommand.OVER_LIMIT : 0;
         known |= FormatFeature.QUOTAS_ACROSS_SHARDS.isIn(layout) && makesCounted() ? ShardCommand.ELSEWHERE : 0;
         return knows(layout) && (flags & ~known) == 0;
+    }
+
+    private static int detachFlags(int layout) {
+        return (FormatFeature.SUSPECT_TRIALS.isIn(layout) ? 0b11 : 0)
+                | (FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b100 : 0)
+                | (FormatFeature.MERGED_TRIALS.isIn(layout) ? 0b1000 : 0);
     }
 
     /** Whether it may make something that {@link TenantCounts} counts. */

@@ -158,6 +158,16 @@ public sealed interface ShardEvent extends Effect {
     /** Follows the {@link ConsumerState} that answers a SET_PREFETCH with this number, and has its last tag. */
     record PrefetchApplied(long sender, int epoch, int number, long lastTag) implements ShardEvent {}
 
+    /**
+     * Precedes the delivery of a suspect to one partition of a consumer. Its gateway keeps the other partitions'
+     * messages away. It also precedes a partition's first delivery if that has failed before, so that it can go first.
+     *
+     * @param ownFailures those that count for {@code maxDeliveries}
+     * @param aloneMs length of the trial if the client holds nothing else; 0 if it is no suspect
+     */
+    record OnTrial(long sender, int epoch, long tag, int ownFailures, long aloneMs, long besideOthersMs)
+            implements ShardEvent {}
+
     /** This consumer's settlements up to {@code settledFrames} are applied. */
     record Settled(long sender, int epoch, long settledFrames) implements ShardEvent {}
 

@@ -118,6 +118,15 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             byte[] gone = e.gone().toByteArray();
             start(out, 14, e).appendInt(e.acked()).appendInt(gone.length).appendBytes(gone);
         } else {
+            writePart(out, event);
+        }
+    }
+
+    private static void writePart(Buffer out, ShardEvent event) {
+        if (event instanceof ShardEvent.OnTrial e) {
+            start(out, 28, e).appendInt(e.epoch()).appendLong(e.tag()).appendInt(e.ownFailures());
+            out.appendLong(e.aloneMs()).appendLong(e.besideOthersMs());
+        } else {
             writePresence(out, event);
         }
     }
@@ -196,6 +205,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.i64());
             case 26 -> SubscribedWire.readResumed(sender, in);
             case 27 -> new ShardEvent.AckOverdue(sender, in.i32(), in.i64());
+            case 28 -> new ShardEvent.OnTrial(sender, in.i32(), in.i64(), in.i32(), in.i64(), in.i64());
             default -> null;
         };
     }

@@ -134,6 +134,13 @@ class WireTest {
     }
 
     @Test
+    void aTrialArrivesAsItWasSent() {
+        EventBatch sent =
+                new EventBatch(ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(new ShardEvent.OnTrial(1, 2, 3, 4, 5, 6)));
+        assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
     void eventsOfExchangesArriveAsTheyWereSent() {
         EventBatch sent = new EventBatch(
                 ORIGIN,

@@ -18,12 +18,19 @@ import io.sluice.queuegroups.api.CommandType;
  *     queue counts returns
  * @param orderly flag 2, only with flag 1: the client did not crash, so in any other queue nothing fails
  * @param returnMs a {@code u32} with flag 4, in layout 5: see {@link UnsubscribeCommand}
+ * @param standing a last {@code u8} with flag 8, in layout 5, unless it is {@link Standing#WHOLE}
  */
-public record DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly, int returnMs)
+public record DetachConsumerCommand(
+        long graceMs, long suspectTag, boolean failsAll, boolean orderly, int returnMs, Standing standing)
         implements Payload {
     private static final int FAILS_ALL = 1;
     private static final int ORDERLY = 2;
     private static final int AWAITED = 4;
+    private static final int HAS_STANDING = 8;
+
+    public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly, int returnMs) {
+        this(graceMs, suspectTag, failsAll, orderly, returnMs, Standing.WHOLE);
+    }
 
     public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly) {
         this(graceMs, suspectTag, failsAll, orderly, 0);
@@ -42,12 +49,18 @@ public record DetachConsumerCommand(long graceMs, long suspectTag, boolean fails
         if (returnMs > 0) {
             return FormatFeature.AWAITED_CLIENTS.since();
         }
+        if (standing != Standing.WHOLE) {
+            return FormatFeature.MERGED_TRIALS.since();
+        }
         return failsAll ? FormatFeature.SUSPECT_TRIALS.since() : 1;
     }
 
     @Override
     public int flags() {
-        return (failsAll ? FAILS_ALL : 0) | (orderly ? ORDERLY : 0) | (returnMs > 0 ? AWAITED : 0);
+        return (failsAll ? FAILS_ALL : 0)
+                | (orderly ? ORDERLY : 0)
+                | (returnMs > 0 ? AWAITED : 0)
+                | (standing == Standing.WHOLE ? 0 : HAS_STANDING);
     }
 
     @Override
@@ -61,6 +74,9 @@ public record DetachConsumerCommand(long graceMs, long suspectTag, boolean fails
         if (returnMs > 0) {
             out.i32(returnMs);
         }
+        if (standing != Standing.WHOLE) {
+            out.u8(standing.ordinal());
+        }
     }
 
     public static DetachConsumerCommand read(PayloadReader in) {
@@ -69,6 +85,15 @@ public record DetachConsumerCommand(long graceMs, long suspectTag, boolean fails
                 in.i64(),
                 (in.flags() & FAILS_ALL) != 0,
                 (in.flags() & ORDERLY) != 0,
-                (in.flags() & AWAITED) == 0 ? 0 : in.i32()));
+                (in.flags() & AWAITED) == 0 ? 0 : in.i32(),
+                readStanding(in)));
+    }
+
+    private static Standing readStanding(PayloadReader in) {
+        int ordinal = (in.flags() & HAS_STANDING) == 0 ? 0 : in.u8();
+        if (ordinal >= Standing.values().length) {
+            throw in.malformed("an unknown standing: " + ordinal);
+        }
+        return Standing.values()[ordinal];
     }
 }

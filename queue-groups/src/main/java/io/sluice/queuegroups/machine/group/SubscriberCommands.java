@@ -233,6 +233,7 @@ final class SubscriberCommands {
         boolean failsAll =
                 detach.failsAll() && consumers.queue(subscriber).definition().countsReturns();
         long suspectTag = detach.orderly() && !failsAll ? 0 : Math.max(0, detach.suspectTag());
+        subscriber.stood(detach.standing());
         consumers.detach(subscriber, Math.max(0, detach.graceMs()), suspectTag);
         if (detach.graceMs() <= 0) {
             consumers.giveUp(subscriber, failsAll);

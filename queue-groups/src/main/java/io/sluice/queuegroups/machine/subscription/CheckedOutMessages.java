@@ -78,6 +78,10 @@ final class CheckedOutMessages {
 
     private void announce(Subscriber subscriber, Lease lease, long previousTag, BiConsumer<ClientKey, Effect> emit) {
         Run run = lease.run();
+        boolean goesFirst = lease.firstTag() == 1 && lease.attempts().ownFailures() > 0;
+        if (subscriber.isPart() && (goesFirst || lease.attempts().alone())) {
+            emit.accept(subscriber.client(), trials.describe(subscriber, lease));
+        }
         emit.accept(
                 subscriber.client(),
                 new Effect.Deliver(

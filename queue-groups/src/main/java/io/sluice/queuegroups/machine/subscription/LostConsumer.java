@@ -27,14 +27,14 @@ record LostConsumer(
     private static final long ALL = Long.MAX_VALUE;
 
     /** Fails the one message that may be the cause. Returns which of the others fail with it. */
-    Departures.Blame blame(Standing told) {
+    Departures.Blame blame() {
         long oldestTag = subscriber.firstLeasedTag();
         long lastTag = Math.min(subscriber.suspectTag(), subscriber.lastTag());
         Lease oldest = subscriber.leaseOf(oldestTag);
         if (oldest == null || oldestTag > lastTag) {
             return Departures.Blame.NONE;
         }
-        Standing standing = told == Standing.WHOLE ? standing(oldestTag, lastTag) : told;
+        Standing standing = standing(oldestTag, lastTag);
         Attempts attempts = oldest.attempts();
         if (standing == Standing.FIRST || standing == Standing.ALONE || blamesOnlyOldest()) {
             if (standing != Standing.BEHIND) {
@@ -65,6 +65,9 @@ record LostConsumer(
     }
 
     private Standing standing(long oldestTag, long lastTag) {
+        if (subscriber.standing() != Standing.WHOLE) {
+            return subscriber.standing();
+        }
         Lease tried = subscriber.onTrial();
         if (!subscriber.holdsSeveral(lastTag)) {
             return oldestTag == 1 ? Standing.FIRST : Standing.ALONE;

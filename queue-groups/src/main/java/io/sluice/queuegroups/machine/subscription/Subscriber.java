@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.subscription;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.Standing;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -38,6 +39,7 @@ public final class Subscriber {
     private long prefetchBytes;
     private long detachedUntilMs = ATTACHED;
     private long suspectTag;
+    private Standing standing = Standing.WHOLE;
     private long nextTag = 1;
     private long settledFrames;
     private long outMessages;
@@ -163,6 +165,15 @@ public final class Subscriber {
         suspectTag = lastSuspectTag;
     }
 
+    /** Its gateway says where its messages stood when the client ended. */
+    public void stood(Standing where) {
+        standing = where;
+    }
+
+    Standing standing() {
+        return standing;
+    }
+
     /** Up to which tag a message may be why its connection was lost; 0 where that had another reason. */
     long suspectTag() {
         return suspectTag;
@@ -174,6 +185,7 @@ public final class Subscriber {
         settledFrames = 0;
         detachedUntilMs = ATTACHED;
         suspectTag = 0;
+        standing = Standing.WHOLE;
     }
 
     boolean hasCredit() {
@@ -436,6 +448,9 @@ public final class Subscriber {
         if (outlastedTag > 0) {
             out.varint(outlastedTag);
         }
+        if (suspectTag > 0 && out.has(FormatFeature.MERGED_TRIALS)) {
+            out.u8(standing.ordinal());
+        }
         leases.write(out, part);
     }
 
@@ -454,6 +469,9 @@ public final class Subscriber {
         subscriber.stopped = (flags & STOPPED) != 0;
         subscriber.outlastedTag = (flags & OUTLASTED) == 0 ? 0 : in.varint();
         subscriber.part = (flags & PART) != 0;
+        if (subscriber.suspectTag > 0 && in.has(FormatFeature.MERGED_TRIALS)) {
+            subscriber.standing = Standing.values()[in.u8()];
+        }
         Leases.read(in, subscriber.part, subscriber::hold);
         return subscriber;
     }

@@ -15,7 +15,6 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.ClientTags;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
-import io.sluice.queuegroups.api.command.Standing;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
@@ -262,7 +261,7 @@ public final class Subscription {
     /** The consumer's connection was lost, and no other one took it over. See {@link LostConsumer}. */
     public void lose(Subscriber subscriber, boolean failsAll) {
         int most = totals.definition().maxDeliveries();
-        remove(subscriber, new LostConsumer(subscriber, failsAll, most, checkedOut, returned).blame(Standing.WHOLE));
+        remove(subscriber, new LostConsumer(subscriber, failsAll, most, checkedOut, returned).blame());
     }
 
     /** Returns now what ticks would return of consumers that have left. */

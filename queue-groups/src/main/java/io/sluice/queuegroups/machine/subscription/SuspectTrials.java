@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
@@ -59,10 +60,27 @@ public final class SuspectTrials {
             subscriber.trialEnd = null;
         }
         if (tried != null && subscriber.trialEnd == null && areTimed()) {
-            int beyond = tried.attempts().failures() + 1 - totals.definition().maxDeliveries();
             long firstMs = subscriber.outMessages() == 1 ? ALONE_MS : BESIDE_OTHERS_MS;
-            begin(subscriber, context.nowMs() + (firstMs << Math.max(0, Math.min(MOST_DOUBLINGS, beyond))));
+            begin(subscriber, context.nowMs() + (firstMs << doublings(tried)));
         }
+    }
+
+    private int doublings(Lease tried) {
+        int beyond = tried.attempts().failures() + 1 - totals.definition().maxDeliveries();
+        return Math.max(0, Math.min(MOST_DOUBLINGS, beyond));
+    }
+
+    /** What the gateway of a consumer of several partitions must know of this failed message. */
+    ShardEvent.OnTrial describe(Subscriber part, Lease tried) {
+        long aloneMs = areTimed() ? ALONE_MS << doublings(tried) : Run.NEVER / 4;
+        long besideMs = areTimed() ? BESIDE_OTHERS_MS << doublings(tried) : 0;
+        return new ShardEvent.OnTrial(
+                part.client().sender(),
+                part.epoch(),
+                tried.firstTag(),
+                tried.attempts().ownFailures(),
+                tried.attempts().alone() ? aloneMs : 0,
+                besideMs);
     }
 
     private void begin(Subscriber subscriber, long endMs) {

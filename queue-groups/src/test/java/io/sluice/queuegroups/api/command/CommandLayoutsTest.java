@@ -250,7 +250,8 @@ class CommandLayoutsTest {
     }
 
     static Stream<Payload> ofHeldMessages() {
-        return Stream.of(new GrantUnackedCommand(1, 2));
+        return Stream.of(
+                new GrantUnackedCommand(1, 2), new DetachConsumerCommand(0, 2, true, false, 0, Standing.BEHIND));
     }
 
     @ParameterizedTest
@@ -279,6 +280,7 @@ class CommandLayoutsTest {
         assertThat(names(RestoreMessagesCommand.State.values()))
                 .as("RESTORE_MESSAGES")
                 .isEqualTo("RETURNED READY DELAYED");
+        assertThat(names(Standing.values())).as("DETACH_CONSUMER").isEqualTo("WHOLE FIRST ALONE TRIED OLDEST BEHIND");
         assertThat(names(ClaimMode.values())).as("CLAIM").isEqualTo("REFUSE RESUME REPLACE REFUSE_OR_REPLACE");
         assertThat(names(DeclareAction.values())).as("DECLARE").isEqualTo("INSPECT MAKE PURGE DELETE");
         assertThat(names(Step.values())).as("HOLD_GROUP").isEqualTo("HOLD SEAL LIFT LIFT_SEALED");

@@ -92,7 +92,8 @@ public final class FormRules {
                             + " or first raise the format version to 3");
         }
         for (QueueRecord other : group.queues().values()) {
-            if (queue.form() != GroupForm.WORK && other.deadLetterQueue().equals(queue.name())) {
+            if (queue.form() != GroupForm.WORK
+                    && PoisonRules.deadLetterQueue(other).equals(queue.name())) {
                 return Refused.conflict(
                         field + "form",
                         has + ", which the dead letters of '" + other.name()

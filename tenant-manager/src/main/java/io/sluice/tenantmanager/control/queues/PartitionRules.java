@@ -25,7 +25,7 @@ public final class PartitionRules {
                     "partitions of " + name + " must be 1 to " + Partitions.MAX_COUNT + ", is " + count);
         }
         Refused refused = before == null ? null : checkChange(name, before, queue, field);
-        QueueRecord dead = group.queues().get(queue.deadLetterQueue());
+        QueueRecord dead = group.queues().get(PoisonRules.deadLetterQueue(queue));
         if (refused == null && dead != null && dead.options().get(QueueOption.PARTITIONS) < count) {
             return Refused.invalid(
                     field + "partitions",

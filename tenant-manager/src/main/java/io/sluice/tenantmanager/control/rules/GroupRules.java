@@ -16,6 +16,7 @@ import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.queues.FormRules;
 import io.sluice.tenantmanager.control.queues.PartitionRules;
+import io.sluice.tenantmanager.control.queues.PoisonRules;
 import io.sluice.tenantmanager.control.queues.QueueRules;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
@@ -99,6 +100,7 @@ public final class GroupRules {
                 before != null ? withForm(pending, before, spec.form()) : blank(pending, tenant, spec, shardCount);
         Map<String, Integer> changed = new LinkedHashMap<>();
         GroupRecord group = mergeQueues(pending, base, spec.queues(), changed);
+        group = withDefaultDeadLetters(pending, group, changed);
         refused = check(pending, tenant, group, changed, field);
         if (refused == null
                 && spec.queues().stream().anyMatch(queue -> !queue.labels().isEmpty())) {
@@ -115,6 +117,13 @@ public final class GroupRules {
         PlacementRules.followStreams(pending, tenant, base, group);
         refused = StorageRules.apply(pending, tenant, group, spec.storage(), field);
         return refused == null ? SiblingRules.follow(pending, group.name(), field) : refused;
+    }
+
+    /** What is wrong with that queue is reported for the first queue of the request. */
+    private static GroupRecord withDefaultDeadLetters(
+            ChangeSet pending, GroupRecord group, Map<String, Integer> changed) {
+        QueueSpec missing = pending.state().has(FormatFeature.MERGED_TRIALS) ? PoisonRules.missing(group) : null;
+        return missing == null ? group : mergeQueues(pending, group, List.of(missing), changed);
     }
 
     /** The form of a group is only the default for its new queues. */
@@ -284,7 +293,7 @@ public final class GroupRules {
             return noQueue(group, delete.queue());
         }
         for (QueueRecord other : group.queues().values()) {
-            if (other.deadLetterQueue().equals(queue.name())) {
+            if (PoisonRules.deadLetterQueue(other).equals(queue.name())) {
                 return Refused.conflict(
                         "",
                         "queue '" + other.name() + "' uses '" + queue.name()

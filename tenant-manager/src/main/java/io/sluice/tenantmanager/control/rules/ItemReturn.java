@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.placement.ShardRole;
+import io.sluice.tenantmanager.control.queues.PoisonRules;
 import io.sluice.tenantmanager.control.queues.QueueRules;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -93,11 +94,12 @@ final class ItemReturn {
             if (group.queues().containsKey(queue.name())) {
                 return taken("queue", queue.name());
             }
-            if (!queue.deadLetterQueue().isEmpty() && !group.queues().containsKey(queue.deadLetterQueue())) {
+            if (!PoisonRules.deadLetterQueue(queue).isEmpty()
+                    && !group.queues().containsKey(PoisonRules.deadLetterQueue(queue))) {
                 return Refused.conflict(
                         "",
-                        item.describe() + " needs its dead-letter queue " + group.name() + "/" + queue.deadLetterQueue()
-                                + ": undelete or make that one first");
+                        item.describe() + " needs its dead-letter queue " + group.name() + "/"
+                                + PoisonRules.deadLetterQueue(queue) + ": undelete or make that one first");
             }
             groups.put(group.name(), group.withQueue(queue));
             pending.defineQueue(tenant, group, queue);

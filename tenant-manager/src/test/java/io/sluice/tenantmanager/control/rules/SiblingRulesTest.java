@@ -119,6 +119,23 @@ class SiblingRulesTest {
     }
 
     @Test
+    void theDefaultDeadLetterQueueHasThePartitionsOfItsSources() {
+        upgrade();
+        String dead = QueueOption.DEFAULT_DEAD_LETTER_QUEUE;
+        put("plain", Map.of("poison", "dead-letter"));
+        assertThat(groups().get(0).queues()).doesNotContainKey(dead);
+
+        put("work", Map.of("partitions", 2, "poison", "dead-letter"));
+        put("work", Map.of("partitions", 4));
+        assertThat(groups()).hasSize(4).allMatch(group -> group.queues().containsKey(dead));
+        refused(apply(new ControlCommand.DeleteQueue("acme", "orders", dead)), "'work' uses");
+
+        put("work", Map.of("poison", "stay"));
+        assertThat(apply(new ControlCommand.DeleteQueue("acme", "orders", dead)))
+                .isInstanceOf(Done.class);
+    }
+
+    @Test
     void whatCannotWorkIsRefusedWithItsReason() {
         put("work", Map.of("partitions", 3));
         put("topic", Map.of("partitions", 3, "form", "topic"));
