@@ -126,6 +126,10 @@ public enum FormatFeature {
     MERGED_TRIALS(5),
     /** The leader grants unacked runs by the heap, and ticks return those of a consumer that had many. */
     UNACKED_GRANTS(5),
+    /** A forwarded publish gets its outcome from its partition, and a state queue keeps its bounds. */
+    OUTCOMES_ON_ARRIVAL(5),
+    /** A redriven message goes to the partition that its key has now. */
+    REDRIVE_BY_KEY(5),
     /** A change of limits can take {@code overRate} away. */
     OVER_RATE_RESET(5),
     /** Control entries and shards check again what a change was allowed to do. */

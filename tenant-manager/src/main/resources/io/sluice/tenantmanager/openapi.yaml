@@ -5112,7 +5112,7 @@ components:
           description: Partitions whose compaction is incomplete, since the tenant is short of heap. Absent if none.
         forwarding:
           type: integer
-          description: Confirmed messages that wait in partition 0 for their own partition. Absent if none.
+          description: Published or redriven messages on their way to their partition. Absent if none.
         deadLettering:
           type: integer
           description: Dead letters that have left the queue, and wait for its dead-letter exchange. Absent if none.

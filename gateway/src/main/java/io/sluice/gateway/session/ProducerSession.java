@@ -346,6 +346,8 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
             trace.confirmed(confirmed);
             resolved(log.confirmed(confirmed.firstSequence(), confirmed.lastSequence(), confirmed.firstOffset()));
             transactions.confirmed(confirmed.firstSequence(), confirmed.lastSequence());
+        } else if (event instanceof ShardEvent.Forwarding forwarding) {
+            resolved(log.forwarding(forwarding.firstSequence(), forwarding.lastSequence()));
         } else if (event instanceof ShardEvent.Rejected rejected) {
             trace.rejected(rejected);
             resolved(log.rejected(localTargets.explain(rejected, group.name())));

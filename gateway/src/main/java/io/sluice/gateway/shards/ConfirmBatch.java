@@ -18,6 +18,11 @@ final class ConfirmBatch {
         }
     }
 
+    /** Whether a range from that sequence on may be added. */
+    boolean takes(long first) {
+        return bounds.isEmpty() || bounds.getLong(bounds.size() - 1) < first;
+    }
+
     boolean isEmpty() {
         return bounds.isEmpty();
     }

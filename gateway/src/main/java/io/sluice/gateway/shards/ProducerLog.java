@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * or a later one arrived first and was refused as out of sequence, or the shard has a new leader) all are sent again in
  * order, after a pause; silence is probed first ({@link #overdue}). The machine answers those it knows with their
  * recorded outcome. After {@link #MAX_ATTEMPTS} in a row without progress the outcome stays open and the producer is
- * given up. <em>Confined to:</em> one event loop.
+ * given up. The shard answers sequences in order, but the outcomes of {@link ForwardedSequences} come later. <em>Confined to:</em> one event loop.
  */
 public final class ProducerLog {
     /** About eight seconds. */
@@ -34,7 +34,7 @@ public final class ProducerLog {
     private static final int SHARD_RETRY_MS = 250;
     private static final int LARGEST_PIECE = 1 << 16;
     /** Over half a minute. */
-    private static final int MAX_PROBES = 5;
+    static final int MAX_PROBES = 5;
 
     private final ShardLink shards;
     private final ClientProducer.Listener client;
@@ -43,6 +43,7 @@ public final class ProducerLog {
     private final Runnable giveUp;
     private final RetransmissionTimer timer;
     private final Unresolved unresolved = new Unresolved();
+    private final ForwardedSequences forwarded;
     private final ConfirmBatch confirms = new ConfirmBatch();
     private final Backoff backoff = new Backoff();
     private final MemoryAccount memory;
@@ -83,6 +84,7 @@ public final class ProducerLog {
         this.memory = memory;
         this.opened = opened;
         this.giveUp = giveUp;
+        this.forwarded = new ForwardedSequences(shards, opened, giveUp);
         this.nextSequence = opened.lastSequence + 1;
         this.lastSequence = opened.lastSequence;
         unresolved.startAfter(opened.lastSequence);
@@ -123,7 +125,7 @@ public final class ProducerLog {
     }
 
     public boolean isIdle() {
-        return unresolved.isEmpty() && skip == null;
+        return unresolved.isEmpty() && forwarded.isEmpty() && skip == null;
     }
 
     /** @param placed see {@link ShardCommand#PLACED} */
@@ -187,27 +189,67 @@ public final class ProducerLog {
         }
     }
 
+    /** The outcome of these sequences comes later. Answers the cost of what has its outcome now. */
+    public long forwarding(long first, long toldLast) {
+        forwarded.stillForwarding();
+        long from = Math.max(first, unresolved.resolvedSequence() + 1);
+        long last = awaited(toldLast);
+        if (last < from || missing(first)) {
+            return 0;
+        }
+        forwarded.add(from, last);
+        return progress(last);
+    }
+
     /** Answers the cost of what has its outcome now. */
-    public long confirmed(long first, long toldLast, long firstOffset) {
+    public long confirmed(long first, long last, long firstOffset) {
+        long cost = forwarded.resolve(first, last, this::confirm);
+        charge();
+        return cost + confirmNext(first, last, firstOffset);
+    }
+
+    private long confirmNext(long first, long toldLast, long firstOffset) {
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
         long last = awaited(toldLast);
         if (last < from || missing(first)) {
             return 0;
         }
         if (firstOffset == 0) {
-            confirms.add(from, last);
+            confirm(from, last);
         } else {
             sendConfirms();
             client.confirmed(Ranges.of(from, last), firstOffset);
         }
+        return progress(last);
+    }
+
+    private void confirm(long first, long last) {
+        if (!confirms.takes(first)) {
+            sendConfirms();
+        }
+        confirms.add(first, last);
         if (confirms.isFull()) {
             sendConfirms();
         }
-        return progress(last);
     }
 
     /** Answers the cost of what has its outcome now. */
     public long rejected(ShardEvent.Rejected event) {
+        long cost = 0;
+        if (event.code().usesSequence()) {
+            cost = forwarded.resolve(
+                    event.firstSequence(), event.lastSequence(), (from, to) -> reject(event, from, to, 0));
+            charge();
+        }
+        return cost + rejectNext(event);
+    }
+
+    private void reject(ShardEvent.Rejected event, long first, long last, int retryAfterMs) {
+        client.rejected(first, last, new Refusal(event.code(), event.message(), retryAfterMs, event.cause()));
+        figures.rejected(event.code()).add(last - first + 1);
+    }
+
+    private long rejectNext(ShardEvent.Rejected event) {
         long from = Math.max(event.firstSequence(), unresolved.resolvedSequence() + 1);
         long last = awaited(event.lastSequence());
         if (last < from) {
@@ -222,9 +264,7 @@ public final class ProducerLog {
             return 0;
         }
         Unresolved.Entry oldest = unresolved.oldest();
-        int retryAfterMs = oldest == null ? 0 : retryAfterMs(event, oldest);
-        client.rejected(from, last, new Refusal(event.code(), event.message(), retryAfterMs, event.cause()));
-        figures.rejected(event.code()).add(last - from + 1);
+        reject(event, from, last, oldest == null ? 0 : retryAfterMs(event, oldest));
         return progress(last);
     }
 
@@ -292,7 +332,7 @@ public final class ProducerLog {
             probing = false;
             timer.expectSoon();
         }
-        long cost = unresolved.resolve(last);
+        long cost = unresolved.resolve(last, forwarded::answered);
         charge();
         if (pieceCount > 0) {
             sendNextPiece();
@@ -301,7 +341,7 @@ public final class ProducerLog {
     }
 
     private void charge() {
-        long change = unresolved.heldBytes() - chargedBytes;
+        long change = unresolved.heldBytes() + forwarded.heldBytes() - chargedBytes;
         chargedBytes += change;
         memory.add(change);
     }
@@ -370,6 +410,7 @@ public final class ProducerLog {
 
     public void end() {
         ended = true;
+        forwarded.end();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.sluice.gateway.shards;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,11 @@ final class Unresolved {
     private static final long OVERHEAD_BYTES = 256;
 
     /** @param cost what these sequences used of the client's credit @param retryAfterMs told with a reject */
-    record Entry(long first, long last, long cost, int retryAfterMs, ShardCommand command) {}
+    record Entry(long first, long last, long cost, int retryAfterMs, ShardCommand command) {
+        long heldBytes() {
+            return OVERHEAD_BYTES + command.sizeBytes();
+        }
+    }
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private long resolvedSequence;
@@ -40,7 +45,7 @@ final class Unresolved {
     }
 
     void add(Entry entry) {
-        heldBytes += heldBytes(entry);
+        heldBytes += entry.heldBytes();
         entries.addLast(entry);
     }
 
@@ -49,20 +54,16 @@ final class Unresolved {
         return entries.peekFirst();
     }
 
-    /** Everything up to {@code sequence} has an outcome; answers the cost of the entries that are done with it. */
-    long resolve(long sequence) {
+    /** Everything up to {@code sequence} is answered. Returns the sum of what the entries that leave give back. */
+    long resolve(long sequence, ToLongFunction<Entry> freedCost) {
         resolvedSequence = sequence;
         long cost = 0;
         for (Entry head = entries.peekFirst(); head != null && head.last <= sequence; head = entries.peekFirst()) {
-            cost += head.cost;
-            heldBytes -= heldBytes(head);
+            cost += freedCost.applyAsLong(head);
+            heldBytes -= head.heldBytes();
             entries.removeFirst();
         }
         return cost;
-    }
-
-    private static long heldBytes(Entry entry) {
-        return OVERHEAD_BYTES + entry.command.sizeBytes();
     }
 
     void forEach(Consumer<Entry> action) {

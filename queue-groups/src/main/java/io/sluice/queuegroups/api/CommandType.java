@@ -61,7 +61,7 @@ public enum CommandType {
     SCREEN(38, 3, 4),
     SORT_LANES(45, 3),
     FORWARD(42, 3, 4, 5),
-    FORWARDED(43, 3),
+    FORWARDED(43, 3, 5),
     FORGET_USAGE(46, 3),
     OUTAGE(40, 4),
     SUSPEND_GROUP(41, 4),
@@ -156,6 +156,7 @@ public enum CommandType {
                 : 0;
         known |= this == PUBLISH && FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0;
         known |= this == FORWARD && FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0;
+        known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
         known |= layout >= overLimitSince() ? ShardCommand.OVER_LIMIT : 0;
         known |= FormatFeature.QUOTAS_ACROSS_SHARDS.isIn(layout) && makesCounted() ? ShardCommand.ELSEWHERE : 0;
         return knows(layout) && (flags & ~known) == 0;

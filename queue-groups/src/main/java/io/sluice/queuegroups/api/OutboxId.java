@@ -16,6 +16,9 @@ public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueue
     /** Eight bits above the ids that the control shard gives out, and below all other marks. */
     private static final int PARTITION_SHIFT = 51;
 
+    /** Marks redriven messages. It is above the ids that the control shard gives out too. */
+    private static final long REDRIVEN = 1L << 50;
+
     /**
      * Takes the place of the target queue for another partition. That outbox names its own group and partition 0, and
      * the leader looks the target up.
@@ -30,9 +33,28 @@ public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueue
         return high < Partitions.MAX_COUNT ? (int) high : 0;
     }
 
-    /** Without {@link #WILLS} or a partition. */
+    /** As {@link #forPartition}, for redriven messages. Any partition may have such an outbox for any, also itself. */
+    public static long forRedrive(long queueId, int partition) {
+        return forPartition(queueId | REDRIVEN, partition);
+    }
+
+    public static boolean isForRedrive(long toQueueId) {
+        return toQueueId >>> PARTITION_SHIFT < Partitions.MAX_COUNT && (toQueueId & REDRIVEN) != 0;
+    }
+
+    /** Whether the leader must look the target up, by {@link #partitionIn}. */
+    public static boolean isForPartition(long toQueueId) {
+        return partitionIn(toQueueId) > 0 || isForRedrive(toQueueId);
+    }
+
+    /** What a FORWARD from such an outbox calls the queue of its partition. */
+    public static long inPartition(long toQueueId, long partitionQueueId) {
+        return isForRedrive(toQueueId) ? forRedrive(partitionQueueId, 0) : fromHome(partitionQueueId);
+    }
+
+    /** Without {@link #WILLS}, a partition, or the mark of a redrive. */
     public static long queueIn(long toQueueId) {
-        return toQueueId & ~forPartition(WILLS, partitionIn(toQueueId));
+        return toQueueId & ~forPartition(isForRedrive(toQueueId) ? REDRIVEN : WILLS, partitionIn(toQueueId));
     }
 
     /**

@@ -45,6 +45,12 @@ public sealed interface ShardEvent extends Effect {
     }
 
     /**
+     * Logged, and on their way to other partitions. {@link Confirmed} or {@link Rejected} follows for each sequence,
+     * perhaps after the outcomes of later ones. From format version 5 on.
+     */
+    record Forwarding(long sender, long firstSequence, long lastSequence) implements ShardEvent {}
+
+    /**
      * Not stored, or under {@code INTERNAL} no longer known. {@link ErrorCode#usesSequence()} says whether the
      * sequences are used up.
      */

@@ -158,6 +158,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             start(out, 30, e);
         } else if (event instanceof ShardEvent.RoutingUnchanged e) {
             start(out, 32, e);
+        } else if (event instanceof ShardEvent.Forwarding e) {
+            start(out, 39, e).appendLong(e.firstSequence()).appendLong(e.lastSequence());
         } else if (event instanceof ShardEvent.Returned e) {
             start(out, 31, e).appendLong(e.sequence()).appendInt(e.firstIndex()).appendInt(e.count());
         } else {
@@ -202,6 +204,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 30 -> new ShardEvent.RoutingApplied(sender);
             case 31 -> new ShardEvent.Returned(sender, in.i64(), in.i32(), in.i32());
             case 32 -> new ShardEvent.RoutingUnchanged(sender);
+            case 39 -> new ShardEvent.Forwarding(sender, in.i64(), in.i64());
             case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.i64());
             case 26 -> SubscribedWire.readResumed(sender, in);
             case 27 -> new ShardEvent.AckOverdue(sender, in.i32(), in.i64());

@@ -58,9 +58,7 @@ public final class OutboxQueries {
     /** The first messages of an outbox; null if it is empty, or its group is held or quarantined. */
     public @Nullable OutboxHead head(OutboxId id, int maxCount) {
         GroupMachine group = groups.find(id.groupId());
-        return group == null || !group.forwards(id)
-                ? null
-                : group.queues().outboxes().head(id.toQueueId(), maxCount);
+        return group == null || !group.forwards(id) ? null : group.outboxHead(id.toQueueId(), maxCount);
     }
 
     /** Sums up what waits in a tenant's outboxes. */

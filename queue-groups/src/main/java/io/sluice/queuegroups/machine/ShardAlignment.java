@@ -71,7 +71,7 @@ public final class ShardAlignment {
             Copy target = copies.get(id.toGroupId());
             GroupMachine source = Objects.requireNonNull(machine.groupState().find(id.groupId()));
             if (target != null) {
-                long next = OutboxId.partitionIn(id.toQueueId()) > 0
+                long next = OutboxId.isForPartition(id.toQueueId())
                         ? nextInPartition(source, id)
                         : target.group().queues().inboxes().nextPosition(id.toQueueId(), id.groupId());
                 source.queues().outboxes().release(id.toQueueId(), next);
@@ -83,7 +83,7 @@ public final class ShardAlignment {
     /** Finds the partition by its name, as the leader does. */
     private long nextInPartition(GroupMachine home, OutboxId id) {
         long firstId = OutboxId.queueIn(id.toQueueId());
-        String name = Partitions.group(withoutTenant(home), OutboxId.partitionIn(id.toQueueId()));
+        String name = Partitions.group(Partitions.home(withoutTenant(home)), OutboxId.partitionIn(id.toQueueId()));
         return copies.values().stream()
                 .map(Copy::group)
                 .filter(group -> group.tenantId() == id.tenantId()
@@ -95,7 +95,8 @@ public final class ShardAlignment {
                                         .name(queueId)
                                         .equals(home.queues().deadLetters().name(firstId))
                                 && deletion(sibling, queueId) == deletion(home.queues(), firstId))
-                        .map(queueId -> sibling.inboxes().nextPosition(OutboxId.fromHome(queueId), id.groupId())))
+                        .map(queueId -> sibling.inboxes()
+                                .nextPosition(OutboxId.inPartition(id.toQueueId(), queueId), id.groupId())))
                 .max()
                 .orElse(0);
     }

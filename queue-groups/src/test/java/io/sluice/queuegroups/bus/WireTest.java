@@ -153,6 +153,13 @@ class WireTest {
     }
 
     @Test
+    void forwardingArrivesAsItWasSent() {
+        EventBatch sent =
+                new EventBatch(ORIGIN, 3, 1, 3, new Sharing(true, 5), List.of(new ShardEvent.Forwarding(1, 2, 3)));
+        assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
     void consumerGroupsArriveAsTheyWereSent() {
         ShardAsk sent =
                 new ShardAsk.Asking(ShardQuestion.CONSUMER_GROUPS, new ConsumerGroupPage.Query(1, "é", ":a", 2, true));

@@ -5,6 +5,7 @@ import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Partitions;
@@ -13,11 +14,14 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -25,10 +29,13 @@ import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
+import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.SkipSequencesCommand;
+import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
@@ -36,13 +43,17 @@ import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.move.DetachedGroup;
 import io.sluice.queuegroups.machine.move.GroupCapture;
+import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.StateReader;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Partition N of the queue has the id {@code QUEUE + N}, in the group {@code GROUP + N}. */
 class PartitionOutboxesTest {
@@ -102,24 +113,46 @@ class PartitionOutboxesTest {
 
     /** Returns what the leader logs then. */
     private ShardCommand send(int partition, int most) {
-        OutboxId id = new OutboxId(TENANT, GROUP, GROUP, OutboxId.forPartition(QUEUE, partition));
-        ForwardCommand forward = shards.read(id, most).to(OutboxId.fromHome(QUEUE + partition));
+        return send(outbox(partition), most);
+    }
+
+    private static OutboxId outbox(int partition) {
+        return new OutboxId(TENANT, GROUP, GROUP, OutboxId.forPartition(QUEUE, partition));
+    }
+
+    private ShardCommand send(OutboxId id, int most) {
+        return send(id, shards.read(id, most));
+    }
+
+    private ShardCommand send(OutboxId id, ForwardCommand read) {
+        int partition = OutboxId.partitionIn(id.toQueueId());
         return shards.send(
                         shards.of(GROUP + partition),
-                        new OutboxId(TENANT, GROUP, GROUP + partition, id.toQueueId()),
-                        forward)
-                .forGroup(TENANT, GROUP);
+                        new OutboxId(TENANT, id.groupId(), GROUP + partition, id.toQueueId()),
+                        read.to(OutboxId.inPartition(id.toQueueId(), QUEUE + partition)))
+                .forGroup(TENANT, id.groupId());
+    }
+
+    /** The outcomes that a command tells, such as {@code 2-3 OK}. */
+    private List<String> told(ShardCommand command) {
+        return shards.apply(command).stream()
+                .map(sent -> sent.effect() instanceof ShardEvent.Confirmed e
+                        ? e.firstSequence() + "-" + e.lastSequence() + " OK"
+                        : sent.effect() instanceof ShardEvent.Rejected e
+                                ? e.firstSequence() + "-" + e.lastSequence() + " " + e.code()
+                                : "")
+                .filter(text -> !text.isEmpty())
+                .toList();
     }
 
     /** Each round begins twice, as after a change of leader. */
     private void forward() {
         for (OutboxId id : shards.outboxes()) {
-            int partition = OutboxId.partitionIn(id.toQueueId());
-            if (partition == 0) {
+            if (!OutboxId.isForPartition(id.toQueueId())) {
                 group.forward(id, 100);
             } else {
-                send(partition, 1);
-                shards.apply(send(partition, 100));
+                send(id, 1);
+                shards.apply(send(id, 100));
             }
         }
     }
@@ -152,7 +185,7 @@ class PartitionOutboxesTest {
     void keysReachTheirPartitionsOnceThroughRestartRelocationAndMove() {
         PublishCommand repeated = next(QUEUE, keyed(0, 1, 2, 4), false);
         group.publish(repeated);
-        assertThat(group.publish(repeated)).containsOnly("OK");
+        assertThat(group.publish(repeated)).containsExactly("OK", "LATER", "LATER", "LATER");
         group.bind("amq.fanout", QUEUE, "");
         group.publish("amq.fanout", keyed(5, 6, 7));
         group.publish(group.next(Routing.to("amq.fanout"), keyed(8, 9), true));
@@ -162,6 +195,7 @@ class PartitionOutboxesTest {
         forward();
         assertThat(stored()).isEqualTo("[[0, 6, 9], [1, 4, 7], [2, 5, 8]]");
         assertThat(shards.outboxes()).isEmpty();
+        assertThat(group.publish(repeated)).containsOnly("OK");
         assertThat(shards.shards.stream()
                         .flatMap(shard ->
                                 shard.machine.groups().usagePage(1, UsagePage.Query.counts(0, 0, 9)).rows().stream())
@@ -181,27 +215,202 @@ class PartitionOutboxesTest {
         define(Map.of("maxMessages", 2L));
         publish(1, 4);
         forward();
-        assertThat(publish(7, 10, 13, 2, 3)).containsExactly("OK", "OK", "QUOTA_EXCEEDED", "OK", "OK");
-        forward();
+        assertThat(publish(7, 10, 13, 2, 3)).containsExactly("LATER", "LATER", "QUOTA_EXCEEDED", "LATER", "OK");
         assertThat(group.publish(next(QUEUE, keyed(5, 6, 16), true))).containsOnly("QUOTA_EXCEEDED");
-        assertThat(group.publish(next(QUEUE, keyed(5, 6), true))).containsOnly("OK");
-        assertThat(publish(9, 8)).containsExactly("QUOTA_EXCEEDED", "OK");
+        assertThat(told(send(1, 9))).containsExactly("3-4 QUOTA_EXCEEDED");
+        PublishCommand atomic = next(QUEUE, keyed(5, 6, 16), true);
+        assertThat(group.publish(atomic)).containsExactly("LATER", "OK", "LATER");
+        assertThat(publish(9, 19)).containsExactly("QUOTA_EXCEEDED", "LATER");
+        forward();
+        // No partition refuses its part of an atomic publish.
+        assertThat(group.publish(atomic)).containsExactly("OK", "OK", "LATER");
         define(Map.of());
         forward();
-        assertThat(stored()).isEqualTo("[[3, 6], [1, 4, 7, 10], [2, 5, 8]]");
+        assertThat(group.publish(atomic)).containsOnly("OK");
+        assertThat(stored()).isEqualTo("[[3, 6], [1, 4, 16, 19], [2, 5]]");
+    }
+
+    @Test
+    void publishIsConfirmedOnlyOnArrivalAlsoToItsNextOwnerAfterRestartAndMove() {
+        PublishCommand first = next(QUEUE, keyed(1, 4, 2, 3), false);
+        assertThat(group.publish(first)).containsExactly("LATER", "LATER", "LATER", "OK");
+        group.home().restart();
+        shards.move(GROUP, () -> {});
+        assertThat(told(send(2, 9))).containsExactly("3-3 OK");
+        ShardCommand open =
+                RoutedGroup.command(new OpenProducerCommand("p1", "key")).withSender(2);
+        int epoch = Harness.only(shards.apply(open), ShardEvent.ProducerOpened.class)
+                .get(0)
+                .epoch();
+        ShardCommand again = RoutedGroup.command(new SkipSequencesCommand(epoch, 1, 4, ErrorCode.INTERNAL, ""))
+                .withSender(2);
+        assertThat(told(again)).containsExactly("3-4 OK");
+        assertThat(Harness.only(shards.apply(send(1, 9)), ShardEvent.Confirmed.class))
+                .containsExactly(new ShardEvent.Confirmed(2, 1, 2));
+        assertThat(told(again)).containsExactly("1-4 OK");
+    }
+
+    @Test
+    void copiesOfAnExchangeAreAwaitedAndTransactionsAreNot() {
+        group.bind("amq.fanout", QUEUE, "");
+        define(Map.of("maxMessages", 2L));
+        assertThat(group.publish(group.next(Routing.to("amq.fanout"), keyed(1), true)))
+                .containsExactly("OK");
+        assertThat(group.publish("amq.fanout", keyed(4))).containsExactly("LATER");
+        assertThat(told(send(1, 9))).containsExactly("2-2 OK");
+        assertThat(group.publish("amq.fanout", keyed(7))).containsExactly("LATER");
+        assertThat(told(send(1, 9))).containsExactly("3-3 QUEUE_FULL");
+    }
+
+    @Test
+    void refusedMessageIsNeverStoredByALateForward() {
+        define(Map.of("maxMessages", 2L));
+        publish(1);
+        forward();
+        PublishCommand both = next(QUEUE, keyed(4, 7), false);
+        group.publish(both);
+        ForwardCommand early = shards.read(outbox(1), 9);
+        forward();
+        ForwardCommand late = shards.read(outbox(1), 9);
+        send(outbox(1), late);
+        define(Map.of());
+        shards.of(GROUP + 1).restart();
+
+        assertThat(told(send(outbox(1), early))).isEmpty();
+        assertThat(told(send(outbox(1), late))).containsExactly("3-3 QUOTA_EXCEEDED");
+        assertThat(told(send(outbox(1), late))).isEmpty();
+        assertThat(group.publish(both)).containsExactly("OK", "QUOTA_EXCEEDED");
+        assertThat(stored()).isEqualTo("[[], [1, 4], []]");
+    }
+
+    @Test
+    void purgeAndDeletionEndTheWaitAndLoseNothingThatIsKept() {
+        publish(2);
+        assertThat(told(new PurgeQueueCommand(0, QUEUE, false).forGroup(TENANT, GROUP)))
+                .containsExactly("1-1 OK");
+        define(Map.of("maxMessages", 1L));
+        publish(1);
+        forward();
+        publish(4);
+        ShardCommand refusal = send(1, 9);
+        assertThat(told(new KeepDeletedCommand(++controlIndex, QUEUE).forGroup(TENANT, GROUP)))
+                .containsExactly("3-3 OK");
+        define(Map.of());
+        assertThat(told(refusal)).isEmpty();
+        forward();
+        assertThat(stored()).isEqualTo("[[], [1, 4], []]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void redrivenMessagesReachThePartitionOfTheirKeyOnceThoughTheyAreRepeats(boolean fromSibling) {
+        int from = fromSibling ? 1 : 0;
+        long groupId = GROUP + from;
+        define(Map.of("dedupeHeader", Messages.HEADER));
+        shards.queue(groupId, OTHER, QueueOptions.DEFAULT);
+        List<Messages.Spec> messages =
+                keyed(0, 1, 2, 4).stream().map(each -> each.withHeader("same")).toList();
+        put(groupId, OTHER, messages);
+        put(groupId, OTHER, Harness.plain(9, 1));
+        shards.apply(new RedriveCommand(OTHER, QUEUE + from, 9, 0).forGroup(TENANT, groupId));
+        group.pass(100);
+        forward();
+        shards.of(groupId).restart();
+        shards.relocate(shards.of(groupId));
+        shards.move(groupId, () -> {});
+        group.pass(1_000);
+        assertThat(isRedriving(groupId)).isTrue();
+        forward();
+        group.pass(1_000);
+        assertThat(isRedriving(groupId)).isFalse();
+
+        assertThat(stored()).isEqualTo(fromSibling ? "[[0], [1, 4, 9], [2]]" : "[[0, 9], [1, 4], [2]]");
+        assertThat(shards.outboxes()).isEmpty();
+    }
+
+    @Test
+    void redriveTakesOnlyFreeRoomInEachPartition() {
+        define(Map.of("maxMessages", 1L, "overflow", "drop-oldest"));
+        shards.queue(GROUP, OTHER, QueueOptions.DEFAULT);
+        put(GROUP, OTHER, keyed(1, 4, 7));
+        shards.apply(new RedriveCommand(OTHER, QUEUE, 9, 0).forGroup(TENANT, GROUP));
+        for (int round = 0; round < 6; round++) {
+            group.pass(1_000);
+            forward();
+        }
+        assertThat(stored()).isEqualTo("[[], [1], []]");
+        assertThat(group.drain(OTHER, SettleCommand.Outcome.ACK)).containsExactly(7L);
+        define(Map.of());
+        forward();
+        assertThat(stored()).isEqualTo("[[], [1, 4], []]");
+    }
+
+    @Test
+    void deadLetterOfATopicReturnsToItsSubscriptionInThePartitionOfItsKey() {
+        shards.queue(GROUP, OTHER, QueueOptions.DEFAULT);
+        QueueOptions topic = QueueOptions.DEFAULT.with(Map.of("form", "topic", "partitions", (long) COUNT));
+        shards.apply(new DefineQueueCommand(++controlIndex, QUEUE, OTHER, "q10", topic).forGroup(TENANT, GROUP));
+        shards.apply(new DefineQueueCommand(controlIndex, QUEUE + 1, 0, "q10", topic).forGroup(TENANT, GROUP + 1));
+        int epoch = Harness.only(subscribe(0, 50, "mine"), ShardEvent.Subscribed.class)
+                .get(0)
+                .epoch();
+        shards.apply(RoutedGroup.command(next(QUEUE, keyed(1), false)).placed());
+        shards.apply(group.home()
+                .settle(50, epoch, 1, new SettleCommand.Settlement(SettleCommand.Outcome.DISCARD, 0, 1, 1)));
+        subscribe(1, 51, "other");
+        shards.apply(new RedriveCommand(OTHER, 0, 9, 0).forGroup(TENANT, GROUP));
+        group.pass(100);
+        forward();
+        forward();
+        assertThat(shards.outboxes()).hasSize(1);
+
+        subscribe(1, 52, "mine");
+        OutboxId id = shards.outboxes().get(0);
+        ShardCommand forward = shards.read(id, 9)
+                .to(OutboxId.inPartition(id.toQueueId(), QUEUE + 1))
+                .forGroup(TENANT, GROUP + 1);
+        assertThat(Harness.only(shards.apply(forward), Effect.Deliver.class))
+                .extracting(Effect.Deliver::sender)
+                .containsExactly(52L);
+    }
+
+    private boolean isRedriving(long groupId) {
+        Queue source =
+                shards.of(groupId).machine.groupState().find(groupId).queues().find(OTHER);
+        return source.backlog().details().redrive().running();
+    }
+
+    private List<Harness.Sent> subscribe(int partition, long sender, String name) {
+        return shards.apply(
+                new SubscribeCommand(QUEUE + partition, 10, 1 << 20, new SubscriptionSpec(name, "#", true), "key")
+                        .from(TENANT, GROUP + partition, Harness.ORIGIN, sender));
+    }
+
+    /** Publishes through a producer of its own. */
+    private void put(long groupId, long queueId, List<Messages.Spec> messages) {
+        long sender = ++controlIndex;
+        ShardCommand open = new OpenProducerCommand("p" + sender, "key").from(TENANT, groupId, Harness.ORIGIN, sender);
+        int epoch = Harness.only(shards.apply(open), ShardEvent.ProducerOpened.class)
+                .get(0)
+                .epoch();
+        ByteBuffer bytes = Messages.encode(messages);
+        PublishCommand.Section section = new PublishCommand.Section(
+                queueId, messages.size(), bytes.remaining(), messages.get(0).flags());
+        shards.apply(new PublishCommand(epoch, 1, false, List.of(section), bytes)
+                .from(TENANT, groupId, Harness.ORIGIN, sender));
     }
 
     @Test
     void publishersWaitOnlyWhileAnOutboxIsBehindAtFullSpeed() {
         group.publish(next(QUEUE, Collections.nCopies(20_000, keyed(1).get(0)), false));
         shards.apply(send(1, 1));
-        assertThat(publish(4)).containsExactly("OK");
+        assertThat(publish(4)).containsExactly("LATER");
         shards.apply(send(1, 512));
-        assertThat(publish(2)).containsExactly("OK");
+        assertThat(publish(2)).containsExactly("LATER");
         PublishCommand later = next(QUEUE, keyed(7), false);
         assertThat(group.publish(later)).containsExactly("UNAVAILABLE");
         group.pass(1_000);
-        assertThat(group.publish(later)).containsExactly("OK");
+        assertThat(group.publish(later)).containsExactly("LATER");
     }
 
     @Test
@@ -311,7 +520,7 @@ class PartitionOutboxesTest {
     }
 
     @Test
-    void fullStatePartitionHoldsUpNoConfirmedUpdate() {
+    void fullStatePartitionRefusesNewKeysAndTakesUpdates() {
         define(Map.of("form", "state", "maxMessages", 1L));
         String other = IntStream.range(0, 99)
                 .mapToObj(i -> "n" + i)
@@ -319,12 +528,12 @@ class PartitionOutboxesTest {
                 .findFirst()
                 .orElseThrow();
         publish(1);
-        assertThat(group.publish(next(QUEUE, List.of(new Messages.Spec(50).withKey(other)), false)))
-                .containsOnly("OK");
+        group.publish(next(QUEUE, List.of(new Messages.Spec(50).withKey(other)), false));
         publish(4);
-        forward();
+        assertThat(told(send(1, 9))).containsExactly("1-1 OK");
+        assertThat(told(send(1, 9))).containsExactly("2-2 QUOTA_EXCEEDED", "3-3 OK");
 
-        assertThat(stored()).isEqualTo("[[], [4, 50], []]");
+        assertThat(stored()).isEqualTo("[[], [4], []]");
         assertThat(shards.outboxes()).isEmpty();
     }
 

@@ -105,6 +105,8 @@ final class RoutedGroup {
         for (Harness.Sent sent : apply(publish)) {
             if (sent.effect() instanceof ShardEvent.Confirmed e) {
                 outcomes.addAll(Collections.nCopies((int) (e.lastSequence() - e.firstSequence() + 1), "OK"));
+            } else if (sent.effect() instanceof ShardEvent.Forwarding e) {
+                outcomes.addAll(Collections.nCopies((int) (e.lastSequence() - e.firstSequence() + 1), "LATER"));
             } else if (sent.effect() instanceof ShardEvent.Rejected e) {
                 outcomes.addAll(Collections.nCopies(
                         (int) (e.lastSequence() - e.firstSequence() + 1),

@@ -103,6 +103,8 @@ final class TwoShards {
                 id.groupId(),
                 head.firstPosition(),
                 (int) MessageRange.messages(head.ranges()),
+                head.refusableCount(),
+                head.subscription(),
                 Messages.read(from.log, head.ranges()));
     }
 
@@ -111,7 +113,7 @@ final class TwoShards {
         long count = only(apply(shard, forward.forGroup(TENANT, id.toGroupId())), Effect.Redriven.class).stream()
                 .mapToLong(Effect.Redriven::messages)
                 .sum();
-        return new ForwardedCommand(id.toQueueId(), count < 0 ? count : forward.firstPosition() + count);
+        return ForwardedCommand.of(id.toQueueId(), forward.firstPosition(), count);
     }
 
     /** One round for each outbox. */

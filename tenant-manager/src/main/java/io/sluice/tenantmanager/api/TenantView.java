@@ -54,19 +54,19 @@ public record TenantView(
                 : Partitioner.of(queue, first.options());
     }
 
-    /** Another partition of a queue, or null while it is not ready for use. @param first partition 0 */
-    public @Nullable QueueId partition(QueueId first, int partition) {
-        GroupView home = groups.values().stream()
-                .filter(group -> group.groupId() == first.groupId())
+    /** Another partition of a queue, or null while it is not ready for use. @param any one of its partitions */
+    public @Nullable QueueId partition(QueueId any, int partition) {
+        GroupView own = groups.values().stream()
+                .filter(group -> group.groupId() == any.groupId())
                 .findAny()
                 .orElse(null);
-        GroupView sibling = home == null ? null : groups.get(Partitions.group(home.name(), partition));
-        if (home == null || sibling == null) {
+        GroupView sibling = own == null ? null : groups.get(Partitions.group(Partitions.home(own.name()), partition));
+        if (own == null || sibling == null) {
             return null;
         }
         for (Map.Entry<String, QueueView> each : sibling.queues().entrySet()) {
-            QueueView atHome = home.queues().get(each.getKey());
-            if (atHome != null && atHome.queueId() == first.queueId()) {
+            QueueView inOwn = own.queues().get(each.getKey());
+            if (inOwn != null && inOwn.queueId() == any.queueId()) {
                 return new QueueId(sibling.groupId(), each.getValue().queueId());
             }
         }

@@ -75,7 +75,8 @@ record Arrivals(Map<Long, Arriving> byQueue) {
         Map<Long, String> names = new TreeMap<>();
         home.queues().values().forEach(queue -> names.put(queue.id(), queue.name()));
         for (OutboxLoads.Load load : loads) {
-            int partition = OutboxId.partitionIn(load.toQueueId());
+            // Redriven messages count for the partition that they have yet to leave.
+            int partition = OutboxId.isForRedrive(load.toQueueId()) ? 0 : OutboxId.partitionIn(load.toQueueId());
             long queueId = OutboxId.queueIn(load.toQueueId());
             if (partition > 0) {
                 GroupRecord sibling = tenant.groups().get(Partitions.group(home.name(), partition));

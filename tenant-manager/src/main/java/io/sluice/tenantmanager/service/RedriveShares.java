@@ -28,8 +28,9 @@ record RedriveShares(Redrives.Order order, List<QueuePart> parts, List<Long> wai
             if (counts[i] > 0 && lacksTarget(parts.get(i))) {
                 return Refused.invalid(
                         "to",
-                        "messages of " + parts.get(i).address() + " stay in their partition: give queue '" + order.to()
-                                + "' " + parts.get(i).queue().partitions() + " partitions, or name another one");
+                        "messages of " + parts.get(i).address()
+                                + " can go only to a queue that has that partition: give queue '" + order.to() + "' "
+                                + parts.get(i).queue().partitions() + " partitions, or name another one");
             }
         }
         long sending = sendingCount(counts);

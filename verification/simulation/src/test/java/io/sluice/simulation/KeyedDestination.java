@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Checks one subscription of a queue with partitions: each message is in its key's partition, arrives once, and is
  * processed after the earlier ones of its key there. A state queue may skip values, but not the last one.
  *
- * <p>A key has one publisher, and a body is a rising number.
+ * <p>A key has one publisher at a time, and a body is a rising number.
  */
 final class KeyedDestination {
     private final World world;

@@ -16,13 +16,17 @@ import java.util.stream.Stream;
 
 /**
  * A queue with partitions has a direct and a forwarded publisher, and push and pull consumers of its plain name. A work
- * queue and a stream begin with one partition, and grow twice. {@link KeyedDestination} judges.
+ * queue and a stream begin with one partition, and grow twice. The direct publisher follows some confirms of the other
+ * one with the same key. {@link KeyedDestination} judges.
  */
 final class PartitionWorkload implements Workload {
     /** A connection to a simulated node has at most four producers. */
     private static final int MAX_PARTITIONS = 3;
 
     private static final int MAX_OPEN = 12;
+
+    /** Begins the keys that have one forwarded message, and a direct one after its confirm. */
+    private static final String FOLLOWED = "forwarded-once-";
 
     private final Cluster cluster;
     private final World world;
@@ -31,6 +35,9 @@ final class PartitionWorkload implements Workload {
     private final Map<String, KeyedDestination> destinations = new LinkedHashMap<>();
     private final List<BooleanSupplier> subscribed = new ArrayList<>();
     private final Map<String, Integer> confirmCounts = new TreeMap<>();
+    private Function<Message, SimProducer> direct = message -> {
+        throw new IllegalStateException("the workload has not begun");
+    };
     private int lastNumber;
 
     PartitionWorkload(Cluster cluster, GroupForm form) {
@@ -57,7 +64,9 @@ final class PartitionWorkload implements Workload {
         }
         SimProducer forwarded = new SimProducer(client(), "forwarded");
         publishLater("forwarded", message -> forwarded);
-        publishLater("direct", new SimDirectPublisher(client())::producerFor);
+        direct = new SimDirectPublisher(client())::producerFor;
+        publishLater("direct", direct);
+        confirmCounts.put("following", 0);
         growLater();
     }
 
@@ -106,7 +115,10 @@ final class PartitionWorkload implements Workload {
             if (!cluster.isStopped()) {
                 if (subscribed.stream().allMatch(BooleanSupplier::getAsBoolean)) {
                     for (int left = 1 + world.random.nextInt(5); left > 0; left--) {
-                        publish(way, choice);
+                        // Keys go out of use, so that later values of a state queue do not hide a loss.
+                        String key = way + (lastNumber / 16 + world.random.nextInt(3));
+                        boolean followed = way.equals("forwarded") && world.random.nextInt(3) == 0;
+                        publish(way, choice, followed ? FOLLOWED + lastNumber : key);
                     }
                 }
                 publishLater(way, choice);
@@ -114,10 +126,8 @@ final class PartitionWorkload implements Workload {
         });
     }
 
-    private void publish(String way, Function<Message, SimProducer> choice) {
+    private void publish(String way, Function<Message, SimProducer> choice, String key) {
         int number = ++lastNumber;
-        // Keys go out of use, so that later values of a state queue do not hide a loss.
-        String key = way + (number / 16 + world.random.nextInt(3));
         Message message = Message.of("" + number).withKey(key);
         SimProducer producer = choice.apply(message);
         if (producer.openCount() < MAX_OPEN) {
@@ -127,6 +137,9 @@ final class PartitionWorkload implements Workload {
                     () -> {
                         confirmCounts.merge(way, 1, Integer::sum);
                         destinations.values().forEach(each -> each.confirmed(key, number));
+                        if (way.equals("forwarded") && key.startsWith(FOLLOWED) && !cluster.isStopped()) {
+                            publish("following", direct, key);
+                        }
                     },
                     () -> destinations.values().forEach(each -> each.refused(number)));
         }

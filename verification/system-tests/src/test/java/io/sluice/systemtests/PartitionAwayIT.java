@@ -57,10 +57,13 @@ class PartitionAwayIT {
             staying.forEach(each -> read(client, each));
 
             cluster.kill(other);
-            publish(client.publisher("g", PublisherOptions.DEFAULT.withProducerName("feed")), "forwarded ")
-                    .forEach(CompletableFuture::join);
+            List<CompletableFuture<Confirmation>> forwarded =
+                    publish(client.publisher("g", PublisherOptions.DEFAULT.withProducerName("feed")), "forwarded ");
+            staying.forEach(each -> forwarded.get(each).join());
             awaitReceived(staying.size());
+            assertThat(forwarded.get(nodes.indexOf(other))).isNotDone();
             cluster.start(other);
+            forwarded.forEach(CompletableFuture::join);
             Eventually.holds(
                     () -> !cluster.node(other).admin("GET", "/readyz", "").isEmpty(), () -> "the node is not ready");
 

@@ -293,7 +293,10 @@ class PartitionOperationsIT {
                 .orElseThrow();
         try (SluiceClient client = shop.connect();
                 Publisher named = client.publisher("g", PublisherOptions.DEFAULT.withProducerName("n"))) {
-            named.publish("q", Message.of("waits").withKey(key)).join();
+            named.transaction()
+                    .publish("q", Message.of("waits").withKey(key))
+                    .commit()
+                    .join();
         }
 
         assertThat(run("queue purge g~0/q --yes")).contains("drops 3 messages");

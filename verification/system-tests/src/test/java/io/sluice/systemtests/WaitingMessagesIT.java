@@ -265,7 +265,10 @@ class WaitingMessagesIT {
         try (SluiceClient client = shop.connect();
                 Publisher named = client.publisher("g", PublisherOptions.DEFAULT.withProducerName("till"))) {
             for (int i = 0; i < 7; i++) {
-                named.publish("q", Message.of("m").withKey(keys.get(i))).join();
+                named.transaction()
+                        .publish("q", Message.of("m").withKey(keys.get(i)))
+                        .commit()
+                        .join();
                 long forwarding = Math.max(0, i - 3);
                 Eventually.holds(
                         () -> admin("GET", QUEUE, "").getLong("forwarding", 0L) == forwarding, () -> "not forwarded");

@@ -8,12 +8,28 @@ import java.nio.ByteBuffer;
  *
  * <p>The answer is the number of messages from {@code firstPosition} on that the queue has got, now or earlier. It is
  * {@link ForwardedCommand#TARGET_DELETED} if the queue or its group was deleted. A command without messages only asks
- * for that.
+ * for that. A partition that refuses messages answers with a {@link ForwardVerdict}.
  *
- * <p>Layout 3: {@code u64 queueId, u64 fromGroupId, u64 firstPosition, u32 count}, then the messages.
+ * <p>Layout 3: {@code u64 queueId, u64 fromGroupId, u64 firstPosition, u32 count}, then the messages. In layout 5 with
+ * flag 1, {@code u32 refusableCount, string subscription} precede the messages.
+ *
+ * @param refusableCount so many of the first messages are not confirmed yet, and need not wait for room
+ * @param subscription of a topic, to which redriven messages return; else empty
  */
-public record ForwardCommand(long queueId, long fromGroupId, long firstPosition, int count, ByteBuffer messages)
+public record ForwardCommand(
+        long queueId,
+        long fromGroupId,
+        long firstPosition,
+        int count,
+        int refusableCount,
+        String subscription,
+        ByteBuffer messages)
         implements Payload {
+
+    /** For messages that wait for room. */
+    public ForwardCommand(long queueId, long fromGroupId, long firstPosition, int count, ByteBuffer messages) {
+        this(queueId, fromGroupId, firstPosition, count, 0, "", messages);
+    }
 
     @Override
     public CommandType type() {
@@ -22,12 +38,20 @@ public record ForwardCommand(long queueId, long fromGroupId, long firstPosition,
 
     @Override
     public int layout() {
-        return 3;
+        return flags() == 0 ? 3 : 5;
+    }
+
+    @Override
+    public int flags() {
+        return refusableCount == 0 && subscription.isEmpty() ? 0 : 1;
     }
 
     @Override
     public void write(PayloadWriter out) {
         out.i64(queueId).i64(fromGroupId).i64(firstPosition).i32(count);
+        if (flags() != 0) {
+            out.i32(refusableCount).string(subscription);
+        }
     }
 
     @Override
@@ -36,10 +60,21 @@ public record ForwardCommand(long queueId, long fromGroupId, long firstPosition,
     }
 
     public ForwardCommand to(long otherQueueId) {
-        return new ForwardCommand(otherQueueId, fromGroupId, firstPosition, count, messages);
+        return new ForwardCommand(
+                otherQueueId, fromGroupId, firstPosition, count, refusableCount, subscription, messages);
     }
 
     public static ForwardCommand read(PayloadReader in) {
-        return new ForwardCommand(in.i64(), in.i64(), in.i64(), in.count(), in.rest());
+        long queueId = in.i64();
+        long fromGroupId = in.i64();
+        long firstPosition = in.i64();
+        int count = in.count();
+        boolean extended = (in.flags() & 1) != 0;
+        int refusableCount = extended ? in.i32() : 0;
+        if (refusableCount < 0 || refusableCount > count) {
+            throw in.malformed(refusableCount + " of " + count + " messages may be refused");
+        }
+        String subscription = extended ? in.string() : "";
+        return new ForwardCommand(queueId, fromGroupId, firstPosition, count, refusableCount, subscription, in.rest());
     }
 }

@@ -14,7 +14,7 @@ import io.sluice.queuegroups.machine.store.Ledger;
  * What the parts of one group's machine share: who they are, the bounds, machine time, and the way out for effects.
  *
  * @param groups of the shard
- * @param sibling whether the group holds further partitions of the queues of another one
+ * @param partition which partition of its queues the group holds
  */
 public record GroupContext(
         long tenantId,
@@ -23,7 +23,7 @@ public record GroupContext(
         ShardScope shard,
         StateMap<?> groups,
         IdleClock idle,
-        boolean sibling) {
+        int partition) {
     /** @param name {@code tenant/group} */
     public GroupContext named(String name) {
         return new GroupContext(
@@ -33,12 +33,17 @@ public record GroupContext(
                 shard,
                 groups,
                 idle,
-                Partitions.isSibling(name.substring(name.indexOf('/') + 1)));
+                Math.max(0, Partitions.numberIn(name.substring(name.indexOf('/') + 1))));
+    }
+
+    /** Whether the group holds further partitions of the queues of another one. */
+    public boolean sibling() {
+        return partition > 0;
     }
 
     /** How many of so many subscriptions count against the tenant's bound: partition 0 counts for all. */
     public int counted(int subscriptions) {
-        return sibling ? 0 : subscriptions;
+        return sibling() ? 0 : subscriptions;
     }
 
     /** Must be called before a command for another group changes this one. */

@@ -20,6 +20,7 @@ final class CommandHandlers {
     private final Producers producers;
     private final Consumers consumers;
     private final Presences presences;
+    private final ForwardedPublishes forwarded;
     private final LocalQueues locals;
     private final PendingReleases releases;
     private final QueueCommands queueCommands;
@@ -38,10 +39,11 @@ final class CommandHandlers {
         this.producers = group.producers();
         this.consumers = group.consumers();
         this.presences = group.presences();
+        this.forwarded = group.forwarded();
         this.locals = locals;
         this.releases = releases;
         this.queueCommands = queueCommands;
-        this.publisher = new PublishCommands(context, queues, producers, presences);
+        this.publisher = new PublishCommands(context, queues, producers, presences, forwarded);
         this.declarations = new DeclareCommands(context, queues, locals, presences, releases);
         this.subscribers = new SubscriberCommands(context, queues, consumers, presences, locals);
         this.pulls = new PullCommands(context, queues, presences, locals);
@@ -87,10 +89,18 @@ final class CommandHandlers {
             case EXPECT_LOCKOUT -> locals.expectLockout(command);
             case HOLD_EXPIRY -> new ExpiryHolds(context, queues).apply(HoldExpiryCommand.read(command.payload()));
             case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
-            case FORWARDED -> queues.outboxes().forwarded(ForwardedCommand.read(command.payload()), releases);
+            case FORWARDED -> release(ForwardedCommand.read(command.payload()));
             case SORT_LANES -> queueCommands.sortLanes(command);
             case RELOCATE -> queueCommands.relocate(command, firstOrdinal, presences);
             default -> throw new MalformedCommandException(command.type() + " is not for a group");
+        }
+    }
+
+    private void release(ForwardedCommand command) {
+        if (command.verdict() == null) {
+            queues.outboxes().forwarded(command, releases);
+        } else {
+            forwarded.judged(command, command.verdict());
         }
     }
 

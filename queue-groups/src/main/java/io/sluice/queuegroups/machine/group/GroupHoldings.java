@@ -47,7 +47,7 @@ public final class GroupHoldings {
         return new StateHeap(
                 ownBytes,
                 group.presences().heapBytes(),
-                queues.outboxes().heapBytes(),
+                queues.outboxes().heapBytes() + group.forwarded().heapBytes(),
                 0,
                 group.consumers().shared.heapBytes());
     }

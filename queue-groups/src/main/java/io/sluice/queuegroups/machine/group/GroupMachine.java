@@ -15,6 +15,7 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.ExpiryHolds;
+import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
@@ -44,6 +45,7 @@ public final class GroupMachine {
     private final GroupContext context;
     private final Queues queues;
     private final Producers producers;
+    private final ForwardedPublishes forwarded;
     private final Consumers consumers;
     private final PendingReleases releases;
     private final QueueCommands queueCommands;
@@ -69,6 +71,7 @@ public final class GroupMachine {
         this.name = name;
         this.queues = new Queues(context, !context.sibling());
         this.producers = new Producers(context, this::isStill);
+        this.forwarded = new ForwardedPublishes(context, queues, producers);
         this.consumers = new Consumers(context, queues);
         this.releases = new PendingReleases(context.ledger());
         this.queueCommands = new QueueCommands(context, queues, consumers, releases);
@@ -176,6 +179,18 @@ public final class GroupMachine {
         return producers;
     }
 
+    ForwardedPublishes forwarded() {
+        return forwarded;
+    }
+
+    /** Up to so many of the first messages of an outbox; null if none waits. Changes nothing. */
+    public @Nullable OutboxHead outboxHead(long toQueueId, int maxCount) {
+        OutboxHead head = OutboxId.isForRedrive(toQueueId)
+                ? queues.redriven().head(toQueueId, maxCount)
+                : queues.outboxes().head(toQueueId, maxCount);
+        return head == null ? null : head.withRefusable(forwarded.refusableCount(toQueueId, maxCount));
+    }
+
     CommandHandlers handlers() {
         return handlers;
     }
@@ -221,6 +236,9 @@ public final class GroupMachine {
     private void keep(KeepDeletedCommand keep) {
         if (keep.queueId() != 0) {
             handlers.keeper().keepQueue(keep.queueId(), keep.controlIndex());
+            if (queues.kept().has(keep.queueId())) {
+                forwarded.confirmAll(keep.queueId());
+            }
         } else if (keep.controlIndex() >= controlIndex) {
             controlIndex = keep.controlIndex();
             context.idle().stop();
@@ -316,6 +334,7 @@ public final class GroupMachine {
         deleted = true;
         queues.removeAll().forEach(queue -> queue.leave(releases));
         presences.leave();
+        forwarded.leave();
         queues.outboxes().leave(releases);
         consumers.forgetAll();
         producers.forgetAll();
@@ -373,6 +392,7 @@ public final class GroupMachine {
     void verify() {
         queues.verify();
         producers.verify();
+        forwarded.verify();
         consumers.verify();
         presences.verify();
         long due = nextDueMs();
@@ -408,6 +428,9 @@ public final class GroupMachine {
         out.varint(quarantinedIndex);
         queues.write(out);
         producers.write(out);
+        if (out.has(FormatFeature.OUTCOMES_ON_ARRIVAL)) {
+            forwarded.write(out);
+        }
         consumers.write(out);
         if (out.has(FormatFeature.LOCAL_QUEUES)) {
             presences.write(out);
@@ -430,6 +453,9 @@ public final class GroupMachine {
         group.quarantinedIndex = in.varint();
         group.queues.read(in);
         group.producers.read(in, (flags & HAS_STAMPS) != 0);
+        if (in.has(FormatFeature.OUTCOMES_ON_ARRIVAL)) {
+            group.forwarded.read(in);
+        }
         group.consumers.read(in);
         if (in.has(FormatFeature.LOCAL_QUEUES)) {
             group.presences.read(in);

@@ -87,7 +87,7 @@ public final class Groups {
 
     public GroupContext context(long tenantId, long groupId) {
         Ledger ledger = ledgers.of(tenantId);
-        return new GroupContext(tenantId, groupId, ledger, scope, groups, new IdleClock(scope), false);
+        return new GroupContext(tenantId, groupId, ledger, scope, groups, new IdleClock(scope), 0);
     }
 
     public void add(GroupMachine group) {

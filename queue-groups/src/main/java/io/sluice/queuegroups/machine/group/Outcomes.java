@@ -107,8 +107,6 @@ final class Outcomes {
     }
 
     private void flush() {
-        if (next > confirmFrom) {
-            context.emit(client, new ShardEvent.Confirmed(client.sender(), confirmFrom, next - 1));
-        }
+        producers.tell(client, producer, confirmFrom, next - 1, ShardEvent.Confirmed::new);
     }
 }

@@ -7,9 +7,13 @@ import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
-import java.util.ArrayDeque;
+import it.unimi.dsi.fastutil.longs.Long2IntRBTreeMap;
+import it.unimi.dsi.fastutil.longs.Long2IntSortedMap;
+import it.unimi.dsi.fastutil.longs.LongIterator;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +32,11 @@ final class Producer {
     private static final int RANGE_BYTES = 48;
 
     private final String name;
-    private final ArrayDeque<Range> rejected = new ArrayDeque<>(2);
+    private final List<Range> rejected = new ArrayList<>(0);
+
+    /** How many copies of a sequence have yet to reach their partitions. {@link ForwardedPublishes} stores this. */
+    private @Nullable Long2IntSortedMap forwarding;
+
     private String keyName;
     private int epoch;
     private long lastSequence;
@@ -47,7 +55,11 @@ final class Producer {
     private int imageCrc;
 
     /** Sequences rejected for one reason. */
-    record Range(long first, long last, ErrorCode code) {}
+    record Range(long first, long last, ErrorCode code) {
+        boolean joins(Range next) {
+            return last == next.first - 1 && code == next.code;
+        }
+    }
 
     Producer(String name, String keyName) {
         this.name = name;
@@ -150,18 +162,78 @@ final class Producer {
         lastUsedMs = nowMs;
     }
 
-    /** Sequences follow all earlier ones. @param maxRanges more are forgotten, the oldest first */
+    /** The sequences have no outcome yet. @param maxRanges more are forgotten, the oldest first */
     void reject(long first, long last, ErrorCode code, int maxRanges) {
-        Range newest = rejected.peekLast();
-        if (newest != null && newest.last() == first - 1 && newest.code() == code) {
-            rejected.pollLast();
-            rejected.addLast(new Range(newest.first(), last, code));
-        } else {
-            rejected.addLast(new Range(first, last, code));
+        for (long sequence = first;
+                forwarding != null && sequence <= Math.min(last, forwarding.lastLongKey());
+                sequence++) {
+            stopForwarding(sequence);
         }
+        if (last <= outcomeFloor) {
+            return;
+        }
+        int at = rejected.size();
+        while (at > 0 && rejected.get(at - 1).first() > last) {
+            at--;
+        }
+        Range range = new Range(Math.max(first, outcomeFloor + 1), last, code);
+        if (at < rejected.size() && range.joins(rejected.get(at))) {
+            range = new Range(range.first(), rejected.remove(at).last(), code);
+        }
+        if (at > 0 && rejected.get(at - 1).joins(range)) {
+            range = new Range(rejected.remove(--at).first(), range.last(), code);
+        }
+        rejected.add(at, range);
         if (rejected.size() > maxRanges) {
-            outcomeFloor = rejected.removeFirst().last();
+            outcomeFloor = rejected.remove(0).last();
         }
+        if (image != null) {
+            settle();
+        }
+    }
+
+    /** One more copy of that sequence is on its way to a partition. */
+    void forward(long sequence) {
+        forwarding = forwarding == null ? new Long2IntRBTreeMap() : forwarding;
+        forwarding.put(sequence, forwarding.get(sequence) + 1);
+    }
+
+    boolean isForwarding(long sequence) {
+        return forwarding != null && forwarding.containsKey(sequence);
+    }
+
+    /** A copy is in its partition. Returns whether the sequence is to be confirmed now. */
+    boolean arrived(long sequence) {
+        int count = forwarding == null ? 0 : forwarding.get(sequence);
+        if (forwarding != null && count > 1) {
+            forwarding.put(sequence, count - 1);
+        } else {
+            stopForwarding(sequence);
+        }
+        return count == 1;
+    }
+
+    private void stopForwarding(long sequence) {
+        if (forwarding != null) {
+            forwarding.remove(sequence);
+            forwarding = forwarding.isEmpty() ? null : forwarding;
+        }
+    }
+
+    /** The last sequence up to {@code last} that is forwarding if {@code first} is, and is not if that is not. */
+    long lastAlike(long first, long last) {
+        if (forwarding == null) {
+            return last;
+        }
+        LongIterator later = forwarding.keySet().iterator(first);
+        if (!forwarding.containsKey(first)) {
+            return later.hasNext() ? Math.min(last, later.nextLong() - 1) : last;
+        }
+        long end = first;
+        while (end < last && later.hasNext() && later.nextLong() == end + 1) {
+            end++;
+        }
+        return end;
     }
 
     Iterable<Range> rejected() {
@@ -219,7 +291,7 @@ final class Producer {
         producer.owner = in.bool() ? ClientKey.read(in) : null;
         producer.fenced = in.bool() ? ClientKey.read(in) : null;
         for (int left = in.count(); left > 0; left--) {
-            producer.rejected.addLast(new Range(in.varint(), in.varint(), code(in.u8())));
+            producer.rejected.add(new Range(in.varint(), in.varint(), code(in.u8())));
         }
         if (producer.owner == null) {
             producer.settle();

@@ -59,6 +59,26 @@ final class Producers implements IdleProducers {
         return byClient.get(client);
     }
 
+    @Nullable
+    Producer named(String name) {
+        return byName.get(name);
+    }
+
+    /** Tells the client the outcome of sequences, except of those that have yet to reach their partitions. */
+    void tell(ClientKey client, Producer producer, long first, long last, RangeEvent outcome) {
+        long from = first;
+        while (from <= last) {
+            long to = producer.lastAlike(from, last);
+            RangeEvent event = producer.isForwarding(from) ? ShardEvent.Forwarding::new : outcome;
+            context.emit(client, event.of(client.sender(), from, to));
+            from = to + 1;
+        }
+    }
+
+    interface RangeEvent {
+        ShardEvent of(long sender, long firstSequence, long lastSequence);
+    }
+
     /** Takes a new epoch of the producer for the client and answers; its owner gets the same answer again. */
     void open(CommandReader command, IntSupplier epochs) {
         ClientKey client = ClientKey.of(command);

@@ -43,8 +43,15 @@ final class PublishCommands {
     private final Producers producers;
     private final Presences presences;
     private final StampedBatches batches;
+    private final ForwardedPublishes forwarded;
 
-    PublishCommands(GroupContext context, Queues queues, Producers producers, Presences presences) {
+    PublishCommands(
+            GroupContext context,
+            Queues queues,
+            Producers producers,
+            Presences presences,
+            ForwardedPublishes forwarded) {
+        this.forwarded = forwarded;
         this.presences = presences;
         this.context = context;
         this.queues = queues;
@@ -81,27 +88,37 @@ final class PublishCommands {
                 ? 0
                 : producers.stamps.offsetOf(publish.sections().get(0).queueId(), stamp, known);
         repeat(client, producer, first, first + known - 1, knownOffset);
-        if (first + known <= last && publish.isRouted()) {
-            new RoutingCommands(context, queues, command)
-                    .publish(
-                            publish, scanner, known, new Outcomes(context, producers, client, producer, first + known));
-        } else if (first + known <= last) {
+        if (first + known <= last) {
             Outcomes outcomes = new Outcomes(context, producers, client, producer, first + known);
-            RoutingBudget budget = new RoutingBudget(context, publish.atomic());
-            int postponed = select(parts, command.entry(), budget);
-            if (publish.atomic() && postponed > 0) {
-                outcomes.overBudget(last - first + 1 - known, budget);
-            } else if (stamp != null) {
-                batches.append(parts.get(0), stamp, command.entry(), outcomes);
-            } else if (publish.atomic() && context.shard().has(FormatFeature.SHARD_TRANSACTIONS)) {
-                transact(client, acks, parts, command, outcomes);
-            } else if (!publish.atomic() || canDoAll(acks, parts, command.entry(), outcomes)) {
-                ack(client, acks);
-                take(parts, command, outcomes);
-                outcomes.postpone(postponed);
-            }
-            outcomes.finish();
+            forwarded.store(producer, publish, firstOrdinal, () -> {
+                if (publish.isRouted()) {
+                    new RoutingCommands(context, queues, command).publish(publish, scanner, known, outcomes);
+                } else {
+                    store(command, publish, parts, acks, outcomes);
+                }
+            });
         }
+    }
+
+    private void store(
+            CommandReader command, PublishCommand publish, List<Part> parts, PulledAcks acks, Outcomes outcomes) {
+        ClientKey client = ClientKey.of(command);
+        Stamp stamp = publish.stamp();
+        int count = parts.stream().mapToInt(Part::count).sum();
+        RoutingBudget budget = new RoutingBudget(context, publish.atomic());
+        int postponed = select(parts, command.entry(), budget);
+        if (publish.atomic() && postponed > 0) {
+            outcomes.overBudget(count, budget);
+        } else if (stamp != null) {
+            batches.append(parts.get(0), stamp, command.entry(), outcomes);
+        } else if (publish.atomic() && context.shard().has(FormatFeature.SHARD_TRANSACTIONS)) {
+            transact(client, acks, parts, command, outcomes);
+        } else if (!publish.atomic() || canDoAll(acks, parts, command.entry(), outcomes)) {
+            ack(client, acks);
+            take(parts, command, outcomes);
+            outcomes.postpone(postponed);
+        }
+        outcomes.finish();
     }
 
     /** Runs a transaction if its sequence is due, and repeats its outcome if it has one. */
@@ -174,7 +191,12 @@ final class PublishCommands {
         long floor = Math.min(last, producer.outcomeFloor());
         if (next <= floor) {
             String forgotten = "sent before; whether the message was stored is no longer recorded";
-            refuse(client, next, floor, ErrorCode.INTERNAL, forgotten);
+            producers.tell(
+                    client,
+                    producer,
+                    next,
+                    floor,
+                    (sender, from, to) -> new ShardEvent.Rejected(sender, from, to, ErrorCode.INTERNAL, forgotten));
             next = floor + 1;
         }
         for (Producer.Range range : producer.rejected()) {
@@ -183,17 +205,20 @@ final class PublishCommands {
             }
             long from = Math.max(next, range.first());
             long to = Math.min(last, range.last());
-            confirmAgain(client, next, from - 1, 0);
+            confirmAgain(client, producer, next, from - 1, 0);
             refuse(client, from, to, range.code(), "rejected when it was first sent");
             next = to + 1;
         }
-        confirmAgain(client, next, last, firstOffset);
+        confirmAgain(client, producer, next, last, firstOffset);
     }
 
-    private void confirmAgain(ClientKey client, long first, long last, long firstOffset) {
-        if (first <= last) {
-            context.emit(client, new ShardEvent.Confirmed(client.sender(), first, last, firstOffset));
-        }
+    private void confirmAgain(ClientKey client, Producer producer, long first, long last, long firstOffset) {
+        producers.tell(
+                client,
+                producer,
+                first,
+                last,
+                (sender, from, to) -> new ShardEvent.Confirmed(sender, from, to, firstOffset));
     }
 
     /**
@@ -396,7 +421,7 @@ final class PublishCommands {
                 outcomes.confirm(1);
             } else if (queue.definition().isState()) {
                 // Updates of other keys may still fit.
-                outcomes.rejectNext(ErrorCode.QUOTA_EXCEEDED, full(queue));
+                outcomes.rejectNext(ErrorCode.QUOTA_EXCEEDED, full(queue.definition()));
             } else {
                 refuse(queue, singles.size() - i, 1, outcomes);
                 break;
@@ -431,7 +456,7 @@ final class PublishCommands {
     /** @param wanted messages for which the queue had no room */
     void refuse(Queue queue, int count, long wanted, Outcomes outcomes) {
         if (queues.deduplication().hasRoom(queue, wanted)) {
-            outcomes.reject(count, ErrorCode.QUOTA_EXCEEDED, full(queue));
+            outcomes.reject(count, ErrorCode.QUOTA_EXCEEDED, full(queue.definition()));
         } else {
             outcomes.reject(
                     count,
@@ -448,8 +473,7 @@ final class PublishCommands {
     private static final String GONE = " of those to ack is no longer yours: it was settled before, its lease is over"
             + " and somebody else got it or it left its queue, or its queue group went to another shard";
 
-    private static String full(Queue queue) {
-        QueueDefinition definition = queue.definition();
+    static String full(QueueDefinition definition) {
         if (definition.isStream()) {
             return "stream " + definition.name() + " retains less than this publish: maxMessages "
                     + definition.maxMessages() + ", maxBytes " + definition.maxBytes()

@@ -188,7 +188,8 @@ final class QueueCommands {
             throw new MalformedCommandException("messages of a FORWARD do not add up");
         }
         // Clients can name a queue only after its shard has defined it, so a missing one was deleted.
-        Queue queue = queues.find(forward.queueId() & ~OutboxId.WILLS);
+        long queueId = OutboxId.queueIn(forward.queueId());
+        Queue queue = queues.find(queueId);
         // Other groups send to one partition, and a refill stays in its own.
         boolean divides = forward.fromGroupId() == context.groupId()
                 && ((forward.queueId() & OutboxId.WILLS) != 0 || OutboxId.isForExchange(forward.queueId()));
@@ -200,9 +201,10 @@ final class QueueCommands {
         } else if (OutboxId.isForExchange(forward.queueId())) {
             answer(command, new DeadLetterForward(context, queues, scanner, command).apply(forward));
         } else if (queue == null || queues.kept().isWholeGroup()) {
-            boolean mayReturn = context.shard().has(FormatFeature.KEPT_RESULTS)
-                    && queues.findStored(forward.queueId() & ~OutboxId.WILLS) != null;
+            boolean mayReturn = context.shard().has(FormatFeature.KEPT_RESULTS) && queues.findStored(queueId) != null;
             answer(command, mayReturn ? 0 : ForwardedCommand.TARGET_DELETED);
+        } else if (OutboxId.isForRedrive(forward.queueId())) {
+            answer(command, queues.redriven().take(queue, forward, scanner, command.entry()));
         } else if (forward.fromGroupId() == context.groupId() && (forward.queueId() & OutboxId.WILLS) == 0) {
             answer(command, queues.inboxes().refill(queue, forward, scanner, command.entry(), command.isLossless()));
         } else {

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
@@ -75,6 +76,13 @@ public final class DeadLetterPaths implements DeadLetters {
     public int free(long toQueueId, Run run) {
         WayBack to = WayBack.of(queues, toQueueId, run);
         return to == null ? -1 : to.target().fitting(run);
+    }
+
+    @Override
+    public boolean isReturning(long toQueueId) {
+        return queues.outboxes().ids().stream()
+                .map(OutboxId::toQueueId)
+                .anyMatch(id -> OutboxId.isForRedrive(id) && (toQueueId == 0 || OutboxId.queueIn(id) == toQueueId));
     }
 
     @Override

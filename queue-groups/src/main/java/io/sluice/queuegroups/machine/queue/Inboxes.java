@@ -5,6 +5,7 @@ import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.ForwardVerdict;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
@@ -18,12 +19,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts forwarded messages into the queues of one group, each once.
  *
  * <p>A FORWARD starts at the head of its outbox, and the head advances only over stored messages. So a position above
- * the expected one starts a new outbox, and is no gap.
+ * the expected one starts a new outbox, and is no gap. For the same reason, only the last refusal can be asked for
+ * again.
  */
 public final class Inboxes {
 
@@ -38,6 +41,11 @@ public final class Inboxes {
 
     private record Deletion(long queueId, long untilMs) {}
 
+    /** The last one of each inbox. Only partition 0 sends messages that may be refused. */
+    private final StateMap<Refusal> refusals = new StateMap<>();
+
+    private record Refusal(long queueId, long fromGroupId, long firstPosition, ForwardVerdict verdict) {}
+
     /** @param nextPositions by the id of the sending group */
     private record Inbox(long queueId, TreeMap<Long, Long> nextPositions) {}
 
@@ -46,9 +54,15 @@ public final class Inboxes {
         this.queues = queues;
     }
 
-    /** Returns how many of the first messages the queue has got, now or earlier. */
-    public int take(Queue queue, ForwardCommand forward, MessageScanner scanner, ByteBuffer entry) {
-        Inbox inbox = inboxes.find(forward.queueId());
+    /** Returns how many of the first messages the queue has got, now or earlier, or a {@link ForwardVerdict}. */
+    public long take(Queue queue, ForwardCommand forward, MessageScanner scanner, ByteBuffer entry) {
+        Refusal last = refusals.find(forward.queueId());
+        long sinceRefusal = last == null ? 0 : forward.firstPosition() - last.firstPosition;
+        if (last != null && last.fromGroupId == forward.fromGroupId() && sinceRefusal < last.verdict.count()) {
+            return sinceRefusal < 0
+                    ? Math.min(forward.count(), -sinceRefusal)
+                    : last.verdict.after((int) sinceRefusal).asAnswer();
+        }
         long next = nextPosition(forward.queueId(), forward.fromGroupId());
         int known = (int) Math.max(0, Math.min(forward.count(), next - forward.firstPosition()));
         if (known == forward.count() || isClosed(forward.queueId())) {
@@ -57,22 +71,58 @@ public final class Inboxes {
         scanner.skip(known);
         List<NewRun> newRuns = scanner.read(forward.count() - known, ANY_FLAGS, queue.definition());
         int stored = known + offer(queue, newRuns, entry, some -> store(queue, some, entry));
+        ForwardVerdict verdict =
+                stored == 0 && forward.refusableCount() > 0 ? judge(queue, newRuns, forward, entry) : null;
+        if (verdict != null) {
+            refusals.put(
+                    forward.queueId(),
+                    new Refusal(forward.queueId(), forward.fromGroupId(), forward.firstPosition(), verdict));
+        }
+        advance(forward, verdict == null ? stored : verdict.count());
+        queues.balance(queue);
+        return verdict == null ? stored : verdict.asAnswer();
+    }
+
+    /** Notes that so many of the first messages are done with. */
+    void advance(ForwardCommand forward, int count) {
+        Inbox inbox = inboxes.find(forward.queueId());
         if (inbox == null) {
             inbox = new Inbox(forward.queueId(), new TreeMap<>());
             inboxes.put(forward.queueId(), inbox);
         }
-        inbox.nextPositions.put(forward.fromGroupId(), forward.firstPosition() + stored);
-        queues.balance(queue);
-        return stored;
+        inbox.nextPositions.put(forward.fromGroupId(), forward.firstPosition() + count);
     }
 
     /**
-     * A partition of a state queue takes confirmed keys beyond its bounds. Else the deletions that could make room
-     * would wait behind them for ever, and all updates too.
+     * Refuses what a queue without partitions would refuse. Returns null if the first message lacks no room, and only
+     * has to wait: for steps of its selectors, or until the tenant remembers fewer ids.
      */
+    private @Nullable ForwardVerdict judge(
+            Queue queue, List<NewRun> newRuns, ForwardCommand forward, ByteBuffer entry) {
+        if (queue instanceof WorkQueue) {
+            return queues.deduplication().hasRoom(queue, 1)
+                    ? new ForwardVerdict(Math.min(forward.refusableCount(), ForwardVerdict.MAX_COUNT), 0)
+                    : null;
+        }
+        // Updates of other keys, and messages for other subscriptions, may still fit.
+        List<NewRun> singles = NewRun.singles(newRuns, entry);
+        int most = Math.min(forward.refusableCount(), ForwardVerdict.MAX_JUDGED);
+        RoutingBudget budget = new RoutingBudget(context, false);
+        long allowed = NewRun.messages(queues.intake().select(budget, queue, singles.subList(0, most), entry));
+        budget.charge();
+        long storedBits = 0;
+        int count = 0;
+        for (; count < allowed && queues.deduplication().hasRoom(queue, 1); count++) {
+            storedBits |= (long) queues.intake().offer(queue, List.of(singles.get(count)), entry) << count;
+        }
+        return count == 0 ? null : new ForwardVerdict(count, storedBits);
+    }
+
+    /** In format version 4, a partition of a state queue takes forwarded keys beyond its bounds. */
     private int store(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
         int taken = queues.intake().offer(queue, newRuns, entry);
         if (taken == 0
+                && !context.shard().has(FormatFeature.OUTCOMES_ON_ARRIVAL)
                 && queue instanceof StateQueue state
                 && queue.definition().partitions() > 1
                 && !PartitionOutboxes.anyLeaves(queue, newRuns)) {
@@ -167,6 +217,7 @@ public final class Inboxes {
     void remove(long queueId) {
         deletions.remove(queueId);
         inboxes.remove(queueId);
+        refusals.remove(queueId);
     }
 
     void write(StateWriter out) {
@@ -184,6 +235,15 @@ public final class Inboxes {
                 to.varint(position);
             });
         });
+        if (out.has(FormatFeature.OUTCOMES_ON_ARRIVAL)) {
+            refusals.write(out, (refusal, to) -> {
+                to.varint(refusal.queueId);
+                to.varint(refusal.fromGroupId);
+                to.varint(refusal.firstPosition);
+                to.varint(refusal.verdict.count());
+                to.varint(refusal.verdict.storedBits());
+            });
+        }
     }
 
     void read(StateReader in) {
@@ -197,6 +257,14 @@ public final class Inboxes {
                 inbox.nextPositions.put(in.groupId(in.varint()), in.varint());
             }
             inboxes.put(inbox.queueId, inbox);
+        }
+        for (int left = in.has(FormatFeature.OUTCOMES_ON_ARRIVAL) ? in.count() : 0; left > 0; left--) {
+            Refusal refusal = new Refusal(
+                    in.queueId(in.varint()),
+                    in.groupId(in.varint()),
+                    in.varint(),
+                    new ForwardVerdict((int) in.varint(), in.varint()));
+            refusals.put(refusal.queueId, refusal);
         }
     }
 }

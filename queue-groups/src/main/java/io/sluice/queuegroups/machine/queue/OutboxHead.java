@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param oldestMs machine time at which the first one was published
  * @param route set if the messages are dead letters for an exchange
  * @param origins then one for each range, else empty
+ * @param refusableCount see {@link io.sluice.queuegroups.api.command.ForwardCommand}
+ * @param subscription likewise
  */
 public record OutboxHead(
         OutboxId id,
@@ -23,4 +25,15 @@ public record OutboxHead(
         long waitingCount,
         long oldestMs,
         @Nullable DeadLetterRoute route,
-        List<DeadLetterOrigin> origins) {}
+        List<DeadLetterOrigin> origins,
+        int refusableCount,
+        String subscription) {
+
+    OutboxHead withSubscription(String name) {
+        return new OutboxHead(id, firstPosition, ranges, waitingCount, oldestMs, route, origins, refusableCount, name);
+    }
+
+    public OutboxHead withRefusable(int count) {
+        return new OutboxHead(id, firstPosition, ranges, waitingCount, oldestMs, route, origins, count, subscription);
+    }
+}

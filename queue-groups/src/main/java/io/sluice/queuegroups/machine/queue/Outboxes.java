@@ -24,6 +24,7 @@ import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,8 @@ public final class Outboxes {
     /** Above all positions that were used. A new outbox starts here, so an empty one needs no state. */
     private long freePosition;
 
+    private LongConsumer onAdvance = toQueueId -> {};
+
     /**
      * @param inheritedEnd messages below this position were in their queue before its form changed
      * @param closingUntilMs see {@link #isClosing}
@@ -69,6 +72,41 @@ public final class Outboxes {
 
     Outboxes(GroupContext context) {
         this.context = context;
+    }
+
+    /** Sets the listener that gets the id of each outbox whose first messages, or all, have left it. */
+    public void whenAdvanced(LongConsumer listener) {
+        onAdvance = listener;
+    }
+
+    /** Of the first message for a queue; {@link Long#MAX_VALUE} if none waits. */
+    public long firstPosition(long toQueueId) {
+        Box box = boxes.find(toQueueId);
+        return box == null ? Long.MAX_VALUE : box.firstPosition;
+    }
+
+    /** Visits the first runs for a queue, while the visitor returns true. */
+    void visit(long toQueueId, Predicate<Run> visitor) {
+        Box box = boxes.find(toQueueId);
+        if (box != null) {
+            box.runs.visit(chunk -> true, visitor::test);
+        }
+    }
+
+    @Nullable
+    Run first(long toQueueId) {
+        Box box = boxes.find(toQueueId);
+        return box == null ? null : box.runs.first();
+    }
+
+    /** Moves the first message for a queue behind the others. */
+    public void requeueFirst(long toQueueId) {
+        Box box = boxes.get(toQueueId);
+        add(
+                box.id.toGroupId(),
+                toQueueId,
+                Objects.requireNonNull(box.runs.first()).first(1));
+        release(toQueueId, box.firstPosition + 1);
     }
 
     public int size() {
@@ -130,14 +168,15 @@ public final class Outboxes {
         }
     }
 
-    /** The messages of an outbox follow those that wait for room in a queue. */
-    void parkAll(long toQueueId, long queueId) {
+    /** The messages of an outbox follow those of another one that stays within the group. */
+    void moveAll(long toQueueId, long otherToQueueId) {
         Box box = boxes.remove(toQueueId);
         if (box != null) {
             box.runs.forEach(run -> {
-                park(queueId, run);
+                add(context.groupId(), otherToQueueId, run);
                 context.ledger().release(run);
             });
+            onAdvance.accept(toQueueId);
         }
     }
 
@@ -262,6 +301,7 @@ public final class Outboxes {
             return 0;
         }
         releases.releaseLater(box.runs);
+        onAdvance.accept(toQueueId);
         return box.runs.messages();
     }
 
@@ -280,6 +320,7 @@ public final class Outboxes {
         if (!box.runs.isEmpty()) {
             boxes.put(toQueueId, new Box(box.id, position, box.inheritedEnd, box.closingUntilMs, box.runs, box.route));
         }
+        onAdvance.accept(toQueueId);
     }
 
     /** Up to {@code maxCount} of the first messages for a queue; null if none waits. Changes nothing. */
@@ -302,7 +343,8 @@ public final class Outboxes {
         long oldestMs = origins.isEmpty()
                 ? Objects.requireNonNull(box.runs.first()).publishedMs()
                 : origins.get(0).atMs();
-        return new OutboxHead(box.id, box.firstPosition, ranges, box.runs.messages(), oldestMs, box.route, origins);
+        return new OutboxHead(
+                box.id, box.firstPosition, ranges, box.runs.messages(), oldestMs, box.route, origins, 0, "");
     }
 
     public List<OutboxId> ids() {

@@ -43,12 +43,29 @@ public final class PartitionOutboxes {
     private final Queues queues;
     private final Outboxes outboxes;
     private final boolean home;
+    private @Nullable Listener listener;
+
+    /** Hears of the messages that enter the outbox of a partition. */
+    public interface Listener {
+        /** @param run with its position in that outbox */
+        void added(QueueDefinition queue, long toQueueId, Run run);
+    }
 
     PartitionOutboxes(GroupContext context, Queues queues, Outboxes outboxes, boolean home) {
         this.context = context;
         this.queues = queues;
         this.outboxes = outboxes;
         this.home = home;
+    }
+
+    /** Runs a step that stores messages, and tells the listener of those that must be forwarded. */
+    public void observe(Listener during, Runnable step) {
+        listener = during;
+        try {
+            step.run();
+        } finally {
+            listener = null;
+        }
     }
 
     /** Reads the messages of a command, and gives each its partition unless its sender has chosen one. */
@@ -67,6 +84,11 @@ public final class PartitionOutboxes {
         int turn = partitioner.inTurn(
                 HashCommon.murmurHash3(newRuns.get(0).run().place()),
                 each -> each > 0 && outboxes.waitedMs(idOf(queue, each)) > STALLED_MS);
+        return divide(partitioner, newRuns, entry, turn);
+    }
+
+    /** @param turn the partition of messages that may go anywhere */
+    static List<NewRun> divide(Partitioner partitioner, List<NewRun> newRuns, ByteBuffer entry, int turn) {
         List<NewRun> divided = new ArrayList<>(newRuns.size());
         for (NewRun whole : newRuns) {
             NewRun rest = whole;
@@ -151,7 +173,11 @@ public final class PartitionOutboxes {
         long id = idOf(queue, leaving.partition());
         int count = leaving.fitting(entry, freeCount(queue, id), freeBytes(queue, id));
         if (count > 0) {
-            outboxes.add(context.groupId(), id, leaving.part(entry, count, true).run());
+            Run run = leaving.part(entry, count, true).run();
+            outboxes.add(context.groupId(), id, run);
+            if (listener != null) {
+                listener.added(queue, id, run.at(outboxes.firstPosition(id) + outboxes.waitingCount(id) - count));
+            }
         }
         return count;
     }
@@ -179,7 +205,7 @@ public final class PartitionOutboxes {
     }
 
     /**
-     * Where a redrive puts these messages; null for the partition in which they are. Messages that are new to a queue
+     * Where a redrive of format version 4 puts these messages; null for the partition in which they are. Messages that are new to a queue
      * with partitions arrive like wills, since only their bytes tell their partition. A queue that looks for repeats
      * would drop some of them.
      */
@@ -219,7 +245,7 @@ public final class PartitionOutboxes {
         };
     }
 
-    /** Of the messages that wait for the other partitions of a queue. */
+    /** Of the messages that wait for the partitions of a queue, redriven ones included. */
     public long waitingCount(QueueDefinition queue) {
         return ids(queue).map(outboxes::waitingCount).sum();
     }
@@ -230,13 +256,18 @@ public final class PartitionOutboxes {
     }
 
     private LongStream ids(QueueDefinition queue) {
-        return IntStream.range(1, home ? queue.partitions() : 1).mapToLong(each -> idOf(queue, each));
+        return LongStream.concat(
+                IntStream.range(1, home ? queue.partitions() : 1).mapToLong(each -> idOf(queue, each)),
+                RedriveOutboxes.ids(queue));
     }
 
     /** After a recovery, a definition may have fewer partitions. What waits for the others is divided again. */
     void redefined(QueueDefinition before, QueueDefinition after) {
         for (int partition = after.partitions(); partition < before.partitions(); partition++) {
-            outboxes.parkAll(idOf(before, partition), before.queueId());
+            outboxes.moveAll(idOf(before, partition), before.queueId() | OutboxId.WILLS);
+            outboxes.moveAll(
+                    OutboxId.forRedrive(before.queueId(), partition),
+                    OutboxId.forRedrive(before.queueId(), context.partition()));
         }
     }
 }

@@ -35,6 +35,7 @@ public final class Queues {
     private final Deduplication deduplication;
     private final Outboxes outboxes;
     private final PartitionOutboxes partitions;
+    private final RedriveOutboxes redriven;
     private final Inboxes inboxes;
     private final Exchanges exchanges;
     private final DelayQueues delays;
@@ -58,6 +59,7 @@ public final class Queues {
         this.deduplication = new Deduplication(context);
         this.outboxes = new Outboxes(context);
         this.partitions = new PartitionOutboxes(context, this, outboxes, isHomeGroup);
+        this.redriven = new RedriveOutboxes(context, this, outboxes);
         this.delays = new DelayQueues(context, this);
         this.exchanges = new Exchanges(context.ledger(), this::idOf, delays);
         this.policies = new QueuePolicies(context, this, exchanges.policies());
@@ -172,6 +174,10 @@ public final class Queues {
         return partitions;
     }
 
+    public RedriveOutboxes redriven() {
+        return redriven;
+    }
+
     public Inboxes inboxes() {
         return inboxes;
     }
@@ -275,6 +281,7 @@ public final class Queues {
         deduplication.remove(queueId);
         inboxes.remove(queueId);
         inboxes.remove(queueId | OutboxId.WILLS);
+        inboxes.remove(OutboxId.forRedrive(queueId, 0));
         queues.remove(queueId);
         rename(queue, null);
         removed.accept(queueId);

@@ -15,10 +15,8 @@ record WayBack(Queue queue, RedriveTarget target) {
         if (queue == null) {
             return null;
         }
-        RedriveTarget target = queues.partitions().redriveTarget(queue, run);
-        if (target == null) {
-            target = queue.redriveTarget(origin == null ? Subscription.ONLY : origin.subscriptionId());
-        }
+        RedriveTarget target = queues.redriven()
+                .target(queue, queue.redriveTarget(origin == null ? Subscription.ONLY : origin.subscriptionId()), run);
         return target == null ? null : new WayBack(queue, target);
     }
 }

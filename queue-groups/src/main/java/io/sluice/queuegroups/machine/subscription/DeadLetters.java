@@ -36,4 +36,9 @@ public interface DeadLetters {
 
     /** Holds messages for the dead-letter exchange of their queue. The caller still has to release them. */
     void republish(QueueDefinition from, Run run, DeadLetterReason reason);
+
+    /** Whether redriven messages have yet to reach their partitions. @param toQueueId 0 for any queue */
+    default boolean isReturning(long toQueueId) {
+        return false;
+    }
 }

@@ -50,7 +50,14 @@ public final class OutboxReader {
 
         ForwardCommand command() {
             ByteBuffer all = ByteBuffer.wrap(messages.toByteArray());
-            return new ForwardCommand(head.id().toQueueId(), head.id().groupId(), head.firstPosition(), count, all);
+            return new ForwardCommand(
+                    head.id().toQueueId(),
+                    head.id().groupId(),
+                    head.firstPosition(),
+                    count,
+                    Math.min(count, head.refusableCount()),
+                    head.subscription(),
+                    all);
         }
 
         boolean take(int range, @Nullable ByteBuffer read) throws IOException {

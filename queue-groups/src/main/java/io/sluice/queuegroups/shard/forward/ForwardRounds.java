@@ -76,28 +76,30 @@ public final class ForwardRounds {
                         .onFailure(this::unreadable)
                         .compose(forward -> send(shard, id, target, forward));
         return answer.otherwise(0L).compose(told -> {
-            // A deleted partition may return. Its outbox ends with partition 0.
-            long count = OutboxId.partitionIn(id.toQueueId()) > 0 ? Math.max(0, told) : told;
+            // A deleted partition may return. Its outbox ends with the queue of its own group.
+            long count = OutboxId.isForPartition(id.toQueueId()) ? Math.max(0, told) : told;
             // After a refused batch, a single message is tried. Only its refusal is a stall.
             figures.note(head, count != 0 || maxCount > 1);
+            ForwardedCommand forwarded = ForwardedCommand.of(id.toQueueId(), head.firstPosition(), count);
             if (count == ForwardedCommand.TARGET_DELETED) {
-                return release(id, count).map(head.waitingCount());
+                return release(id, forwarded).map(head.waitingCount());
             }
             return count == 0 || leader.pausesOutboxes(id.tenantId())
                     ? Future.succeededFuture(0L)
-                    : release(id, head.firstPosition() + count).map(count);
+                    : release(id, forwarded).map(forwarded.endPosition() - head.firstPosition());
         });
     }
 
     /** As a FORWARD names it; null for a partition that is not ready. */
     private @Nullable QueueId target(OutboxId id) {
-        int partition = OutboxId.partitionIn(id.toQueueId());
-        if (partition == 0) {
+        if (!OutboxId.isForPartition(id.toQueueId())) {
             return new QueueId(id.toGroupId(), id.toQueueId());
         }
-        QueueId first = new QueueId(id.groupId(), OutboxId.queueIn(id.toQueueId()));
-        QueueId found = env.tenants().partition(id.tenantId(), first, partition);
-        return found == null ? null : new QueueId(found.groupId(), OutboxId.fromHome(found.queueId()));
+        QueueId own = new QueueId(id.groupId(), OutboxId.queueIn(id.toQueueId()));
+        QueueId found = env.tenants().partition(id.tenantId(), own, OutboxId.partitionIn(id.toQueueId()));
+        return found == null
+                ? null
+                : new QueueId(found.groupId(), OutboxId.inPartition(id.toQueueId(), found.queueId()));
     }
 
     /** Where an outbox is sent now, or -1. */
@@ -113,10 +115,9 @@ public final class ForwardRounds {
         return router.redrive(shard, forward.to(target.queueId()).forGroup(id.tenantId(), target.groupId()));
     }
 
-    private Future<Void> release(OutboxId id, long endPosition) {
+    private Future<Void> release(OutboxId id, ForwardedCommand command) {
         Promise<Void> applied = Promise.promise();
-        ShardCommand forwarded =
-                new ForwardedCommand(id.toQueueId(), endPosition).forGroup(id.tenantId(), id.groupId());
+        ShardCommand forwarded = command.forGroup(id.tenantId(), id.groupId());
         leader.propose(new Pending(forwarded, failure -> applied.complete(null, failure)));
         return applied.future();
     }

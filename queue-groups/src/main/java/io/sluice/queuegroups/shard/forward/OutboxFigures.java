@@ -97,10 +97,12 @@ public final class OutboxFigures {
             return "a local queue";
         }
         int partition = OutboxId.partitionIn(id.toQueueId());
-        if (partition > 0) {
+        if (OutboxId.isForPartition(id.toQueueId())) {
             QueueAddress plain =
                     QueueAddress.parse(tenants.address(id.tenantId(), id.groupId(), OutboxId.queueIn(id.toQueueId())));
-            return plain == null ? "" : Partitions.address(plain.group(), partition) + "/" + plain.queue();
+            return plain == null
+                    ? ""
+                    : Partitions.address(Partitions.home(plain.group()), partition) + "/" + plain.queue();
         }
         return route == null
                 ? tenants.address(id.tenantId(), id.toGroupId(), id.toQueueId() & ~OutboxId.WILLS)

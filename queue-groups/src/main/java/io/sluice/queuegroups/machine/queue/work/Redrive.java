@@ -32,6 +32,9 @@ public final class Redrive {
     /** Runs that are looked at again in each step where messages have no common order. */
     private static final int MOST_PASSED = 10_000;
 
+    /** In place of the next position: all messages have left, and some are on their way to other partitions. */
+    private static final long ALL_SENT = Long.MAX_VALUE;
+
     private final GroupContext context;
     private final QueueTotals totals;
     private final AvailableMessages loose;
@@ -119,6 +122,10 @@ public final class Redrive {
         if (dueMs > context.nowMs() || !budget.take(1)) {
             return;
         }
+        if (nextPosition == ALL_SENT) {
+            awaitArrival();
+            return;
+        }
         Step step = new Step(Math.min(allowed(), Math.min(MOST_AT_ONCE, wanted - moved)), budget);
         loose.rewrite(step);
         moved += step.moved;
@@ -133,6 +140,11 @@ public final class Redrive {
         } else if (moved == wanted || !step.stopped || step.passed > MOST_PASSED) {
             endSearch();
             dueMs = Run.NEVER;
+            if (moved > 0 && others.isReturning(toQueueId)) {
+                nextPosition = ALL_SENT;
+                rateFromMs = context.nowMs();
+                awaitArrival();
+            }
         } else if (step.full) {
             rateFromMs = context.nowMs() + FULL_PAUSE_MS;
             rateMoved = 0;
@@ -140,6 +152,11 @@ public final class Redrive {
         } else {
             dueMs = perSecond == 0 ? context.nowMs() : Math.max(context.nowMs() + PAUSE_MS, nextAllowedMs());
         }
+    }
+
+    private void awaitArrival() {
+        long pauseMs = Math.min(FULL_PAUSE_MS, PAUSE_MS + (context.nowMs() - rateFromMs) / 4);
+        dueMs = others.isReturning(toQueueId) ? context.nowMs() + pauseMs : Run.NEVER;
     }
 
     private long allowed() {

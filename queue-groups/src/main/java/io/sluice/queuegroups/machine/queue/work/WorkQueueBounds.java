@@ -111,7 +111,7 @@ public final class WorkQueueBounds {
     }
 
     /** Negative where a bound was lowered below what the queue holds. */
-    private long roomMessages() {
+    public long roomMessages() {
         long most = definition().maxMessages();
         return most == 0
                 ? Long.MAX_VALUE / 2

@@ -1,0 +1,198 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Partitioner;
+import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
+import io.sluice.queuegroups.machine.queue.messages.NewRun;
+import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
+import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings redriven messages to the partition that their key has now. {@link Outboxes} hold all the state.
+ *
+ * <p>Only the bytes of a message tell its partition. So it enters the outbox for its own partition first. That FORWARD
+ * takes it back, or puts it into the outbox for another partition, whose FORWARD takes it back there.
+ *
+ * <p><em>Invariants:</em> a message for a topic keeps its origin in an outbox, which names its subscription. Others have
+ * none. Like any redrive, it takes only free room, and looks for no repeats.
+ */
+public final class RedriveOutboxes {
+    /** So many messages for one queue may be on their way from one partition. */
+    private static final int MAX_MESSAGES = 10_000;
+
+    private static final int ANY_FLAGS = 0xFFFF;
+
+    /** In place of the name of a subscription that was deleted meanwhile. No subscription has this name. */
+    private static final String DELETED = "\0";
+
+    private final GroupContext context;
+    private final Queues queues;
+    private final Outboxes outboxes;
+
+    RedriveOutboxes(GroupContext context, Queues queues, Outboxes outboxes) {
+        this.context = context;
+        this.queues = queues;
+        this.outboxes = outboxes;
+    }
+
+    /** The outboxes that a queue may have. */
+    static LongStream ids(QueueDefinition queue) {
+        return IntStream.range(0, queue.partitions()).mapToLong(each -> OutboxId.forRedrive(queue.queueId(), each));
+    }
+
+    private long ownId(QueueDefinition queue) {
+        return OutboxId.forRedrive(queue.queueId(), context.partition());
+    }
+
+    /** Where a redrive puts these messages. @param here their place in this partition, if they have one */
+    @Nullable
+    RedriveTarget target(Queue queue, @Nullable RedriveTarget here, Run run) {
+        if (!context.shard().has(FormatFeature.REDRIVE_BY_KEY)) {
+            RedriveTarget divided = queues.partitions().redriveTarget(queue, run);
+            return divided == null ? here : divided;
+        }
+        if (here == null || queue.definition().partitions() == 1) {
+            return here;
+        }
+        // A subscription without a name exists only in this partition.
+        return queue instanceof WorkQueue || !here.subscriptionName().isEmpty() ? new Detour(queue, here) : here;
+    }
+
+    private final class Detour implements RedriveTarget {
+        private final Queue queue;
+        private final RedriveTarget here;
+
+        Detour(Queue queue, RedriveTarget here) {
+            this.queue = queue;
+            this.here = here;
+        }
+
+        /** The room in this partition stands for that in the others, so a full queue leaves dead letters in place. */
+        @Override
+        public int fitting(Run run) {
+            QueueDefinition definition = queue.definition();
+            long most = queue instanceof WorkQueue work
+                    ? Math.min(MAX_MESSAGES, work.bounds().roomMessages())
+                    : MAX_MESSAGES;
+            long free = most - ids(definition).map(outboxes::waitingCount).sum();
+            return (int) Math.min(here.fitting(run), Math.max(0, free));
+        }
+
+        @Override
+        public void takeBack(Run run) {
+            outboxes.add(
+                    context.groupId(), ownId(queue.definition()), queue instanceof WorkQueue ? run.revived() : run);
+            context.ledger().release(run);
+        }
+
+        @Override
+        public Subscription subscription() {
+            return here.subscription();
+        }
+
+        @Override
+        public String subscriptionName() {
+            return here.subscriptionName();
+        }
+    }
+
+    /** As {@link Outboxes#head}. The messages are for one subscription. */
+    public @Nullable OutboxHead head(long toQueueId, int maxCount) {
+        Run first = outboxes.first(toQueueId);
+        Queue queue = queues.findStored(OutboxId.queueIn(toQueueId));
+        if (first == null || queue == null) {
+            return null;
+        }
+        long subscriptionId = subscriptionOf(first);
+        int[] count = {0};
+        outboxes.visit(toQueueId, run -> {
+            boolean alike = subscriptionOf(run) == subscriptionId;
+            count[0] += alike ? run.count() : 0;
+            return alike && count[0] < maxCount;
+        });
+        OutboxHead head = outboxes.head(toQueueId, Math.min(maxCount, count[0]));
+        if (head == null || first.origin() == null) {
+            return head;
+        }
+        RedriveTarget here = queue.redriveTarget(subscriptionId);
+        return head.withSubscription(here == null ? DELETED : here.subscriptionName());
+    }
+
+    private static long subscriptionOf(Run run) {
+        DeadLetterOrigin origin = run.origin();
+        return origin == null ? Subscription.ONLY : origin.subscriptionId();
+    }
+
+    /** Applies a FORWARD. Returns how many of its first messages are done with, now or earlier. */
+    public int take(Queue queue, ForwardCommand forward, MessageScanner scanner, ByteBuffer entry) {
+        QueueDefinition definition = queue.definition();
+        long next = queues.inboxes().nextPosition(forward.queueId(), forward.fromGroupId());
+        int count = (int) Math.max(0, Math.min(forward.count(), next - forward.firstPosition()));
+        boolean own = forward.fromGroupId() == context.groupId();
+        boolean purged = own && outboxes.firstPosition(ownId(definition)) > forward.firstPosition() + count;
+        if (count == forward.count() || purged || queues.inboxes().isClosed(definition.queueId())) {
+            return count;
+        }
+        scanner.skip(count);
+        List<NewRun> newRuns = scanner.read(forward.count() - count, ANY_FLAGS, definition);
+        if (own) {
+            Partitioner partitioner = Partitioner.of(definition.name(), definition.options());
+            newRuns = PartitionOutboxes.divide(partitioner, newRuns, entry, context.partition());
+        }
+        for (NewRun each : newRuns) {
+            int taken = own && each.partition() != context.partition()
+                    ? passOn(definition, each)
+                    : takeBack(queue, forward.subscription(), each.run());
+            count += taken;
+            if (taken < each.run().count()) {
+                break;
+            }
+        }
+        queues.inboxes().advance(forward, count);
+        return count;
+    }
+
+    private int passOn(QueueDefinition queue, NewRun leaving) {
+        Run original = outboxes.first(ownId(queue));
+        DeadLetterOrigin origin = original == null ? null : original.origin();
+        long id = OutboxId.forRedrive(queue.queueId(), leaving.partition());
+        outboxes.add(
+                context.groupId(),
+                id,
+                origin == null ? leaving.run() : leaving.run().from(origin));
+        return leaving.run().count();
+    }
+
+    /** Messages wait for a subscription that has yet to enter this partition, and end with one that was deleted. */
+    private int takeBack(Queue queue, String subscription, Run run) {
+        if (subscription.equals(DELETED)) {
+            for (int i = 0; i < run.count(); i++) {
+                queue.totals().dropOnArrival(DropReason.UNROUTED);
+            }
+            queues.turns().touch(queue);
+            return run.count();
+        }
+        NamedSubscriptions named = queue.named();
+        RedriveTarget target = queue.redriveTarget(
+                named == null || subscription.isEmpty() ? Subscription.ONLY : named.idOf(subscription));
+        int count = target == null ? 0 : Math.max(0, target.fitting(run));
+        if (target != null && count > 0) {
+            context.ledger().hold(run.first(count));
+            target.takeBack(run.first(count));
+            queues.turns().touch(queue, target.subscription());
+        }
+        return count;
+    }
+}
