@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * or a later one arrived first and was refused as out of sequence, or the shard has a new leader) all are sent again in
  * order, after a pause; silence is probed first ({@link #overdue}). The machine answers those it knows with their
  * recorded outcome. After {@link #MAX_ATTEMPTS} in a row without progress the outcome stays open and the producer is
- * given up. The shard answers sequences in order, but the outcomes of {@link ForwardedSequences} come later. <em>Confined to:</em> one event loop.
+ * given up. The shard answers sequences in order, but the outcomes of {@link ForwardedSequences} come later.
+ * <em>Confined to:</em> one event loop.
  */
 public final class ProducerLog {
     /** About eight seconds. */

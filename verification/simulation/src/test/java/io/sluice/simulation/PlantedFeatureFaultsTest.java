@@ -20,7 +20,9 @@ import io.sluice.protocol.frame.SendReply;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.bus.EventBatch;
 import io.sluice.queuegroups.bus.ShardAsk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -106,6 +108,23 @@ class PlantedFeatureFaultsTest {
                 in -> new PartitionWorkload(in, GroupForm.STATE),
                 "state 'shared' never processed",
                 "state 'pulled' never processed");
+    }
+
+    @Test
+    void partitionZeroThatConfirmsBeforeItForwards() {
+        cluster.bus.altered = body -> {
+            if (!(body instanceof EventBatch batch)) {
+                return List.of(body);
+            }
+            List<ShardEvent> events = batch.events().stream()
+                    .map(event -> event instanceof ShardEvent.Forwarding early
+                            ? new ShardEvent.Confirmed(early.sender(), early.firstSequence(), early.lastSequence())
+                            : event)
+                    .toList();
+            return List.of(new EventBatch(
+                    batch.origin(), batch.shard(), batch.term(), batch.version(), batch.sharing(), events));
+        };
+        sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "is out of order");
     }
 
     @Test

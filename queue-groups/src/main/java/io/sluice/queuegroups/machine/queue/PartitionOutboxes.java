@@ -205,9 +205,9 @@ public final class PartitionOutboxes {
     }
 
     /**
-     * Where a redrive of format version 4 puts these messages; null for the partition in which they are. Messages that are new to a queue
-     * with partitions arrive like wills, since only their bytes tell their partition. A queue that looks for repeats
-     * would drop some of them.
+     * Where a redrive of format version 4 puts these messages; null for the partition in which they are. Messages that
+     * are new to a queue with partitions arrive like wills, since only their bytes tell their partition. A queue that
+     * looks for repeats would drop some of them.
      */
     @Nullable
     RedriveTarget redriveTarget(Queue queue, Run run) {

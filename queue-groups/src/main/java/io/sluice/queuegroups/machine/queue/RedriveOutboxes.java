@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the bytes of a message tell its partition. So it enters the outbox for its own partition first. That FORWARD
  * takes it back, or puts it into the outbox for another partition, whose FORWARD takes it back there.
  *
- * <p><em>Invariants:</em> a message for a topic keeps its origin in an outbox, which names its subscription. Others have
- * none. Like any redrive, it takes only free room, and looks for no repeats.
+ * <p><em>Invariants:</em> a message for a topic keeps its origin in an outbox, which names its subscription. Others
+ * have none. Like any redrive, it takes only free room, and looks for no repeats.
  */
 public final class RedriveOutboxes {
     /** So many messages for one queue may be on their way from one partition. */

@@ -237,6 +237,12 @@ class CommandLayoutsTest {
     }
 
     @Test
+    void forwardsThatMayBeRefusedKeepTheirBytes() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(new ForwardCommand(1, 2, 3, 4, 2, "a", bytes(5)));
+        eachPayloadReadsWhatItWrites(new ForwardedCommand(1, 2, new ForwardVerdict(3, 5)));
+    }
+
+    @Test
     void aBatchWithAStampKeepsItsBytes() throws ReflectiveOperationException {
         eachPayloadReadsWhatItWrites(new PublishCommand(
                 1,
