@@ -114,13 +114,20 @@ public final class ProducerLog {
 
     /**
      * Whether a publish may start here. While nothing is under way it may start at an earlier sequence: the client
-     * sends again what it has no outcome of, and the machine answers duplicates with their recorded outcome.
+     * sends again what it has no outcome of, and the machine answers duplicates with their recorded outcome. It
+     * may leave out those between them, since forwarded sequences get their outcome after later ones.
      */
     public boolean takes(long firstSequence) {
         if (isIdle() && firstSequence >= 1 && firstSequence <= lastSequence + 1) {
             nextSequence = firstSequence;
             unresolved.startAfter(firstSequence - 1);
             pieceLast = 0;
+        } else if (firstSequence > nextSequence && firstSequence <= lastSequence + 1) {
+            sendSkip();
+            nextSequence = firstSequence;
+            if (unresolved.isEmpty()) {
+                unresolved.startAfter(firstSequence - 1);
+            }
         }
         return firstSequence == nextSequence;
     }

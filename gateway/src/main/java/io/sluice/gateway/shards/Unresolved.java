@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A producer's commands without an outcome, in the order of their sequences, kept so that they can be sent again.
  *
- * <p><em>Invariants:</em> sequences are contiguous from {@code resolvedSequence + 1}, except that the first entry may
- * be resolved in part.
+ * <p><em>Invariants:</em> the first entry has {@code resolvedSequence + 1}. Sequences between two entries had their
+ * outcome before.
  */
 final class Unresolved {
     /** What a command takes beside its bytes. */
@@ -62,6 +62,9 @@ final class Unresolved {
             cost += freedCost.applyAsLong(head);
             heldBytes -= head.heldBytes();
             entries.removeFirst();
+        }
+        if (!entries.isEmpty()) {
+            resolvedSequence = Math.max(sequence, entries.getFirst().first - 1);
         }
         return cost;
     }

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,7 +104,7 @@ class PlantedFeatureFaultsTest {
 
     @Test
     void partitionZeroThatForwardsNothing() {
-        dropForwards();
+        confirmEarly(() -> true);
         sees(
                 in -> new PartitionWorkload(in, GroupForm.STATE),
                 "state 'shared' never processed",
@@ -112,18 +113,8 @@ class PlantedFeatureFaultsTest {
 
     @Test
     void partitionZeroThatConfirmsBeforeItForwards() {
-        cluster.bus.altered = body -> {
-            if (!(body instanceof EventBatch batch)) {
-                return List.of(body);
-            }
-            List<ShardEvent> events = batch.events().stream()
-                    .map(event -> event instanceof ShardEvent.Forwarding early
-                            ? new ShardEvent.Confirmed(early.sender(), early.firstSequence(), early.lastSequence())
-                            : event)
-                    .toList();
-            return List.of(new EventBatch(
-                    batch.origin(), batch.shard(), batch.term(), batch.version(), batch.sharing(), events));
-        };
+        int[] count = {0};
+        confirmEarly(() -> ++count[0] % 8 == 0);
         sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "is out of order");
     }
 
@@ -198,6 +189,25 @@ class PlantedFeatureFaultsTest {
 
     private static Subscribe with(Subscribe frame, SubscriptionSpec spec) {
         return new Subscribe(frame.requestId(), frame.prefetchCount(), 0, frame.queue(), spec);
+    }
+
+    /** @param drops whether the next FORWARD gets lost */
+    private void confirmEarly(BooleanSupplier drops) {
+        cluster.bus.altered = body -> {
+            if (body instanceof ShardAsk.Define define && define.command().type() == CommandType.FORWARD) {
+                return drops.getAsBoolean() ? List.of() : List.of(body);
+            }
+            if (!(body instanceof EventBatch batch)) {
+                return List.of(body);
+            }
+            List<ShardEvent> events = batch.events().stream()
+                    .map(event -> event instanceof ShardEvent.Forwarding early
+                            ? new ShardEvent.Confirmed(early.sender(), early.firstSequence(), early.lastSequence())
+                            : event)
+                    .toList();
+            return List.of(new EventBatch(
+                    batch.origin(), batch.shard(), batch.term(), batch.version(), batch.sharing(), events));
+        };
     }
 
     private void dropForwards() {
