@@ -28,7 +28,7 @@ final class SimBus {
     private final Map<String, Receiver> receivers = new HashMap<>();
     /** Messages between nodes for which this holds never arrive: to see what they are for. */
     Predicate<Object> dropped = body -> false;
-    /** Plants a fault: these requests are sent in place of one. */
+    /** Plants a fault: these messages are sent in place of one. */
     Function<Object, List<Object>> altered = List::of;
 
     private record Receiver(Process process, Handler<Message<Object>> handler) {}
@@ -71,7 +71,7 @@ final class SimBus {
         }
 
         public EventBus send(String address, Object body, DeliveryOptions options) {
-            transfer(address, body, options, null);
+            altered.apply(body).forEach(each -> transfer(address, each, options, null));
             return null;
         }
 
