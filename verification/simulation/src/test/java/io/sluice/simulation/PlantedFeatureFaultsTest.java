@@ -114,7 +114,7 @@ class PlantedFeatureFaultsTest {
     @Test
     void partitionZeroThatConfirmsBeforeItForwards() {
         int[] count = {0};
-        confirmEarly(() -> ++count[0] % 8 == 0);
+        confirmEarly(() -> ++count[0] <= 2);
         sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "is out of order");
     }
 
