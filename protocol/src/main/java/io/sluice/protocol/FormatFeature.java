@@ -112,6 +112,10 @@ public enum FormatFeature {
     FAIR_AUDIT(5),
     /** The options {@code ackTimeoutMs} and {@code poison} go with partitions. */
     PARTITION_OPTIONS(5),
+    /** A policy that is put from now on also holds for queues with partitions. */
+    PARTITION_POLICIES(5),
+    /** A topic can get more partitions. */
+    TOPIC_GROWTH(5),
     /** Messages in outboxes count for what a change drops, and wait for a deleted queue while it is kept. */
     KEPT_RESULTS(5),
     /** The figures of a queue say whether it was made before version 4, which decides three of its defaults. */

@@ -64,6 +64,12 @@ public record PolicySpec(String name, String pattern, String applyTo, int priori
         return new PolicyMerge(this, own).run();
     }
 
+    /** Whether it can hold for a queue with partitions and these own options. Exchanges are in one shard. */
+    public boolean fitsPartitions(QueueOptions own) {
+        PolicyTarget target = PolicyTarget.of(own);
+        return target != null && targets().contains(target) && !over(own).has(QueueOption.DEAD_LETTER_EXCHANGE);
+    }
+
     /** As {@link LocalQueueSpec#idleMs}. */
     public long idleMs() {
         return Long.parseLong(definition.getOrDefault(PolicyKey.EXPIRES.label(), "0"));

@@ -33,8 +33,10 @@ final class ChangeDoorTest {
     /** Any other member of {@link ShardQuestion} counts as a change, also a new constant and the constructor. */
     private static final Set<String> QUESTIONS = Set.of(
             "CONSUMER_GROUPS",
+            "DURABLES",
             "EXPIRY",
             "EXPORT",
+            "HOME_POLICIES",
             "LOCALS",
             "OUTBOXES",
             "PEEK",
@@ -51,7 +53,8 @@ final class ChangeDoorTest {
             Set.of("ShardChanges", "RoutingChanges", "ExpiryChanges", "Redrives");
 
     /** They bring to shards what the control log has decided, or forget figures that it has stored. */
-    private static final Set<String> FOLLOWERS_OF_THE_LOG = Set.of("Reconciler", "TenantImport", "ShardCounts");
+    private static final Set<String> FOLLOWERS_OF_THE_LOG =
+            Set.of("Reconciler", "SiblingDefinitions", "TopicGrowth", "TenantImport", "ShardCounts");
 
     /** They log what the nodes decide by themselves. */
     private static final Set<String> UPKEEP = Set.of(

@@ -122,6 +122,11 @@ final class PartitionStarts {
         if (found == null) {
             if (partition == 0) {
                 making = true;
+                if (!grown && queue.form() == GroupForm.TOPIC && spec.start().equals(StartPosition.EARLIEST)) {
+                    // Only partition 0 refuses that start. To the others it means that they were added.
+                    enterOne(0, spec);
+                    return;
+                }
                 enterFrom(enteredCount == queue.size() - 1 ? 0 : 1, grown ? fromEarliest(spec) : spec);
             }
         } else if (partition > 0 || found.paused() && !spec.seek() && found.durable()) {
@@ -129,7 +134,7 @@ final class PartitionStarts {
         } else {
             enterFrom(
                     0,
-                    queue.form() == GroupForm.STREAM && (grown || found.durable())
+                    queue.form() != GroupForm.STATE && (grown || found.durable())
                             ? like(found)
                             : spec.withDurable(spec.durable() || found.durable()));
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public enum CommandType {
     /** Definition, from the control shard. */
     DEFINE_GROUP(1, 1, 3),
-    DEFINE_QUEUE(2, 1, 3, 4),
+    DEFINE_QUEUE(2, 1, 3, 4, 5),
     DELETE_QUEUE(3),
     DELETE_GROUP(4),
     PURGE_QUEUE(5, 1, 4),
@@ -28,6 +28,7 @@ public enum CommandType {
     HOLD_EXPIRY(44, 4),
     EXPECT_LOCKOUT(15, 4),
     TRUNCATE(62, 4),
+    COPY_SUBSCRIPTION(70, 5),
     /** From an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),
@@ -157,6 +158,7 @@ public enum CommandType {
         known |= this == PUBLISH && FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0;
         known |= this == FORWARD && FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0;
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
+        known |= this == DEFINE_QUEUE && FormatFeature.PARTITION_POLICIES.isIn(layout) ? 0b1 : 0;
         known |= layout >= overLimitSince() ? ShardCommand.OVER_LIMIT : 0;
         known |= FormatFeature.QUOTAS_ACROSS_SHARDS.isIn(layout) && makesCounted() ? ShardCommand.ELSEWHERE : 0;
         return knows(layout) && (flags & ~known) == 0;
@@ -178,6 +180,7 @@ public enum CommandType {
         return switch (this) {
             case CHANGE_ROUTING, CLAIM, CHANGE_PRESENCE, DECLARE, FORWARD -> 3;
             case OPEN_PRODUCER, SUBSCRIBE, RECEIVE -> 4;
+            case COPY_SUBSCRIPTION -> 5;
             default -> Integer.MAX_VALUE;
         };
     }

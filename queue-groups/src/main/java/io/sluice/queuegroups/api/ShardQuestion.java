@@ -72,6 +72,14 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     public static final ShardQuestion<OutboxLoads.Query, OutboxLoads> OUTBOXES =
             new ShardQuestion<>(24, OutboxLoads.Query.class, OutboxLoads.class, "outboxes", Retry.BRIEF);
 
+    /** Policies of a home group, for its other partitions. From format version 5 on. */
+    public static final ShardQuestion<PolicyPage.Query, PolicyPage> HOME_POLICIES =
+            new ShardQuestion<>(40, PolicyPage.Query.class, PolicyPage.class, "policy-page", Retry.BRIEF);
+
+    /** Durable subscriptions of a topic, for the partitions that it gets. From format version 5 on. */
+    public static final ShardQuestion<DurablePage.Query, DurablePage> DURABLES =
+            new ShardQuestion<>(41, DurablePage.Query.class, DurablePage.class, "durable-page", Retry.BRIEF);
+
     /** Messages of streams by offset. From format version 4 on. */
     public static final ShardQuestion<StreamRead, StreamPage> STREAMS =
             new ShardQuestion<>(30, StreamRead.class, StreamPage.class, "stream-page", Retry.NEVER);

@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
+import io.sluice.queuegroups.api.command.CopySubscriptionCommand;
 import io.sluice.queuegroups.api.command.CountReadsCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -128,6 +129,7 @@ public final class CommandCheck {
             case REDRIVE -> RedriveCommand.read(in);
             case SEEK, TRUNCATE, DROP -> readForStream(type, in);
             case CHANGE_SUBSCRIPTION -> ChangeSubscriptionCommand.read(in);
+            case COPY_SUBSCRIPTION -> CopySubscriptionCommand.read(in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);
             case OPEN_PRODUCER -> OpenProducerCommand.read(in);

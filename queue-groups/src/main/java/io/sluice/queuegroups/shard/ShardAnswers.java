@@ -54,6 +54,10 @@ final class ShardAnswers {
         fromMachine(ShardQuestion.LOCALS, (machine, query) -> machine.groups().locals(query));
         fromMachine(ShardQuestion.ROUTING, (machine, query) -> machine.groups().routing(query));
         fromMachine(ShardQuestion.POLICIES, (machine, query) -> machine.groups().policies(query));
+        fromMachine(
+                ShardQuestion.HOME_POLICIES,
+                (machine, query) -> machine.groups().homePolicies(query));
+        fromMachine(ShardQuestion.DURABLES, (machine, query) -> machine.groups().durables(query));
         fromMachine(ShardQuestion.ROUTE, RouteProbes::answer);
         fromMachine(
                 ShardQuestion.OUTBOXES, (machine, query) -> machine.outboxes().loads(query));

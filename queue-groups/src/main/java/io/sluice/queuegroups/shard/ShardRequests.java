@@ -129,7 +129,7 @@ final class ShardRequests {
      * A key of a state queue takes far more heap than its message does in an outbox. Other queues take about as much.
      */
     private Future<Long> logWithinMemory(ShardCommand command) {
-        if (command.type() == CommandType.CHANGE_ROUTING) {
+        if (command.type() == CommandType.CHANGE_ROUTING || command.type() == CommandType.COPY_SUBSCRIPTION) {
             return logOwn(lacksHeap(command) ? command.overLimit() : command);
         }
         if (forwardsDeadLetters(command)) {

@@ -50,7 +50,7 @@ public final class ChangeRequests {
         this.policies = new PartitionPolicies(control, shards);
         this.returns = new ReturnQuotas(vertx, control, shards, storedBytes);
         this.consequences = new Consequences(control, shards);
-        this.inShards = new ShardChanges(control.state(), shards, consequences);
+        this.inShards = new ShardChanges(control.state(), shards, consequences, control.definitions());
         this.notes = new AuditNotes((note, by) -> control.propose(note, by.who(), by.from()));
     }
 

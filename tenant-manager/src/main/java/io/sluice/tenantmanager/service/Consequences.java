@@ -38,6 +38,7 @@ final class Consequences {
     private final DeletionQuestions deletions;
     private final OptionQuestions options;
     private final RouteQuestions routes;
+    private final SinkQuestions sinks;
 
     Consequences(ControlService control, DataShards shards) {
         this.control = control;
@@ -45,6 +46,7 @@ final class Consequences {
         this.deletions = new DeletionQuestions(surveys);
         this.options = new OptionQuestions(surveys);
         this.routes = new RouteQuestions(surveys);
+        this.sinks = new SinkQuestions(shards);
     }
 
     /** Whether {@link #of} can find a loss for the command. */
@@ -79,6 +81,7 @@ final class Consequences {
         if (after != null) {
             known.addAll(GrowthConsequences.of(before, after));
             questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
+            questions.addAll(sinks.about(before, after));
             questions.addAll(aboutMoves(done, after));
         }
         return displaced(command, before).compose(erased -> {
@@ -102,7 +105,7 @@ final class Consequences {
         List<ConsequenceQuestion> questions =
                 new ArrayList<>(routes.ofRouting(group, change).toList());
         if (change instanceof RoutingChange.PutPolicy || change instanceof RoutingChange.DeletePolicy) {
-            questions.add(options.ofPolicy(group, change));
+            questions.addAll(options.ofPolicy(group, change));
         } else if (change instanceof RoutingChange.DeleteExchange delete
                 && control.state().has(FormatFeature.PLUG_IN_EXCHANGES)) {
             long delayQueueId = LocalQueueIds.of(group.id(), DelayHeader.queueOf(delete.name()));

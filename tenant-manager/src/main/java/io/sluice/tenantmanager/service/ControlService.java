@@ -60,7 +60,9 @@ public final class ControlService implements AutoCloseable {
     private final AwaitedOutcomes outcomes =
             new AwaitedOutcomes(UUID.randomUUID().toString());
     private final TaskWaiters waiters = new TaskWaiters(state);
+    private final SiblingDefinitions definitions;
     private final Reconciler reconciler;
+    private final PartitionUpkeep partitionUpkeep;
     private final SecretUpkeep upkeep;
     private final KeyRing storageKeys;
     private final StorageKeyUpkeep keyUpkeep;
@@ -84,7 +86,9 @@ public final class ControlService implements AutoCloseable {
         this.log = members == null ? logs.open(LOG_NAME, shard) : logs.open(LOG_NAME, members, shard);
         this.proposals = new Proposals(vertx, node, log);
         this.leaderWatch = new LeaderWatch(vertx, directory);
-        this.reconciler = new Reconciler(vertx, state, parts.shards(), this::confirm, this::callOff);
+        this.definitions = new SiblingDefinitions(state, shards, this::nowMs);
+        this.reconciler = new Reconciler(vertx, definitions, this::confirm, this::callOff);
+        this.partitionUpkeep = new PartitionUpkeep(vertx, definitions);
         this.upkeep = new SecretUpkeep(vertx, state, secrets, this::nowMs, this::proposeOwn);
         this.purger = new TenantPurger(parts, this, heap);
         this.eraser = new ItemEraser(parts, this);
@@ -128,6 +132,7 @@ public final class ControlService implements AutoCloseable {
             @Override
             public void leading() {
                 reconciler.lead(true);
+                partitionUpkeep.lead(true);
                 upkeep.lead(true);
                 purger.lead(true);
                 eraser.lead(true);
@@ -136,6 +141,7 @@ public final class ControlService implements AutoCloseable {
             @Override
             public void following() {
                 reconciler.lead(false);
+                partitionUpkeep.lead(false);
                 upkeep.lead(false);
                 purger.lead(false);
                 eraser.lead(false);
@@ -173,6 +179,10 @@ public final class ControlService implements AutoCloseable {
     /** Names the tenants that would be purged early if this one were deleted now, with reasons; empty if none. */
     public Future<String> purgesIfDeleted(TenantRecord tenant, @Nullable TenantContents contents) {
         return purger.purgesIfDeleted(tenant, contents);
+    }
+
+    SiblingDefinitions definitions() {
+        return definitions;
     }
 
     public ItemEraser eraser() {
@@ -303,6 +313,7 @@ public final class ControlService implements AutoCloseable {
     public void close() {
         leaderWatch.close();
         reconciler.close();
+        partitionUpkeep.lead(false);
         upkeep.close();
         keyUpkeep.following();
         purger.close();

@@ -49,6 +49,10 @@ final class GrowthConsequences {
             found.add(Consequence.note(
                     subject + "subscriptions begin each new partition at its first message, and are not paused there"));
         }
+        if (next.form() == GroupForm.TOPIC) {
+            found.add(Consequence.note(subject + "its subscriptions get all messages of the new partitions,"
+                    + " which keep every message for about 40 s, within their bounds"));
+        }
         found.add(Consequence.note(subject + "bounds hold for each partition, and their number cannot fall again"));
     }
 }

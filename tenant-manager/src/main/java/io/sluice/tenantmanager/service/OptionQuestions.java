@@ -9,6 +9,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -102,8 +103,16 @@ record OptionQuestions(Surveys surveys) {
                         .equals(after);
     }
 
-    ConsequenceQuestion ofPolicy(GroupRecord group, RoutingChange change) {
-        return new ConsequenceQuestion(group, () -> surveys.after(group, change).map(found -> excess(group, found)));
+    /** One for the group, and one for each of its siblings. */
+    List<ConsequenceQuestion> ofPolicy(GroupRecord home, RoutingChange change) {
+        ControlState state = surveys.state();
+        TenantRecord tenant = state.has(FormatFeature.PARTITION_POLICIES) ? state.ownerOf(home.id()) : null;
+        List<GroupRecord> groups =
+                tenant == null || home.holdsPartitions() ? List.of(home) : tenant.withSiblings(home.name());
+        return groups.stream()
+                .map(group -> new ConsequenceQuestion(
+                        group, () -> surveys.after(group, change).map(found -> excess(group, found))))
+                .toList();
     }
 
     private Future<List<Consequence>> ofForm(GroupRecord group, QueueRecord queue, QueueRecord next) {

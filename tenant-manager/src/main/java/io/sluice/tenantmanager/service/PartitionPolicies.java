@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.NamePattern;
+import io.sluice.protocol.PolicyKey;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.QueueOption;
@@ -12,7 +14,9 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
+import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -24,8 +28,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps policies and partitions apart, whichever comes second. A policy is state of one group, so the other partitions
- * would not know it. Safe for any thread.
+ * Refuses a policy and a queue with partitions that cannot go together, whichever comes second. Safe for any thread.
  */
 public record PartitionPolicies(ControlService control, DataShards shards) {
     /** Bounds the work of one request in a group. */
@@ -33,19 +36,30 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
 
     private static final int AT_ONCE = 200;
 
+    private static final String NO_EXCHANGE =
+            ", which has partitions and so cannot have a dead-letter-exchange:" + " give the queue a deadLetterQueue";
+    private static final String NOT_YET = ", and a queue with partitions takes no policy before format version 5:"
+            + " finish the upgrade of all nodes";
+
     /** Why the group cannot have this valid policy, for people, or null. */
-    public static @Nullable String problem(GroupRecord group, PolicySpec policy) {
+    public static @Nullable String problem(ControlState state, GroupRecord group, PolicySpec policy) {
         return problem(
                 group,
                 group.queues().values().stream()
                         .filter(queue -> queue.partitions() > 1)
                         .toList(),
-                List.of(policy));
+                List.of(policy),
+                state.has(FormatFeature.PARTITION_POLICIES));
     }
 
-    private static @Nullable String problem(GroupRecord group, List<QueueRecord> divided, List<PolicySpec> policies) {
+    /** @param inherits whether partitions take policies in the cluster's format version */
+    private static @Nullable String problem(
+            GroupRecord group, List<QueueRecord> divided, List<PolicySpec> policies, boolean inherits) {
         long steps = 0;
         for (PolicySpec policy : policies) {
+            if (inherits && !policy.definition().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.label())) {
+                continue;
+            }
             NamePattern pattern = NamePattern.compile(policy.pattern());
             for (QueueRecord queue : divided) {
                 QueueOptions own = queue.options();
@@ -57,21 +71,25 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
                 }
                 if (pattern.isFoundIn(name)
                         && policy.targets().contains(PolicyTarget.of(own))
-                        && !policy.over(own).equals(own)) {
+                        && (inherits
+                                ? !policy.fitsPartitions(own)
+                                : !policy.over(own).equals(own))) {
                     return "policy '" + policy.name() + "' would change queue " + group.name() + "/" + name
-                            + ", and a queue with partitions takes no policy: set its own options,"
-                            + " and first let the pattern pass over it, as ^(?!NAME$) does";
+                            + (inherits ? NO_EXCHANGE : NOT_YET)
+                            + ", or let the pattern pass over it, as ^(?!NAME$) does";
                 }
             }
         }
         return null;
     }
 
-    /** Refuses a definition with partitions that a policy would change. */
+    /** Refuses a definition with partitions that cannot follow its policy. */
     Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         Future<Optional<Refused>> outcome = Future.succeededFuture(Optional.empty());
+        boolean inherits = control.state().has(FormatFeature.PARTITION_POLICIES);
         boolean divides =
-                NamedQueues.of(command).anyMatch(spec -> spec.options().containsKey(QueueOption.PARTITIONS.label()));
+                NamedQueues.of(command).anyMatch(spec -> spec.options().containsKey(QueueOption.PARTITIONS.label()))
+                        || inherits && concernsPartitions(command);
         TenantRecord after = divides && control.preview(command) instanceof Done done ? done.tenant() : null;
         TenantRecord before = after == null ? null : control.state().tenant(after.name());
         if (after == null || before == null) {
@@ -79,8 +97,8 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
         }
         for (GroupRecord group : before.homeGroups().values()) {
             List<QueueRecord> divided = after.groups().getOrDefault(group.name(), group).queues().values().stream()
-                    .filter(queue ->
-                            queue.partitions() > 1 && !isDivided(group.queues().get(queue.name())))
+                    .filter(queue -> queue.partitions() > 1
+                            && isNews(queue, group.queues().get(queue.name()), inherits))
                     .toList();
             if (group.ready() && !divided.isEmpty()) {
                 outcome = outcome.compose(earlier ->
@@ -90,14 +108,44 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
         return outcome;
     }
 
-    private static boolean isDivided(@Nullable QueueRecord queue) {
-        return queue != null && queue.partitions() > 1;
+    private boolean concernsPartitions(ControlCommand command) {
+        TenantRecord tenant = control.state().tenant(command.target().split(":", 2)[0]);
+        boolean defines = NamedQueues.of(command).findAny().isPresent();
+        return tenant != null
+                && (defines || command instanceof KeepingCommand.UndeleteItem)
+                && tenant.groups().values().stream().anyMatch(GroupRecord::holdsPartitions);
+    }
+
+    /** Whether the queue gets partitions, or may now get another policy or need its dead-letter exchange. */
+    private static boolean isNews(QueueRecord queue, @Nullable QueueRecord before, boolean inherits) {
+        if (before == null || before.partitions() == 1) {
+            return true;
+        }
+        return inherits
+                && (PolicyTarget.of(before.options()) != PolicyTarget.of(queue.options())
+                        || !before.deadLetterQueue().equals(queue.deadLetterQueue()));
+    }
+
+    private static @Nullable String problem(GroupRecord group, List<QueueRecord> divided, HomePolicies policies) {
+        for (QueueRecord queue : divided) {
+            // An undeleted queue returns as it was, since putting the policy again could drop its messages.
+            boolean returns = ControlState.indexOf(queue.id()) < queue.revision()
+                    && !group.queues().containsKey(queue.name());
+            PolicySpec older = returns ? null : policies.passingOver(queue.name(), queue.options());
+            if (older != null && older.fitsPartitions(queue.options())) {
+                return "policy '" + older.name() + "' would change queue " + group.name() + "/" + queue.name()
+                        + ", but was put before format version 5, and so passes over queues with partitions:"
+                        + " put the policy again first";
+            }
+        }
+        return problem(group, divided, policies.all(), true);
     }
 
     private Future<Optional<Refused>> check(GroupRecord group, List<QueueRecord> divided, Requester requester) {
-        return all(shards, group)
-                .map(policies -> Optional.ofNullable(problem(group, divided, policies))
-                        .map(why -> Refused.conflict("partitions", why)))
+        Future<Optional<String>> problem = control.state().has(FormatFeature.PARTITION_POLICIES)
+                ? HomePolicies.read(shards, group, policies -> Optional.ofNullable(problem(group, divided, policies)))
+                : all(shards, group).map(policies -> Optional.ofNullable(problem(group, divided, policies, false)));
+        return problem.map(found -> found.map(why -> Refused.conflict("partitions", why)))
                 .otherwise(failure -> Optional.of(requester.unanswered(group, failure)));
     }
 

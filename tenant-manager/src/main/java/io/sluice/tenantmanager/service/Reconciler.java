@@ -2,7 +2,6 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
-import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -12,6 +11,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -49,6 +49,7 @@ final class Reconciler implements AutoCloseable {
     private final Context context;
     private final ControlState state;
     private final DataShards shards;
+    private final SiblingDefinitions definitions;
     private final Function<List<Long>, Future<Void>> confirm;
     private final BiFunction<ShardTask, String, Future<Void>> callOff;
     /** By {@link #lane}, as all groups here. */
@@ -72,16 +73,16 @@ final class Reconciler implements AutoCloseable {
      */
     Reconciler(
             Vertx vertx,
-            ControlState state,
-            DataShards shards,
+            SiblingDefinitions definitions,
             Function<List<Long>, Future<Void>> confirm,
             BiFunction<ShardTask, String, Future<Void>> callOff) {
         this.callOff = callOff;
         this.vertx = vertx;
         // Not an event loop: clients would wait while it goes through thousands of tasks.
         this.context = VertxRuntime.newWorkerContext(vertx);
-        this.state = state;
-        this.shards = shards;
+        this.state = definitions.state();
+        this.shards = definitions.shards();
+        this.definitions = definitions;
         this.confirm = confirm;
     }
 
@@ -155,8 +156,9 @@ final class Reconciler implements AutoCloseable {
                 .map(task -> state.task(task.id()))
                 .filter(Objects::nonNull)
                 .toList();
+        Map<Long, Future<SiblingDefinitions.Reading>> readings = new HashMap<>();
         List<Future<Boolean>> results = batch.stream()
-                .map(task -> send(task).timeout(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                .map(task -> send(task, readings).timeout(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS))
                 .toList();
         Future.join(results)
                 .onComplete(all -> context.runOnContext(any -> {
@@ -209,17 +211,17 @@ final class Reconciler implements AutoCloseable {
     }
 
     /** @return whether the task is done, and not to be sent again */
-    private Future<Boolean> send(ShardTask task) {
+    private Future<Boolean> send(ShardTask task, Map<Long, Future<SiblingDefinitions.Reading>> readings) {
         try {
             return task.kind() == ShardTask.Kind.MOVE_GROUP
                     ? move(task)
-                    : tell(task).map(true);
+                    : tell(task, readings).map(true);
         } catch (RuntimeException e) {
             return Future.failedFuture(e);
         }
     }
 
-    private Future<Void> tell(ShardTask task) {
+    private Future<Void> tell(ShardTask task, Map<Long, Future<SiblingDefinitions.Reading>> readings) {
         return switch (task.kind()) {
             case DEFINE_GROUP ->
                 shards.defineGroup(
@@ -227,17 +229,7 @@ final class Reconciler implements AutoCloseable {
                         task.tenantId(),
                         task.groupId(),
                         new DefineGroupCommand(task.controlIndex(), task.form(), task.tenant(), task.group()));
-            case DEFINE_QUEUE ->
-                shards.defineQueue(
-                        task.shard(),
-                        task.tenantId(),
-                        task.groupId(),
-                        new DefineQueueCommand(
-                                task.controlIndex(),
-                                task.queueId(),
-                                task.deadLetterQueueId(),
-                                task.queue(),
-                                task.options()));
+            case DEFINE_QUEUE -> definitions.define(task, readings);
             case DELETE_QUEUE ->
                 shards.deleteQueue(task.shard(), task.tenantId(), task.groupId(), task.controlIndex(), task.queueId());
             case DELETE_GROUP -> shards.deleteGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());

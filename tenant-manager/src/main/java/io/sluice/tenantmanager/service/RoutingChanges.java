@@ -5,6 +5,7 @@ import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.tenantmanager.api.Principal;
@@ -30,11 +31,13 @@ public final class RoutingChanges {
     private final ControlState state;
     private final DataShards shards;
     private final Consequences consequences;
+    private final SiblingDefinitions definitions;
 
-    RoutingChanges(ControlState state, DataShards shards, Consequences consequences) {
+    RoutingChanges(ControlState state, DataShards shards, Consequences consequences, SiblingDefinitions definitions) {
         this.state = state;
         this.shards = shards;
         this.consequences = consequences;
+        this.definitions = definitions;
     }
 
     /** For a request over HTTP. */
@@ -58,11 +61,20 @@ public final class RoutingChanges {
                                     ChangeRoutingCommand.of(change, onlyRepeats).forGroup(tenant.id(), group.id())));
                     String denial = deniedAnew(requester, group.name(), change);
                     return sender.sendUnless(denial)
+                            .compose(answer -> spread(group, change).map(answer))
                             .map(answer -> denial != null && answer.refusal() == ErrorCode.FORBIDDEN
                                     ? Made.of(new Refused(Reason.FORBIDDEN, "", denial))
                                     : made(answer))
                             .otherwise(failure -> Made.of(requester.unanswered(group, failure)));
                 });
+    }
+
+    /** A partition that does not answer now gets its policy from {@link PartitionUpkeep}. */
+    private Future<Void> spread(GroupRecord group, RoutingChange change) {
+        return change.feature() == FormatFeature.POLICIES
+                ? PartitionCalls.inTime(group, definitions.followPolicies(group.id(), false))
+                        .otherwiseEmpty()
+                : Future.succeededFuture();
     }
 
     /** For a client, whose gateway sends the command. @param told gets the shard's answer */
@@ -124,8 +136,12 @@ public final class RoutingChanges {
             return "group '" + group.name()
                     + "' is in memory, and would lose its policies: set the options of its queues";
         }
+        if (group.holdsPartitions() && state.has(FormatFeature.PARTITION_POLICIES)) {
+            return "'" + group.name() + "' addresses a partition, which follows the policies of its queue: name group '"
+                    + Partitions.home(group.name()) + "'";
+        }
         String problem = change.problem();
-        problem = problem == null ? PartitionPolicies.problem(group, put.policy()) : problem;
+        problem = problem == null ? PartitionPolicies.problem(state, group, put.policy()) : problem;
         return problem == null ? RejectingQueues.problem(group, put.policy()) : problem;
     }
 

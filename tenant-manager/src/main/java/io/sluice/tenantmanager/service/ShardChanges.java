@@ -50,15 +50,17 @@ public final class ShardChanges {
     private final ControlState state;
     private final DataShards shards;
     private final Consequences consequences;
+    private final SiblingDefinitions definitions;
 
-    ShardChanges(ControlState state, DataShards shards, Consequences consequences) {
+    ShardChanges(ControlState state, DataShards shards, Consequences consequences, SiblingDefinitions definitions) {
         this.state = state;
         this.shards = shards;
         this.consequences = consequences;
+        this.definitions = definitions;
     }
 
     public RoutingChanges routing() {
-        return new RoutingChanges(state, shards, consequences);
+        return new RoutingChanges(state, shards, consequences, definitions);
     }
 
     /** Lets auto-delete queues outlast a lockout. Never fails, since no silent shard may prevent one. */

@@ -2,6 +2,8 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
@@ -16,12 +18,14 @@ import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +33,7 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers the pages of a {@link QueueSurvey}, with the {@link Arrivals} of its queues. Before format version 4 it
@@ -71,20 +76,72 @@ public record Surveys(ControlState state, DataShards shards) {
                     "",
                     queues.stream().map(QueueSurvey.Proposed::queueId).collect(Collectors.toSet())::contains);
         }
+        GroupRecord home = homeOf(group);
+        return home != null && queues.stream().anyMatch(QueueSurvey.Proposed::changes)
+                ? HomePolicies.read(shards, home, policies -> byPolicy(group, queues, policies))
+                        .compose(sorted -> under(group, sorted))
+                : inParts(group, queues, new byte[0]);
+    }
+
+    /** Null unless it is a sibling whose queues take policies. */
+    private @Nullable GroupRecord homeOf(GroupRecord group) {
+        TenantRecord tenant = group.holdsPartitions() && state.has(FormatFeature.PARTITION_POLICIES)
+                ? state.ownerOf(group.id())
+                : null;
+        return tenant == null ? null : tenant.groups().get(Partitions.home(group.name()));
+    }
+
+    /** A sibling knows only the policies that its queues have, so it is told which one they would get. */
+    private static Map<RoutingChange, List<QueueSurvey.Proposed>> byPolicy(
+            GroupRecord sibling, List<QueueSurvey.Proposed> queues, HomePolicies policies) {
+        Map<Long, QueueSurvey.Proposed> wanted =
+                queues.stream().collect(Collectors.toMap(QueueSurvey.Proposed::queueId, each -> each));
+        Map<RoutingChange, List<QueueSurvey.Proposed>> sorted = new LinkedHashMap<>();
+        for (QueueRecord queue : sibling.queues().values()) {
+            QueueSurvey.Proposed proposed = wanted.get(queue.id());
+            if (proposed != null) {
+                PolicySpec policy =
+                        policies.choose(queue.name(), proposed.changes() ? proposed.decoded() : queue.options());
+                RoutingChange told =
+                        policy == null ? new RoutingChange.DeletePolicy("") : new RoutingChange.PutPolicy(policy);
+                sorted.computeIfAbsent(told, any -> new ArrayList<>()).add(proposed);
+            }
+        }
+        return sorted;
+    }
+
+    private Future<QueueSurvey> under(GroupRecord sibling, Map<RoutingChange, List<QueueSurvey.Proposed>> byPolicy) {
+        Future<QueueSurvey> all = Future.succeededFuture(QueueSurvey.EMPTY);
+        for (Map.Entry<RoutingChange, List<QueueSurvey.Proposed>> each : byPolicy.entrySet()) {
+            all = all.compose(earlier ->
+                    inParts(sibling, each.getValue(), each.getKey().toBytes()).map(more -> join(earlier, more)));
+        }
+        return all;
+    }
+
+    private Future<QueueSurvey> inParts(GroupRecord group, List<QueueSurvey.Proposed> queues, byte[] change) {
         List<QueueSurvey.Proposed> byId = queues.stream()
                 .sorted(Comparator.comparingLong(QueueSurvey.Proposed::queueId))
                 .toList();
         Future<QueueSurvey> all = Future.succeededFuture(QueueSurvey.EMPTY);
         for (int from = 0; from < byId.size(); from += QUEUES_A_QUESTION) {
             List<QueueSurvey.Proposed> part = byId.subList(from, Math.min(byId.size(), from + QUEUES_A_QUESTION));
-            all = all.compose(earlier -> (isExact() ? pages(group, part, new byte[0], 0) : estimate(group, part))
+            all = all.compose(earlier -> (isExact() ? pages(group, part, change, 0) : estimate(group, part))
                     .map(more -> join(earlier, more)));
         }
         return all;
     }
 
     Future<QueueSurvey> after(GroupRecord group, RoutingChange policyChange) {
-        return pages(group, List.of(), policyChange.toBytes(), 0);
+        GroupRecord home = homeOf(group);
+        if (home == null) {
+            return pages(group, List.of(), policyChange.toBytes(), 0);
+        }
+        List<QueueSurvey.Proposed> queues = group.queues().values().stream()
+                .map(queue -> QueueSurvey.Proposed.unchanged(queue.id()))
+                .toList();
+        return HomePolicies.read(shards, home, policies -> byPolicy(group, queues, policies.after(policyChange)))
+                .compose(sorted -> under(group, sorted));
     }
 
     Future<Boolean> isConsumerGroup(GroupRecord group, long presenceId) {

@@ -14,6 +14,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.InspectedMessage;
@@ -23,6 +24,7 @@ import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.PolicyPage;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueDetails;
@@ -329,6 +331,10 @@ public final class RecordingShards implements DataShards {
             return unless(failing, QueueSurvey.EMPTY);
         } else if (query instanceof LocalsPage.Query) {
             return Future.succeededFuture(LocalsPage.EMPTY);
+        } else if (query instanceof PolicyPage.Query) {
+            return Future.succeededFuture(new PolicyPage(true, 0, 0, new RoutingPage(List.of())));
+        } else if (query instanceof DurablePage.Query) {
+            return Future.succeededFuture(new DurablePage(true, false, List.of(), ""));
         } else if (query instanceof PolicyQuery) {
             return Future.succeededFuture(RoutingPage.of(Map.of(
                     0L,

@@ -26,6 +26,10 @@ final class Inbox implements AutoCloseable {
         return new Inbox(client, queue, ConsumerOptions.DEFAULT);
     }
 
+    static Inbox of(SluiceClient client, String queue, ConsumerOptions options) {
+        return new Inbox(client, queue, options);
+    }
+
     static Inbox of(SluiceClient client, String queue, int prefetchCount, int prefetchBytes) {
         return new Inbox(client, queue, ConsumerOptions.DEFAULT.withPrefetch(prefetchCount, prefetchBytes));
     }

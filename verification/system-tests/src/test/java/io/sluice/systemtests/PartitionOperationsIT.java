@@ -2,6 +2,9 @@ package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.client.Checkpoint;
+import io.sluice.client.ConsumerOptions;
+import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
@@ -21,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -212,13 +216,119 @@ class PartitionOperationsIT {
         node.awaitEmpty(shop.name(), "g/q");
     }
 
+    private List<String> policies(String queue, int partitions) {
+        return IntStream.range(0, partitions)
+                .mapToObj(number -> admin("GET", "/groups/g~" + number + "/queues/" + queue, ""))
+                .map(view -> view.getString("policy", "none"))
+                .toList();
+    }
+
     @Test
-    void policiesAndPartitionsRefuseEachOther() throws Exception {
+    void eachPartitionFollowsItsPolicy() throws Exception {
         fill("");
-        assertThat(run("policy put g/p --pattern ^q --set max-length=1")).contains("takes no policy");
-        assertThat(run("policy put g/p --pattern '^(?!q$)q' --set max-length=1"))
-                .contains("is set");
+        String policy = "{'pattern':'^q','definition':{'max-length':2}}";
+
+        assertThat(admin("PUT", "/groups/g/policies/p?dryRun=true", policy).encode())
+                .contains("g~0/q: its new bound drops 1 of 3", "g~3/q: its new bound drops 1 of 3");
+        assertThat(run("policy put g/p --pattern ^q --set max-length=2")).contains("is set");
+        node.awaitHeld(shop.name(), "g/q", 8);
+        admin("PUT", "/groups/g/policies/strong", "{'pattern':'^q','priority':1,'definition':{'max-length':9}}");
+        admin("PUT", "/groups/g", "{'queues':[{'name':'q','partitions':6},{'name':'q2','partitions':2}]}");
+        TestNode.awaitInForce(node.local(), shop.name());
+        assertThat(policies("q", 6)).containsOnly("strong");
+        assertThat(policies("q2", 2)).containsOnly("strong");
+
+        run("queue delete g/q --yes");
+        admin("DELETE", "/groups/g/policies/strong", "");
+        run("queue undelete g/q");
+        assertThat(policies("q", 6)).containsOnly("p");
+        admin("DELETE", "/groups/g/policies/p", "");
+        assertThat(policies("q", 6)).containsOnly("none");
+    }
+
+    @Test
+    void aDeadLetterExchangeOfAPolicyIsRefusedWithItsRemedy() throws Exception {
+        fill("");
+        String put = "policy put g/p --pattern ^q --set dead-letter-exchange=x";
+        assertThat(run(put)).contains("give the queue a deadLetterQueue");
+
+        admin("PATCH", QUEUE, "{'deadLetterQueue':'dead'}");
+
+        assertThat(run(put)).contains("is set");
         assertThat(run("queue put g/q2 --set partitions=2")).contains("policy 'p' would change queue g/q2");
+        assertThat(run("queue put g/q --set deadLetterQueue=")).contains("cannot have a dead-letter-exchange");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void noSubscriptionMissesAMessageWhileItsTopicGrows(int before) throws Exception {
+        admin(
+                "PUT",
+                "/groups/g",
+                "{'queues':[{'name':'q','form':'topic','subscriptions':{'declared':'#'},'partitions':" + before
+                        + "}]}");
+        TestNode.awaitInForce(node.local(), shop.name());
+        ConsumerOptions absent =
+                ConsumerOptions.DEFAULT.withSubscription("absent").withDurable(true);
+        List<String> sent = new ArrayList<>();
+        try (SluiceClient client = shop.connect();
+                Publisher direct = client.publisher("g");
+                Publisher named = client.publisher("g", PublisherOptions.DEFAULT.withProducerName("n"));
+                Inbox unnamed = Inbox.of(client, "g/q");
+                Inbox filtered = Inbox.of(client, "g/q", ConsumerOptions.DEFAULT.withFilter("odd.*"))) {
+            client.consumer("g/q", absent.withFilter("odd.*"), Delivery::ack).close();
+            var grown = CompletableFuture.runAsync(() -> admin("PATCH", QUEUE, "{'partitions':5}"));
+            for (int left = 40; left > 0; left -= grown.isDone() ? 1 : 0) {
+                String key = (sent.size() % 2 == 0 ? "even." : "odd.") + sent.size();
+                (sent.size() % 3 == 0 ? named : direct)
+                        .publish("q", Message.of(key).withKey(key))
+                        .join();
+                sent.add(key);
+            }
+            grown.join();
+            List<String> odd =
+                    sent.stream().filter(key -> key.startsWith("odd")).toList();
+
+            assertThat(depth("g~4/q")).isPositive();
+            assertThat(admin("GET", "/groups/g~4/queues/q/subscriptions", "").encode())
+                    .contains("absent");
+            assertThat(unnamed.take(sent.size())).hasSameElementsAs(sent);
+            assertThat(filtered.take(odd.size())).hasSameElementsAs(odd);
+            try (Inbox returned = Inbox.of(client, "g/q", absent);
+                    Inbox declared = Inbox.of(client, "g/q", ConsumerOptions.DEFAULT.withSubscription("declared"));
+                    Inbox later = Inbox.of(client, "g~4/q")) {
+                assertThat(returned.take(odd.size())).hasSameElementsAs(odd);
+                assertThat(declared.take(sent.size())).hasSameElementsAs(sent);
+                client.publisher("g~4").publish("q", Message.of("new")).join();
+                assertThat(later.take(1)).containsExactly("new");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "work"})
+    void aChangeThatStopsARunningSinkNeedsForce(String form) throws Exception {
+        admin(
+                "PUT",
+                "/groups/g",
+                "{'queues':[{'name':'positions','form':'state'},{'name':'q','form':'" + form + "'}]}");
+        TestNode.awaitInForce(node.local(), shop.name());
+        ConsumerOptions options = ConsumerOptions.DEFAULT.withExclusive(true);
+        String preview = QUEUE + "?dryRun=true";
+        try (SluiceClient client = shop.connect();
+                Inbox sink =
+                        Inbox.of(client, "g/q", form.equals("work") ? options : options.withSubscription("mirror"))) {
+            assertThat(admin("PATCH", preview, "{'partitions':2}").encode()).doesNotContain("sink");
+
+            try (Checkpoint held =
+                    Checkpoint.open(client, "g/positions", Checkpoint.create(client, "g/positions", "mirror"))) {
+                assertThat(admin("PATCH", preview, "{'partitions':2}").encode())
+                        .contains("mirror", "a sink cannot read");
+                assertThat(admin("PATCH", preview, "{'form':'topic'}").encode()).contains("start it with form 'topic'");
+                assertThat(run("queue put g/q --set partitions=2")).contains("--force");
+                assertThat(admin("GET", QUEUE, "").getInteger("partitions")).isOne();
+            }
+        }
     }
 
     @Test
@@ -240,6 +350,7 @@ class PartitionOperationsIT {
     @Tag("long")
     void messagesOutlastMoveUndeletionExportRestoreAndRecovery() throws Exception {
         fill("");
+        admin("PUT", "/groups/g/policies/p", "{'pattern':'^[qr]$','definition':{'max-length':9}}");
         assertThat(run("queue delete g/q --yes")).contains("12 messages");
         TestNode.move(
                 node.local(),
@@ -254,6 +365,7 @@ class PartitionOperationsIT {
         run("tenant export " + shop.name() + " --file " + archive);
         assertThat(run("tenant import --as copy --json --file " + archive)).contains("\"groups\":1", "\"messages\":12");
         node.awaitHeld("copy", "h/r", ALL);
+        assertThat(node.queue("copy", "h~3/r").getString("policy")).isEqualTo("p");
 
         run("backup " + dir.resolve("backups"));
         NodeProcess.Ended ended = NodeProcess.run(
@@ -278,6 +390,7 @@ class PartitionOperationsIT {
                 SluiceClient client = restored.connect(shop.name(), shop.key());
                 Inbox inbox = Inbox.of(client, "h/r")) {
             assertThat(inbox.take(ALL)).doesNotHaveDuplicates();
+            assertThat(restored.queue(shop.name(), "h~3/r").getString("policy")).isEqualTo("p");
         } finally {
             sluice.cluster().start(0);
         }

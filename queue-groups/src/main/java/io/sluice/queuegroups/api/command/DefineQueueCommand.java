@@ -1,7 +1,12 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.CommandType;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes or changes a queue.
@@ -9,10 +14,50 @@ import io.sluice.queuegroups.api.CommandType;
  * <p>Layout 1: {@code u64 controlIndex, u64 queueId, u64 deadLetterQueueId, string name, u16 length, options}. An
  * option that layout 1 does not know is written in the layout of the release that brought it.
  *
+ * <p>Layout 5 with flag 1 adds {@code u64 readMs, u8 added, u16 length, policy}.
+ *
  * @param deadLetterQueueId 0 for none
+ * @param inherited only for a further partition; null leaves its policy as it is
  */
 public record DefineQueueCommand(
-        long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options) implements Payload {
+        long controlIndex,
+        long queueId,
+        long deadLetterQueueId,
+        String name,
+        QueueOptions options,
+        @Nullable Inherited inherited)
+        implements Payload {
+    private static final int INHERITS = 1;
+
+    /**
+     * What a further partition gets from partition 0.
+     *
+     * @param readMs a time before the policy was read there
+     * @param added whether the queue was in use before it got this partition
+     */
+    public record Inherited(long readMs, @Nullable PolicySpec policy, boolean added) {
+
+        /** Null for no bytes. @throws IllegalArgumentException unless they are those of a valid policy's change */
+        public static @Nullable PolicySpec policyOf(byte[] bytes) {
+            if (bytes.length == 0) {
+                return null;
+            }
+            if (RoutingChange.ofBytes(bytes) instanceof RoutingChange.PutPolicy put && put.problem() == null) {
+                return put.policy();
+            }
+            throw new IllegalArgumentException("the policy of a partition is invalid");
+        }
+    }
+
+    public DefineQueueCommand(
+            long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options) {
+        this(controlIndex, queueId, deadLetterQueueId, name, options, null);
+    }
+
+    public DefineQueueCommand with(Inherited from) {
+        return new DefineQueueCommand(controlIndex, queueId, deadLetterQueueId, name, options, from);
+    }
+
     @Override
     public CommandType type() {
         return CommandType.DEFINE_QUEUE;
@@ -20,7 +65,12 @@ public record DefineQueueCommand(
 
     @Override
     public int layout() {
-        return options.since();
+        return Math.max(options.since(), inherited == null ? 1 : FormatFeature.PARTITION_POLICIES.since());
+    }
+
+    @Override
+    public int flags() {
+        return inherited == null ? 0 : INHERITS;
     }
 
     @Override
@@ -28,10 +78,24 @@ public record DefineQueueCommand(
         byte[] set = options.toBytes();
         out.i64(controlIndex).i64(queueId).i64(deadLetterQueueId).string(name);
         out.u16(set.length).bytes(set);
+        if (inherited != null) {
+            PolicySpec policy = inherited.policy;
+            byte[] bytes = policy == null ? new byte[0] : new RoutingChange.PutPolicy(policy).toBytes();
+            out.i64(inherited.readMs)
+                    .u8(inherited.added ? 1 : 0)
+                    .u16(bytes.length)
+                    .bytes(bytes);
+        }
     }
 
     public static DefineQueueCommand read(PayloadReader in) {
-        return in.whole(
-                new DefineQueueCommand(in.i64(), in.i64(), in.i64(), in.string(), in.value(QueueOptions::ofBytes)));
+        var plain = new DefineQueueCommand(in.i64(), in.i64(), in.i64(), in.string(), in.value(QueueOptions::ofBytes));
+        if ((in.flags() & INHERITS) == 0) {
+            return in.whole(plain);
+        }
+        long readMs = in.i64();
+        boolean added = in.u8() != 0;
+        Optional<PolicySpec> policy = in.value(bytes -> Optional.ofNullable(Inherited.policyOf(bytes)));
+        return in.whole(plain.with(new Inherited(readMs, policy.orElse(null), added)));
     }
 }

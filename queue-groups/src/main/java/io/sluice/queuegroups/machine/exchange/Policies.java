@@ -1,10 +1,13 @@
 package io.sluice.queuegroups.machine.exchange;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.NamePattern;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.PolicyPage;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.state.StateMap;
@@ -40,6 +43,10 @@ public final class Policies {
                     .reversed()
                     .thenComparing(each -> each.spec.name()));
     private long lastId;
+
+    /** Policies with a lower id were put before format version 5, and pass over queues with partitions. */
+    private long firstReachingId = Long.MAX_VALUE;
+
     private int stateCount;
     private int alternateCount;
     private long heapBytes;
@@ -84,6 +91,26 @@ public final class Policies {
         delete(spec.name());
         add(wanted);
         return null;
+    }
+
+    /** The policy, which was just put, holds for queues with partitions too. It may get another id. */
+    public void extendToPartitions(String name) {
+        Compiled policy = Objects.requireNonNull(byName.get(name));
+        if (policy.id < firstReachingId) {
+            long id = policy.id == lastId ? lastId : lastId + 1;
+            firstReachingId = Math.min(firstReachingId, id);
+            delete(name);
+            add(new Compiled(id, policy.spec, policy.pattern, policy.targets));
+        }
+    }
+
+    public boolean reachesPartitions(String name) {
+        Compiled policy = byName.get(name);
+        return policy != null && policy.id >= firstReachingId;
+    }
+
+    public PolicyPage page(PolicyPage.Query query) {
+        return new PolicyPage(true, lastId, firstReachingId, RoutingPage.of(list(query.afterId(), query.most())));
     }
 
     private void add(Compiled policy) {
@@ -176,6 +203,9 @@ public final class Policies {
 
     void write(StateWriter out) {
         out.varint(lastId);
+        if (out.has(FormatFeature.PARTITION_POLICIES)) {
+            out.i64(firstReachingId);
+        }
         byId.write(out, (policy, to) -> {
             to.varint(policy.id);
             to.bytes(policy.toBytes());
@@ -184,6 +214,7 @@ public final class Policies {
 
     void read(StateReader in) {
         lastId = in.varint();
+        firstReachingId = in.has(FormatFeature.PARTITION_POLICIES) ? in.i64() : Long.MAX_VALUE;
         for (int left = in.count(); left > 0; left--) {
             long id = in.varint();
             PolicySpec spec = ((RoutingChange.PutPolicy) RoutingChange.ofBytes(in.bytes(in.count()))).policy();

@@ -76,6 +76,7 @@ final class CommandHandlers {
             case REDRIVE -> queueCommands.redrive(command);
             case CHANGE_SUBSCRIPTION -> queueCommands.changeSubscription(command);
             case CHANGE_ROUTING -> new RoutingCommands(context, queues, command).change(releases, queueCommands::close);
+            case COPY_SUBSCRIPTION -> queueCommands.copySubscription(command);
             case SEEK -> queueCommands.seek(command);
             case TRUNCATE -> queueCommands.truncate(command);
             case DROP -> queueCommands.drop(command);

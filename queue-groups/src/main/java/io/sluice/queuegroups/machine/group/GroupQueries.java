@@ -1,8 +1,10 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.PolicyPage;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RoutingPage;
@@ -10,6 +12,8 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.context.ShardScope;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
+import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.store.LiveRun;
 import java.util.ArrayList;
@@ -82,6 +86,20 @@ public final class GroupQueries {
         return group == null
                 ? new RoutingPage(List.of())
                 : group.queues().policies().page(query);
+    }
+
+    public PolicyPage homePolicies(PolicyPage.Query query) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null || group.deleted() && !group.isKept()
+                ? new PolicyPage(false, 0, 0, new RoutingPage(List.of()))
+                : group.queues().exchanges().policies().page(query);
+    }
+
+    public DurablePage durables(DurablePage.Query query) {
+        GroupMachine group = groups.find(query.groupId());
+        Queue queue = group == null ? null : group.queues().find(query.queueId());
+        NamedSubscriptions topic = queue == null ? null : queue.named();
+        return topic == null ? DurablePage.MISSING : topic.all().durables(query.after(), query.most());
     }
 
     /** Rows for the usage records. */

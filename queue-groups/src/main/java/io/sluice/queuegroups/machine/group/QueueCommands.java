@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
+import io.sluice.queuegroups.api.command.CopySubscriptionCommand;
 import io.sluice.queuegroups.api.command.CountReadsCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DropCommand;
@@ -229,6 +230,18 @@ final class QueueCommands {
             refuse(command, "there is no subscription " + wanted.name());
         } else {
             queues.turns().touch(wanted.queueId());
+        }
+    }
+
+    void copySubscription(CommandReader command) {
+        CopySubscriptionCommand copy = CopySubscriptionCommand.read(command.payload());
+        Queue queue = queues.find(copy.queueId());
+        NamedSubscriptions topic = queue == null ? null : queue.named();
+        if (topic == null) {
+            refuse(command, "there is no such topic");
+        } else {
+            topic.all().copy(copy.durable(), (code, why) -> context.fail(command, code, why));
+            queues.turns().touch(copy.queueId());
         }
     }
 

@@ -3,12 +3,14 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -26,6 +28,7 @@ import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the messages, subscriptions and bindings of a queue over its deletion, or from a local queue to a defined
@@ -99,7 +102,8 @@ record QueueKeeper(
 
     /** Applies a definition. It may undelete its queue, or take over the local queue of its name. */
     void define(CommandReader command) {
-        QueueDefinition definition = QueueDefinition.of(DefineQueueCommand.read(command.payload()));
+        DefineQueueCommand define = DefineQueueCommand.read(command.payload());
+        QueueDefinition definition = QueueDefinition.of(define);
         long queueId = definition.queueId();
         if (queues.kept().has(queueId)
                 && definition.controlIndex() <= queues.kept().controlIndex(queueId)) {
@@ -111,14 +115,29 @@ record QueueKeeper(
             takeOver(local, queueId);
         }
         consumers.closeSelective(definition);
-        queues.define(
-                definition.withMayOmitKeys(command.isLossless() && definition.isStream()), consumers::forget, releases);
+        define(definition.withMayOmitKeys(command.isLossless() && definition.isStream()), define.inherited());
         new DefaultDeadLetters(context, queues, locals, releases).defined(queueId);
         if (context.shard().has(FormatFeature.GUARDED_CHANGES)) {
             setAsideNamesake(queueId);
         }
         locals.defined(queueId);
         routing.forEach(change -> bindAgain(change, definition.name()));
+    }
+
+    private void define(QueueDefinition definition, DefineQueueCommand.@Nullable Inherited inherited) {
+        long queueId = definition.queueId();
+        boolean isNew = queues.isUnused(queueId);
+        Queue known = queues.find(queueId);
+        boolean holds = known == null ? isNew : known.definition().controlIndex() <= definition.controlIndex();
+        if (inherited != null && holds) {
+            queues.policies().assign(queueId, inherited);
+        }
+        queues.define(definition, consumers::forget, releases);
+        if (inherited != null && inherited.added() && isNew && definition.form() == GroupForm.TOPIC) {
+            NamedSubscriptions topic =
+                    Objects.requireNonNull(queues.find(queueId)).named();
+            Objects.requireNonNull(topic).all().declare(DurablePage.GROWTH, "");
+        }
     }
 
     private List<RoutingChange> undelete(QueueDefinition definition) {

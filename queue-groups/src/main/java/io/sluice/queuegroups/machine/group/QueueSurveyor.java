@@ -6,13 +6,13 @@ import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.exchange.Policies;
 import io.sluice.queuegroups.machine.queue.Queue;
-import io.sluice.queuegroups.machine.queue.QueuePolicies;
 import io.sluice.queuegroups.machine.queue.QueueSums;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
@@ -38,6 +38,7 @@ public final class QueueSurveyor {
     private final Queues queues;
     private final long nowMs;
     private final BiFunction<String, PolicyTarget, @Nullable PolicySpec> policies;
+    private final @Nullable RoutingChange policyChange;
     private final Overflows overflows;
     private final Map<Long, QueueSurvey.Arriving> arrivals = new TreeMap<>();
     private int chunksLeft = MOST_CHUNKS;
@@ -47,7 +48,8 @@ public final class QueueSurveyor {
         this.group = group;
         this.queues = group.queues();
         this.nowMs = nowMs;
-        this.policies = queues.exchanges().policies().choiceAfter(query.decodedChange());
+        this.policyChange = query.decodedChange();
+        this.policies = queues.exchanges().policies().choiceAfter(policyChange);
         this.overflows = new Overflows(queues);
         query.arrivals().forEach(each -> arrivals.put(each.queueId(), each));
     }
@@ -141,10 +143,8 @@ public final class QueueSurveyor {
         if (held + coming.messages() == 0) {
             return QueueSurvey.Excess.NONE;
         }
-        PolicySpec policy = QueuePolicies.choose(new QueueDefinition(0, 0, 0, now.name(), own), (name, target) -> {
-            stepsLeft -= queues.exchanges().policies().steps(name) + Policies.MAX_STATES;
-            return policies.apply(name, target);
-        });
+        QueueDefinition proposed = new QueueDefinition(0, now.queueId(), 0, now.name(), own);
+        PolicySpec policy = queues.policies().choose(proposed, this::choose, policyChange);
         QueueDefinition next = new QueueDefinition(0, 0, 0, now.name(), policy == null ? own : policy.over(own))
                 .after(now, group.context().shard())
                 .withRecent(now.recent());
@@ -163,6 +163,11 @@ public final class QueueSurveyor {
                 chunksLeft >= 0,
                 queue.stats().consumers() == 0 && (formerIdleMs == 0 || idleMs < formerIdleMs) ? idleMs : 0,
                 next.hasDeadLetterExchange());
+    }
+
+    private @Nullable PolicySpec choose(String name, PolicyTarget target) {
+        stepsLeft -= queues.exchanges().policies().steps(name) + Policies.MAX_STATES;
+        return policies.apply(name, target);
     }
 
     /** Beyond the budget, a chunk whose oldest message expires counts as a whole. */

@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.exchange.Policies;
 import io.sluice.queuegroups.machine.exchange.RoutingRefusal;
 import io.sluice.queuegroups.machine.exchange.RoutingRules;
 import io.sluice.queuegroups.machine.queue.Queue;
@@ -62,14 +63,14 @@ final class RoutingCommands {
     }
 
     /** What a change alters if it does anything. @param policy the one that the change names */
-    private record Footprint(TenantCounts counts, @Nullable PolicySpec policy) {}
+    private record Footprint(TenantCounts counts, @Nullable PolicySpec policy, boolean reachesPartitions) {}
 
     private Footprint footprint(RoutingChange change) {
         String policy = change instanceof RoutingChange.PutPolicy put
                 ? put.policy().name()
                 : change instanceof RoutingChange.DeletePolicy delete ? delete.name() : "";
-        return new Footprint(
-                context.ledger().counts(), queues.exchanges().policies().named(policy));
+        Policies policies = queues.exchanges().policies();
+        return new Footprint(context.ledger().counts(), policies.named(policy), policies.reachesPartitions(policy));
     }
 
     private void updateQueues(RoutingChange change, PendingReleases releases, BiConsumer<Queue, String> closer) {
@@ -81,6 +82,10 @@ final class RoutingCommands {
                 closer.accept(queues.removeLocal(queueId), "its exchange was deleted");
             }
         } else if (change.feature() == FormatFeature.POLICIES) {
+            if (change instanceof RoutingChange.PutPolicy put
+                    && context.shard().has(FormatFeature.PARTITION_POLICIES)) {
+                queues.exchanges().policies().extendToPartitions(put.policy().name());
+            }
             queues.policies().changed(releases);
         }
     }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DelayHeader;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.QueueOption;
@@ -8,6 +9,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.RoutingPage;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.exchange.Policies;
@@ -42,6 +44,7 @@ public final class QueuePolicies {
     private final Queues queues;
     private final Policies policies;
     private final StateMap<Governed> governed = new StateMap<>();
+    private final AssignedPolicies assigned = new AssignedPolicies();
     private long sweptId = NO_SWEEP;
     private long heapBytes;
     private LongConsumer idleTimeChanged = queueId -> {};
@@ -56,13 +59,18 @@ public final class QueuePolicies {
 
     /** Notes a queue's own options, and returns the definition that holds for it. */
     QueueDefinition govern(QueueDefinition own) {
-        forget(own.queueId());
+        ungovern(own.queueId());
         PolicySpec policy = chooseAndCharge(own);
         if (policy == null) {
             return own;
         }
         add(new Governed(own.queueId(), policy.name(), policy.idleMs(), own.options()));
         return with(own, policy.over(own.options()));
+    }
+
+    /** A further partition gets the policy of partition 0. Its definition must follow. */
+    public void assign(long queueId, DefineQueueCommand.Inherited inherited) {
+        assigned.assign(queueId, inherited);
     }
 
     /** Whether a new queue would get an idle time from its policy. */
@@ -83,26 +91,42 @@ public final class QueuePolicies {
     }
 
     private @Nullable PolicySpec chooseAndCharge(QueueDefinition own) {
-        if (policies.isEmpty()) {
-            return null;
+        if (!policies.isEmpty()) {
+            context.shard().selectorWork().add(context.tenantId(), policies.steps(clientName(own)), 0);
         }
-        context.shard().selectorWork().add(context.tenantId(), policies.steps(clientName(own)), 0);
         return choose(own);
     }
 
     private @Nullable PolicySpec choose(QueueDefinition own) {
-        return choose(own, policies::choose);
+        return choose(own, policies::choose, null);
     }
 
-    /** The policy that a queue gets by that choice. */
-    public static @Nullable PolicySpec choose(
-            QueueDefinition own, BiFunction<String, PolicyTarget, @Nullable PolicySpec> choice) {
+    /**
+     * The policy that a queue gets by that choice.
+     *
+     * @param change of a policy, which the choice presumes. In a sibling group, it names the queue's policy
+     */
+    public @Nullable PolicySpec choose(
+            QueueDefinition own,
+            BiFunction<String, PolicyTarget, @Nullable PolicySpec> choice,
+            @Nullable RoutingChange change) {
         // A pattern for all names must not drop what the machine keeps in queues of its own.
         boolean exempt =
                 DelayHeader.isDelayQueue(own.name()) || own.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE);
-        // The other partitions are in groups that do not know the policy.
-        PolicyTarget target = exempt || own.partitions() > 1 ? null : PolicyTarget.of(own.options());
-        return target == null ? null : choice.apply(clientName(own), target);
+        PolicyTarget target = exempt ? null : PolicyTarget.of(own.options());
+        if (target == null || own.partitions() == 1) {
+            return target == null ? null : choice.apply(clientName(own), target);
+        }
+        PolicySpec put = change instanceof RoutingChange.PutPolicy putting ? putting.policy() : null;
+        PolicySpec policy;
+        if (context.sibling()) {
+            policy = change == null ? assigned.of(own.queueId()) : put;
+        } else {
+            policy = choice.apply(clientName(own), target);
+            policy =
+                    policy != null && (policy.equals(put) || policies.reachesPartitions(policy.name())) ? policy : null;
+        }
+        return policy != null && policy.fitsPartitions(own.options()) ? policy : null;
     }
 
     private static String clientName(QueueDefinition queue) {
@@ -127,6 +151,11 @@ public final class QueuePolicies {
     }
 
     void forget(long queueId) {
+        assigned.remove(queueId);
+        ungovern(queueId);
+    }
+
+    private void ungovern(long queueId) {
         Governed queue = governed.remove(queueId);
         heapBytes -= queue == null ? 0 : HEAP_BYTES + queue.own.heapBytes();
     }
@@ -191,7 +220,7 @@ public final class QueuePolicies {
         Map<Long, RoutingChange> byQueue = new TreeMap<>();
         for (long queueId : query.queues()) {
             Governed queue = governed.find(queueId);
-            PolicySpec policy = queue == null ? null : policies.named(queue.policy);
+            PolicySpec policy = queue == null ? null : policyOf(queue);
             if (policy != null) {
                 byQueue.put(queueId, new RoutingChange.PutPolicy(policy));
             }
@@ -199,8 +228,13 @@ public final class QueuePolicies {
         return RoutingPage.of(byQueue);
     }
 
+    private @Nullable PolicySpec policyOf(Governed queue) {
+        PolicySpec inherited = assigned.of(queue.queueId);
+        return inherited == null ? policies.named(queue.policy) : inherited;
+    }
+
     public long heapBytes() {
-        return heapBytes;
+        return heapBytes + assigned.heapBytes();
     }
 
     void verify() {
@@ -220,6 +254,9 @@ public final class QueuePolicies {
             to.varint(queue.idleMs);
             to.bytes(queue.own.toBytes());
         });
+        if (out.has(FormatFeature.PARTITION_POLICIES)) {
+            assigned.write(out);
+        }
     }
 
     void read(StateReader in) {
@@ -229,6 +266,9 @@ public final class QueuePolicies {
         for (int left = in.count(); left > 0; left--) {
             add(new Governed(
                     in.queueId(in.i64()), in.string(), in.varint(), QueueOptions.ofBytes(in.bytes(in.count()))));
+        }
+        if (in.has(FormatFeature.PARTITION_POLICIES)) {
+            assigned.read(in);
         }
     }
 }

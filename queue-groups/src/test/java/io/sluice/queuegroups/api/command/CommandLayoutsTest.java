@@ -14,6 +14,7 @@ import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Routing;
@@ -24,6 +25,7 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.HoldGroupCommand.Step;
@@ -266,10 +268,33 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(payload);
     }
 
+    static Stream<Payload> ofAddedPartitions() {
+        PolicySpec policy = PolicySpec.of("p", "^q", "all", 1, Map.of("max-length", 1));
+        DefineQueueCommand plain = new DefineQueueCommand(1, 2, 3, "q", OPTIONS);
+        return Stream.of(
+                plain.with(new DefineQueueCommand.Inherited(4, policy, false)),
+                plain.with(new DefineQueueCommand.Inherited(4, null, true)),
+                new CopySubscriptionCommand(1, new DurablePage.Durable("s", "a.#", "n = 1", 2, true)));
+    }
+
+    @Test
+    void theCommandsOfAddedPartitionsReadWhatTheyWrite() {
+        ofAddedPartitions().forEach(payload -> {
+            PayloadReader in = new PayloadReader(payload.forGroup(1, 2));
+            assertThat(
+                            payload instanceof DefineQueueCommand
+                                    ? DefineQueueCommand.read(in)
+                                    : CopySubscriptionCommand.read(in))
+                    .isEqualTo(payload);
+            assertThat(payload.layout()).isEqualTo(5);
+            assertThat(CommandCheck.problem(payload.forGroup(1, 2))).isNull();
+        });
+    }
+
     @Test
     void eachTypeIsTriedHere() {
         Set<CommandType> tried = EnumSet.of(CommandType.TICK, CommandType.FAN_OUT, CommandType.SET_LIMITS);
-        Stream.of(payloads(), ofVersionTwo(), ofVersionThree(), ofDeletions(), ofLockouts(), ofHeldMessages())
+        Stream.of(payloads(), ofVersionTwo(), ofVersionThree(), ofDeletions(), ofLockouts(), ofHeldMessages(), ofAddedPartitions())
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
         assertThat(tried).containsExactlyInAnyOrder(CommandType.values());

@@ -36,7 +36,18 @@ public final class PartitionRules {
     }
 
     /** Refuses what partitions can do only in a later format version. */
-    public static @Nullable Refused checkVersion(GroupRecord group, QueueRecord queue, int version, String field) {
+    public static @Nullable Refused checkVersion(
+            GroupRecord group, QueueRecord queue, @Nullable QueueRecord before, int version, String field) {
+        boolean topicGrows = before != null
+                && queue.partitions() > before.partitions()
+                && (before.form() == GroupForm.TOPIC || queue.form() == GroupForm.TOPIC);
+        if (topicGrows && !FormatFeature.TOPIC_GROWTH.isIn(version)) {
+            return Refused.conflict(
+                    field + "partitions",
+                    "topic " + group.name() + "/" + queue.name() + " can get more partitions only from format version "
+                            + FormatFeature.TOPIC_GROWTH.since() + " on, since its subscriptions would miss messages:"
+                            + " finish the upgrade of all nodes");
+        }
         if (queue.partitions() == 1 || FormatFeature.PARTITION_OPTIONS.isIn(version)) {
             return null;
         }
@@ -61,14 +72,11 @@ public final class PartitionRules {
                             + " keep that number, or make another queue");
         }
         boolean state = before.form() == GroupForm.STATE || after.form() == GroupForm.STATE;
-        boolean topic = before.form() == GroupForm.TOPIC || after.form() == GroupForm.TOPIC;
-        if (after.partitions() > before.partitions() && (state || topic)) {
-            String reason =
-                    state ? "old values would stay in their partition" : "its subscriptions would miss messages";
+        if (after.partitions() > before.partitions() && state) {
             return Refused.conflict(
                     field + "partitions",
-                    name + " cannot get more partitions, since " + reason
-                            + ": make another queue; only work queues and streams can grow");
+                    name + " cannot get more partitions, since old values would stay in their partition:"
+                            + " make another state queue, and copy the values");
         }
         return state && before.form() != after.form() && after.partitions() > 1
                 ? Refused.conflict(

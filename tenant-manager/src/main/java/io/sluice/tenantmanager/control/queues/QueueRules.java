@@ -125,8 +125,9 @@ public final class QueueRules {
                     "fairBy of queue " + name + " must be 'key' or 'header:NAME', is '" + fairBy + "'");
         }
         for (OptionRules.Misfit misfit : OptionRules.check(options, name)) {
-            // Those of exchanges come with the dead letters.
-            if (misfit.field() != QueueOption.DEAD_LETTER_EXCHANGE) {
+            // Those of exchanges that do not name the queue come with the dead letters.
+            if (misfit.field() != QueueOption.DEAD_LETTER_EXCHANGE
+                    || misfit.text().contains(name)) {
                 return Refused.invalid(field + misfit.field(), misfit.text());
             }
         }

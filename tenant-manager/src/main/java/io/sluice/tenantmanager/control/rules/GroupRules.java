@@ -214,7 +214,7 @@ public final class GroupRules {
             int version = pending.state().cluster().version();
             Refused refused = FormRules.checkChange(group, queue, same, version, at);
             refused = refused == null ? QueueRules.check(group, queue, same, at) : refused;
-            refused = refused == null ? PartitionRules.checkVersion(group, queue, version, at) : refused;
+            refused = refused == null ? PartitionRules.checkVersion(group, queue, same, version, at) : refused;
             if (refused != null) {
                 return refused;
             }

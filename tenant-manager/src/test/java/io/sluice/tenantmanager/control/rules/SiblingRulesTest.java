@@ -136,6 +136,16 @@ class SiblingRulesTest {
     }
 
     @Test
+    void aTopicGrowsFromFormat5OnAndAStateQueueNever() {
+        upgrade();
+        put("topic", Map.of("form", "topic"));
+        put("state", Map.of("form", "state"));
+
+        assertThat(put("topic", Map.of("partitions", 4))).isInstanceOf(Done.class);
+        refused(put("state", Map.of("partitions", 4)), "make another state queue");
+    }
+
+    @Test
     void whatCannotWorkIsRefusedWithItsReason() {
         put("work", Map.of("partitions", 3));
         put("topic", Map.of("partitions", 3, "form", "topic"));
@@ -144,6 +154,7 @@ class SiblingRulesTest {
         refused(put("work", Map.of("partitions", 1L << 40)), "1 to 256");
         refused(put("work", Map.of("form", "state")), "to or from form 'state'");
         refused(put("work", Map.of("deadLetterQueue", "dead")), "set partitions of 'dead' to 3");
+        refused(put("work", Map.of("deadLetterExchange", "x")), "queue orders/work cannot have both");
         refused(put("work", Map.of("deadLetterExchange", "x")), "use deadLetterQueue");
         refused(put("work", Map.of("ackTimeoutMs", 5_000)), "finish the upgrade of all nodes, or set ackTimeoutMs");
         refused(put("work", Map.of("poison", "dead-letter")), "or set poison to 'stay'");

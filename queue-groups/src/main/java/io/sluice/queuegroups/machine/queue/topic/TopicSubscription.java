@@ -10,6 +10,7 @@ import io.sluice.protocol.Selector;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -192,6 +193,11 @@ public final class TopicSubscription implements RedriveTarget {
         expiryMs = expireAfterMs == 0
                 ? Run.NEVER
                 : Math.min(old.expiryMs, shared.context().idle().nowMs() + expireAfterMs);
+    }
+
+    DurablePage.Durable settings() {
+        return new DurablePage.Durable(
+                name, match().filter(), match().selector().text(), expireAfterMs, paused);
     }
 
     /** A consumer makes it durable. */

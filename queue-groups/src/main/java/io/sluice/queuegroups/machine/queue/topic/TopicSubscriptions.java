@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.keyed.StateCursors;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
@@ -114,6 +116,9 @@ public final class TopicSubscriptions {
         TopicSubscription known = find(spec.name());
         StartPosition start = spec.start();
         boolean atEnd = start.equals(StartPosition.DEFAULT) || start.equals(StartPosition.LATEST);
+        if (known == null && !spec.seek() && start.equals(StartPosition.EARLIEST) && followsGrowth(spec)) {
+            return create(spec, keyName, refuse);
+        }
         boolean moves = spec.seek() || known == null && !atEnd;
         if (moves && !canSeek(known == null ? lines.find(LineMatch.ALL) : known.line, start, refuse)) {
             return null;
@@ -123,6 +128,44 @@ public final class TopicSubscriptions {
             joined.seek(start);
         }
         return joined;
+    }
+
+    /**
+     * Whether a start at the earliest message means that partition 0 had the subscription before this one was added. A
+     * durable one that comes after the growth has ended was made for partition 0 alone, and begins at the end.
+     */
+    private boolean followsGrowth(SubscriptionSpec spec) {
+        return shared.context().sibling()
+                && shared.context().shard().has(FormatFeature.TOPIC_GROWTH)
+                && shared.topic().definition().form() == GroupForm.TOPIC
+                && (spec.durable() || byName.containsKey(DurablePage.GROWTH));
+    }
+
+    /** Makes a subscription of partition 0 here, unless it exists or the growth has ended. */
+    public void copy(DurablePage.Durable durable, BiConsumer<ErrorCode, String> refuse) {
+        if (byName.containsKey(durable.name()) || !byName.containsKey(DurablePage.GROWTH)) {
+            return;
+        }
+        TopicSubscription copy = create(durable.spec().withStart(StartPosition.EARLIEST), "", refuse);
+        if (copy != null) {
+            copy.pause(durable.paused());
+            if (durable.expireAfterMs() > 0) {
+                copy.restartExpiry();
+                noteExpiry(copy);
+            }
+        }
+    }
+
+    public DurablePage durables(String after, int most) {
+        List<TopicSubscription> some = after(after).limit(most).toList();
+        return new DurablePage(
+                true,
+                byName.containsKey(DurablePage.GROWTH),
+                some.stream()
+                        .filter(each -> each.isDurable() && !each.name.equals(DurablePage.GROWTH))
+                        .map(TopicSubscription::settings)
+                        .toList(),
+                some.isEmpty() || some.size() < most ? "" : some.get(most - 1).name);
     }
 
     private boolean canSeek(@Nullable TopicLine line, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
@@ -213,7 +256,7 @@ public final class TopicSubscriptions {
                     "the topic has " + SelectorIndex.MOST_UNINDEXED + " selectors that are not indexed: delete one,"
                             + " or add an equality that few others share, as in customer = 'c17' AND ...");
         } else {
-            TopicSubscription opened = open(spec);
+            TopicSubscription opened = spec.start().equals(StartPosition.EARLIEST) ? openAtGrowth(spec) : open(spec);
             if (spec.durable()) {
                 opened.keepFor(keyName);
             }
@@ -222,13 +265,26 @@ public final class TopicSubscriptions {
         return null;
     }
 
+    /** It gets what an added partition has kept. Only the line of all messages has that, so a filter screens it. */
+    private TopicSubscription openAtGrowth(SubscriptionSpec spec) {
+        TopicSubscription keeper = find(DurablePage.GROWTH);
+        if (keeper == null || keeper.line.messages() == 0) {
+            return open(spec);
+        }
+        LineMatch match = LineMatch.of(spec);
+        Options options = new Options(spec.name(), lines.changing(keeper.line), match.isAll() ? null : match);
+        TopicSubscription opened = add(new TopicSubscription(nextId++, options, shared));
+        opened.seek(StartPosition.EARLIEST);
+        return opened;
+    }
+
     /** Whether the tenant may have another one. */
     boolean hasRoom(BiConsumer<ErrorCode, String> refuse) {
         int most = shared.context().limits().maxSubscriptionsPerTenant();
         if (shared.context().ledger().subscriptions()
                                 + shared.context().shard().elsewhere().subscriptions()
                         >= most
-                || shared.context().sibling() && weight >= most) {
+                || shared.context().sibling() && weight - (byName.containsKey(DurablePage.GROWTH) ? 1 : 0) >= most) {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
                     "the tenant has the " + most

@@ -1,0 +1,84 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import org.jspecify.annotations.Nullable;
+
+/** The policies that the queues of a sibling group got with their definitions. Only the home group has all policies. */
+final class AssignedPolicies {
+    private static final int ENTRY_BYTES = 100;
+    private static final int POLICY_BYTES = 400;
+    private static final int KEY_BYTES = 130;
+
+    private final StateMap<Assigned> byQueue = new StateMap<>();
+    private long heapBytes;
+
+    /** Without a policy, it only keeps an older assignment from coming back. */
+    private record Assigned(
+            long queueId, long readMs, @Nullable PolicySpec policy) {
+
+        byte[] policyBytes() {
+            return policy == null ? new byte[0] : new RoutingChange.PutPolicy(policy).toBytes();
+        }
+
+        long heapBytes() {
+            return ENTRY_BYTES
+                    + 2L * policyBytes().length
+                    + (policy == null
+                            ? 0
+                            : POLICY_BYTES
+                                    + (long) KEY_BYTES * policy.definition().size());
+        }
+    }
+
+    @Nullable
+    PolicySpec of(long queueId) {
+        Assigned assigned = byQueue.find(queueId);
+        return assigned == null ? null : assigned.policy;
+    }
+
+    /** What was read earlier than the present assignment changes nothing. */
+    void assign(long queueId, DefineQueueCommand.Inherited inherited) {
+        Assigned known = byQueue.find(queueId);
+        if (known == null ? inherited.policy() != null : known.readMs <= inherited.readMs()) {
+            remove(queueId);
+            add(new Assigned(queueId, inherited.readMs(), inherited.policy()));
+        }
+    }
+
+    private void add(Assigned assigned) {
+        byQueue.put(assigned.queueId, assigned);
+        heapBytes += assigned.heapBytes();
+    }
+
+    void remove(long queueId) {
+        Assigned removed = byQueue.remove(queueId);
+        heapBytes -= removed == null ? 0 : removed.heapBytes();
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    void write(StateWriter out) {
+        byQueue.write(out, (assigned, to) -> {
+            to.i64(assigned.queueId);
+            to.i64(assigned.readMs);
+            to.bytes(assigned.policyBytes());
+        });
+    }
+
+    void read(StateReader in) {
+        for (int left = in.count(); left > 0; left--) {
+            long queueId = in.queueId(in.i64());
+            long readMs = in.i64();
+            PolicySpec policy = DefineQueueCommand.Inherited.policyOf(in.bytes(in.count()));
+            // Another cluster has another clock.
+            add(new Assigned(queueId, in.isImport() ? 0 : readMs, policy));
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.sluice.queuegroups.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.PolicyQuery;
+import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
+import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
+import io.sluice.queuegroups.api.command.CopySubscriptionCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.Payload;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What the partitions of a queue share: its policy, and the subscriptions of a topic that grows. */
+class FurtherPartitionsTest {
+    private static final long HOME = 21;
+    private static final long SIBLING = 22;
+    private static final long QUEUE = 30;
+    private static final QueueOptions DIVIDED = QueueOptions.DEFAULT.with(Map.of("partitions", 2));
+    private static final PolicySpec SHORT = PolicySpec.of("short", "^q", "all", 0, Map.of("message-ttl", 5));
+
+    private final TwoShards shards = new TwoShards((shard, sent) -> {});
+
+    FurtherPartitionsTest() {
+        shards.raise(4);
+        shards.group(HOME, 0, "g");
+        shards.group(SIBLING, 1, "g~1");
+    }
+
+    private void tell(long group, Payload payload) {
+        shards.apply(payload.forGroup(Harness.TENANT, group));
+    }
+
+    private void put(PolicySpec policy) {
+        tell(HOME, new ChangeRoutingCommand(new RoutingChange.PutPolicy(policy)));
+    }
+
+    private void inherit(QueueOptions options, long readMs, @Nullable PolicySpec policy) {
+        var inherited = new DefineQueueCommand.Inherited(readMs, policy, true);
+        tell(SIBLING, new DefineQueueCommand(100, QUEUE, 0, "q", options, inherited));
+    }
+
+    private List<String> policyIn(long group) {
+        return shards.of(group).machine.groups().policies(new PolicyQuery(group, 0, 0, List.of(QUEUE))).items().stream()
+                .map(item -> ((RoutingChange.PutPolicy) item.decoded()).policy().name())
+                .toList();
+    }
+
+    private DurablePage durables() {
+        return shards.of(SIBLING).machine.groups().durables(new DurablePage.Query(SIBLING, QUEUE, "", 10));
+    }
+
+    @Test
+    void aPolicyOfFormat4PassesOverPartitionsUntilItIsPutAgain() {
+        put(SHORT);
+        shards.queue(HOME, QUEUE, DIVIDED);
+        shards.raise(5);
+        put(PolicySpec.of("other", "^x", "all", 0, Map.of("message-ttl", 5)));
+        shards.queue(HOME, QUEUE, DIVIDED);
+        shards.move(HOME, () -> {});
+        assertThat(policyIn(HOME)).isEmpty();
+
+        put(SHORT);
+        shards.move(HOME, () -> {});
+        shards.queue(HOME, QUEUE, DIVIDED);
+
+        assertThat(policyIn(HOME)).containsExactly("short");
+    }
+
+    @Test
+    void aPolicyWhoseDeadLettersCouldNotBeRoutedDropsNothing() {
+        shards.raise(5);
+        shards.queue(HOME, QUEUE, DIVIDED);
+        PolicySpec routed = PolicySpec.of("p", "^q", "all", 0, Map.of("message-ttl", 5, "dead-letter-exchange", "x"));
+
+        put(routed);
+        inherit(DIVIDED, 1, routed);
+
+        assertThat(policyIn(HOME)).isEmpty();
+        assertThat(policyIn(SIBLING)).isEmpty();
+    }
+
+    @Test
+    void aPartitionKeepsThePolicyThatWasReadLast() {
+        shards.raise(5);
+        inherit(DIVIDED, 10, SHORT);
+        shards.move(SIBLING, () -> {});
+        inherit(DIVIDED, 9, null);
+        tell(SIBLING, new DefineQueueCommand(100, QUEUE, 0, "q", DIVIDED));
+        assertThat(policyIn(SIBLING)).containsExactly("short");
+
+        inherit(DIVIDED, 11, null);
+        inherit(DIVIDED, 10, SHORT);
+
+        assertThat(policyIn(SIBLING)).isEmpty();
+    }
+
+    @Test
+    void anAddedPartitionOfATopicTakesCopiesUntilItsGrowthEnds() {
+        shards.raise(5);
+        QueueOptions topic = DIVIDED.with(Map.of("form", "topic"));
+        var durable = new DurablePage.Durable("s", "a.#", "n = 1", 60_000, true);
+        inherit(topic, 1, null);
+        tell(SIBLING, new CopySubscriptionCommand(QUEUE, durable));
+        shards.move(SIBLING, () -> {});
+        assertThat(durables()).isEqualTo(new DurablePage(true, true, List.of(durable), ""));
+
+        tell(
+                SIBLING,
+                new ChangeSubscriptionCommand(QUEUE, ChangeSubscriptionCommand.Change.DELETE, DurablePage.GROWTH));
+        inherit(topic, 2, null);
+        tell(SIBLING, new CopySubscriptionCommand(QUEUE, new DurablePage.Durable("late", "#", "", 0, false)));
+
+        assertThat(durables()).isEqualTo(new DurablePage(true, false, List.of(durable), ""));
+    }
+}

@@ -1,0 +1,70 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.command.CopySubscriptionCommand;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.util.List;
+
+/**
+ * Brings the durable subscriptions of a topic into a partition that was added. Until that has ended, the subscription
+ * {@link DurablePage#GROWTH} keeps the partition's messages, so each step may be repeated. Safe for any thread.
+ */
+record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart added) {
+    private static final int AT_ONCE = 100;
+
+    Future<Boolean> isUnderWay() {
+        return page(added, "", 0).map(DurablePage::growing);
+    }
+
+    /** Fails unless the partition has all of them. */
+    Future<Void> copySubscriptions() {
+        return copyAfter("");
+    }
+
+    private Future<Void> copyAfter(String name) {
+        return page(first, name, AT_ONCE)
+                .compose(page -> copy(page.subscriptions())
+                        .compose(copied -> page.next().isEmpty() ? Future.succeededFuture() : copyAfter(page.next())));
+    }
+
+    private Future<Void> copy(List<DurablePage.Durable> subscriptions) {
+        List<Future<Void>> copies = subscriptions.stream().map(this::copy).toList();
+        return PartitionCalls.inTime(added.group(), Future.join(copies)).mapEmpty();
+    }
+
+    private Future<Void> copy(DurablePage.Durable durable) {
+        CopySubscriptionCommand copy = new CopySubscriptionCommand(added.queue().id(), durable);
+        return shards.tell(
+                        added.group().shard(),
+                        copy.forGroup(tenantId, added.group().id()))
+                .compose(refusal ->
+                        refusal.isPresent() ? Future.failedFuture(refusal.get().message()) : Future.succeededFuture());
+    }
+
+    /** From now on, the partition keeps only what its subscriptions want. */
+    Future<Void> end() {
+        return copySubscriptions()
+                .compose(copied -> PartitionCalls.inTime(
+                        added.group(),
+                        shards.dropSubscription(
+                                added.group().shard(),
+                                tenantId,
+                                added.group().id(),
+                                added.queue().id(),
+                                DurablePage.GROWTH,
+                                true)))
+                .mapEmpty();
+    }
+
+    private Future<DurablePage> page(QueuePart part, String after, int most) {
+        var query = new DurablePage.Query(part.group().id(), part.queue().id(), after, most);
+        return PartitionCalls.inTime(part.group(), shards.ask(part.group().shard(), ShardQuestion.DURABLES, query))
+                .compose(page -> page.found()
+                        ? Future.succeededFuture(page)
+                        : Future.failedFuture(part.address() + " is not in shard "
+                                + part.group().shard()));
+    }
+}
