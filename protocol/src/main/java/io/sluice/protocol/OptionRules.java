@@ -121,9 +121,9 @@ public final class OptionRules {
                     "queue {queue} has fairBy, so the turn of a message cannot follow from its priority:"
                             + " set one of them"),
             excludes(FAIR_BY, ORDER_BY_KEY, OVERTAKES),
-            unpartitioned(CONSUMER_MODE, "each partition would choose its own consumer"),
+            unpartitioned(CONSUMER_MODE, "each partition would choose its own consumer, so use orderByKey"),
             unpartitioned(DEAD_LETTER_EXCHANGE, "exchanges are in one shard, so use deadLetterQueue"),
-            unpartitioned(KEY_SYNTAX, "an MQTT session keeps one order for all its topics"),
+            unpartitioned(KEY_SYNTAX, "an MQTT session keeps one order for all its topics, so use one partition"),
             new PairRule(
                     DEDUPE_SCOPE,
                     PARTITIONS,

@@ -75,7 +75,8 @@ final class ReturningConsumers {
             throw Refusal.of(
                     ErrorCode.CONFLICT,
                     queue.address() + " has got partitions, and a subscription without a name cannot keep its place:"
-                            + " subscribe again from the time of your last message, or use a durable subscription");
+                            + " subscribe again, in a stream from the time of your last message,"
+                            + " or use a durable subscription");
         }
         return scope.allows(FormatFeature.MERGED_CONSUMERS)
                 ? 0
@@ -85,7 +86,7 @@ final class ReturningConsumers {
     /** Whether a subscription from before the queue had partitions would miss messages if it began anew. */
     private static boolean wouldSkip(PartitionedQueue queue, SubscriptionSpec spec) {
         StartPosition.Kind start = spec.start().kind();
-        return queue.form() == GroupForm.STREAM
+        return (queue.form() == GroupForm.STREAM || queue.form() == GroupForm.TOPIC)
                 && spec.name().isEmpty()
                 && !queue.declares(spec)
                 && start != StartPosition.Kind.EARLIEST

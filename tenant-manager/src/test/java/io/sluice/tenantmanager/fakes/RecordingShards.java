@@ -57,8 +57,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -85,6 +87,13 @@ public final class RecordingShards implements DataShards {
 
     private final List<Call> calls = new CopyOnWriteArrayList<>();
     private volatile boolean askedOnEventLoop;
+
+    /** What each home group tells its further partitions. */
+    public volatile Map<Long, RoutingChange> homePolicies = Map.of();
+
+    /** The policies that came with definitions. */
+    public final BlockingQueue<PolicySpec> inherited = new LinkedBlockingQueue<>();
+
     private final List<Promise<Void>> held = new ArrayList<>();
     private int heldCount;
     private volatile boolean failing;
@@ -175,6 +184,9 @@ public final class RecordingShards implements DataShards {
 
     @Override
     public Future<Void> defineQueue(int shard, long tenantId, long groupId, DefineQueueCommand queue) {
+        if (queue.inherited() != null && queue.inherited().policy() != null) {
+            inherited.add(queue.inherited().policy());
+        }
         return confirm(call(new Call(
                 "defineQueue",
                 shard,
@@ -332,7 +344,8 @@ public final class RecordingShards implements DataShards {
         } else if (query instanceof LocalsPage.Query) {
             return Future.succeededFuture(LocalsPage.EMPTY);
         } else if (query instanceof PolicyPage.Query) {
-            return Future.succeededFuture(new PolicyPage(true, 0, 0, new RoutingPage(List.of())));
+            Map<Long, RoutingChange> all = homePolicies;
+            return Future.succeededFuture(new PolicyPage(true, all.size(), 0, RoutingPage.of(all)));
         } else if (query instanceof DurablePage.Query) {
             return Future.succeededFuture(new DurablePage(true, false, List.of(), ""));
         } else if (query instanceof PolicyQuery) {

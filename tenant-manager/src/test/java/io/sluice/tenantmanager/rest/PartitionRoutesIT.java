@@ -2,7 +2,9 @@ package io.sluice.tenantmanager.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -89,6 +91,17 @@ class PartitionRoutesIT {
                 .isEqualTo(status);
         assertThat(server.patch(path + "?force=true", "{'partitions':4}").status())
                 .isEqualTo(200);
+    }
+
+    /** As after a crash between the change in the home group and its way to the others. */
+    @Test
+    void partitionsGetAPolicyThatNoRequestHasBroughtThem() throws Exception {
+        PolicySpec policy = PolicySpec.of("p", "^q", "all", 0, Map.of("max-length", 1));
+
+        server.shards.homePolicies = Map.of(1L, new RoutingChange.PutPolicy(policy));
+
+        assertThat(server.shards.inherited.poll(60, TimeUnit.SECONDS)).isEqualTo(policy);
+        assertThat(server.shards.inherited.poll(60, TimeUnit.SECONDS)).isEqualTo(policy);
     }
 
     @Test

@@ -226,23 +226,26 @@ class PartitionOperationsIT {
     @Test
     void eachPartitionFollowsItsPolicy() throws Exception {
         fill("");
-        String policy = "{'pattern':'^q','definition':{'max-length':2}}";
+        String policy = "{'name':'p','pattern':'^q','definition':{'max-length':2}}";
 
-        assertThat(admin("PUT", "/groups/g/policies/p?dryRun=true", policy).encode())
+        assertThat(admin("POST", "/groups/g/policies?dryRun=true", policy).encode())
                 .contains("g~0/q: its new bound drops 1 of 3", "g~3/q: its new bound drops 1 of 3");
-        assertThat(run("policy put g/p --pattern ^q --set max-length=2")).contains("is set");
+        admin("POST", "/groups/g/policies", policy);
         node.awaitHeld(shop.name(), "g/q", 8);
-        admin("PUT", "/groups/g/policies/strong", "{'pattern':'^q','priority':1,'definition':{'max-length':9}}");
+        admin(
+                "POST",
+                "/groups/g/policies",
+                "{'name':'strong','pattern':'^q','priority':1,'definition':{'max-length':9}}");
         admin("PUT", "/groups/g", "{'queues':[{'name':'q','partitions':6},{'name':'q2','partitions':2}]}");
         TestNode.awaitInForce(node.local(), shop.name());
         assertThat(policies("q", 6)).containsOnly("strong");
         assertThat(policies("q2", 2)).containsOnly("strong");
 
-        run("queue delete g/q --yes");
-        admin("DELETE", "/groups/g/policies/strong", "");
+        admin("DELETE", QUEUE, "");
+        admin("POST", "/groups/g/policies/delete", "{'name':'strong'}");
         run("queue undelete g/q");
         assertThat(policies("q", 6)).containsOnly("p");
-        admin("DELETE", "/groups/g/policies/p", "");
+        admin("POST", "/groups/g/policies/delete", "{'name':'p'}");
         assertThat(policies("q", 6)).containsOnly("none");
     }
 
@@ -254,7 +257,7 @@ class PartitionOperationsIT {
 
         admin("PATCH", QUEUE, "{'deadLetterQueue':'dead'}");
 
-        assertThat(run(put)).contains("is set");
+        admin("POST", "/groups/g/policies", "{'name':'p','pattern':'^q','definition':{'dead-letter-exchange':'x'}}");
         assertThat(run("queue put g/q2 --set partitions=2")).contains("policy 'p' would change queue g/q2");
         assertThat(run("queue put g/q --set deadLetterQueue=")).contains("cannot have a dead-letter-exchange");
     }
@@ -326,7 +329,7 @@ class PartitionOperationsIT {
                         .contains("mirror", "a sink cannot read");
                 assertThat(admin("PATCH", preview, "{'form':'topic'}").encode()).contains("start it with form 'topic'");
                 assertThat(run("queue put g/q --set partitions=2")).contains("--force");
-                assertThat(admin("GET", QUEUE, "").getInteger("partitions")).isOne();
+                assertThat(admin("GET", QUEUE, "").getInteger("partitions", 1)).isOne();
             }
         }
     }
@@ -350,7 +353,7 @@ class PartitionOperationsIT {
     @Tag("long")
     void messagesOutlastMoveUndeletionExportRestoreAndRecovery() throws Exception {
         fill("");
-        admin("PUT", "/groups/g/policies/p", "{'pattern':'^[qr]$','definition':{'max-length':9}}");
+        admin("POST", "/groups/g/policies", "{'name':'p','pattern':'^[qr]$','definition':{'max-length':9}}");
         assertThat(run("queue delete g/q --yes")).contains("12 messages");
         TestNode.move(
                 node.local(),

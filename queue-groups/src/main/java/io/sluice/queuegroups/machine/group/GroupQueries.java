@@ -99,7 +99,10 @@ public final class GroupQueries {
         GroupMachine group = groups.find(query.groupId());
         Queue queue = group == null ? null : group.queues().find(query.queueId());
         NamedSubscriptions topic = queue == null ? null : queue.named();
-        return topic == null ? DurablePage.MISSING : topic.all().durables(query.after(), query.most());
+        if (group == null || topic == null) {
+            return DurablePage.MISSING;
+        }
+        return topic.all().durables(query, (id, name) -> group.presences().owns(query.queueId(), id, name));
     }
 
     /** Rows for the usage records. */

@@ -240,6 +240,11 @@ public final class Presences {
         return context.shard().has(FormatFeature.SESSION_LINES);
     }
 
+    /** Whether a presence owns that subscription, which then ends with it. */
+    public boolean owns(long queueId, long subscriptionId, String name) {
+        return owned.hasOwner(new OwnedSubscriptions.Owned(queueId, subscriptionId, name));
+    }
+
     private void disown(Presence presence, String name) {
         presence.subscriptions.stream().filter(each -> each.name().equals(name)).forEach(owned::removeOwner);
         presence.subscriptions.removeIf(each -> each.name().equals(name));

@@ -294,7 +294,14 @@ class CommandLayoutsTest {
     @Test
     void eachTypeIsTriedHere() {
         Set<CommandType> tried = EnumSet.of(CommandType.TICK, CommandType.FAN_OUT, CommandType.SET_LIMITS);
-        Stream.of(payloads(), ofVersionTwo(), ofVersionThree(), ofDeletions(), ofLockouts(), ofHeldMessages(), ofAddedPartitions())
+        Stream.of(
+                        payloads(),
+                        ofVersionTwo(),
+                        ofVersionThree(),
+                        ofDeletions(),
+                        ofLockouts(),
+                        ofHeldMessages(),
+                        ofAddedPartitions())
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
         assertThat(tried).containsExactlyInAnyOrder(CommandType.values());

@@ -30,6 +30,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -156,13 +157,16 @@ public final class TopicSubscriptions {
         }
     }
 
-    public DurablePage durables(String after, int most) {
-        List<TopicSubscription> some = after(after).limit(most).toList();
+    /** @param isOwned by id and name: whether it ends with a presence, which a copy would not */
+    public DurablePage durables(DurablePage.Query query, BiPredicate<Long, String> isOwned) {
+        int most = query.most();
+        List<TopicSubscription> some = after(query.after()).limit(most).toList();
         return new DurablePage(
                 true,
                 byName.containsKey(DurablePage.GROWTH),
                 some.stream()
                         .filter(each -> each.isDurable() && !each.name.equals(DurablePage.GROWTH))
+                        .filter(each -> !isOwned.test(each.id(), each.name))
                         .map(TopicSubscription::settings)
                         .toList(),
                 some.isEmpty() || some.size() < most ? "" : some.get(most - 1).name);
