@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.spi.ConsumerListener;
+import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 
 /** Hears of a {@link ConsumerSession} in place of its client. <em>Confined to:</em> one event loop. */
@@ -11,6 +12,5 @@ interface ConsumerOutlet extends ConsumerListener {
     /** Whether the client has unsettled messages of any partition. */
     boolean holdsAny();
 
-    /** The partition has waited for an ack for so long. */
-    void ackOverdue(long timeoutMs);
+    void ackOverdue(AckOverdue overdue);
 }

@@ -20,6 +20,10 @@ final class ConsumerPart {
     long askedNs;
     /** The client's last frame that returned messages with their followers. */
     long returnFrame;
+    /** Whether the client may be working on its next message, under a tag that nobody knows. Others must not get it. */
+    boolean maybeSeen;
+    /** Whether the shard was told that it is a part. */
+    boolean declared;
 
     private final ArrayDeque<Unapplied> unapplied = new ArrayDeque<>(1);
 
@@ -44,6 +48,7 @@ final class ConsumerPart {
 
     /** Tells the partition the client's tags, and thereby that it is a part. */
     void log(List<ClientTags> sent) {
+        declared = true;
         session.settles().addSent(sent);
         session.endFrame();
     }

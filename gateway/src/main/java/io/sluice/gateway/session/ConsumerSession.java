@@ -303,7 +303,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         } else if (event instanceof ShardEvent.Resumed taken && resumed && state == State.OPENING) {
             resumed(taken);
         } else if (event instanceof ShardEvent.AckOverdue overdue && isCurrent(overdue.epoch())) {
-            deliveries.ackOverdue(overdue.timeoutMs());
+            deliveries.ackOverdue(overdue);
         } else if (event instanceof ShardEvent.OnTrial trial && isCurrent(trial.epoch())) {
             deliveries.trial = trial;
         } else if (event instanceof ShardEvent.ConsumerState now) {

@@ -10,6 +10,7 @@ import io.sluice.gateway.spi.ConsumerListener;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ConsumerTrace;
+import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.queuegroups.api.ShardEvent.OnTrial;
 import io.sluice.tenantmanager.api.Limits;
@@ -92,9 +93,9 @@ final class Deliveries {
         return outlet == null ? scope.link : outlet;
     }
 
-    void ackOverdue(long timeoutMs) {
+    void ackOverdue(AckOverdue overdue) {
         if (outlet != null) {
-            outlet.ackOverdue(timeoutMs);
+            outlet.ackOverdue(overdue);
         }
     }
 

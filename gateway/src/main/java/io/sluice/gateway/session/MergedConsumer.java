@@ -14,7 +14,9 @@ import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
+import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
@@ -118,8 +120,10 @@ final class MergedConsumer implements ClientConsumer {
         for (int i = 0; i < queue.size(); i++) {
             int partition = i;
             ConsumerPart part = newPart(partition);
+            AttachConsumerCommand attach = earlier.attach(partition);
+            part.maybeSeen = attach.kind() == AttachConsumerCommand.Kind.DOUBTFUL_PART;
             part.session
-                    .takeOver(earlier.attach(partition), 0)
+                    .takeOver(attach, 0)
                     .onComplete(
                             granted -> resumed(earlier, part, granted),
                             cause -> notResumed(earlier, part, partition, (Refusal) cause));
@@ -206,9 +210,7 @@ final class MergedConsumer implements ClientConsumer {
         ConsumerPart part = attach(first);
         tags.inherit(part, byKey, byKey && returnedAny);
         frames.inherit(part);
-        if (scope.allows(FormatFeature.MERGED_CONSUMERS)) {
-            part.log(List.of());
-        }
+        declare(part);
         logTags();
         ackTimeout.changed();
         prefetch.add(part);
@@ -216,8 +218,16 @@ final class MergedConsumer implements ClientConsumer {
         enterFrom(1);
     }
 
+    /** A consumer that began before the queue had partitions, or before the version rose, is not known as a part. */
+    private void declare(ConsumerPart part) {
+        if (!part.declared && part.session.isActive() && scope.allows(FormatFeature.MERGED_CONSUMERS)) {
+            part.log(List.of());
+        }
+    }
+
     @Override
     public void followGrowth() {
+        parts.forEach(this::declare);
         int before = queue.size();
         PartitionedQueue grown = state == State.ACTIVE && PartitionedQueue.count(scope, queue.home()) > before
                 ? PartitionedQueue.of(scope, queue.home())
@@ -258,8 +268,10 @@ final class MergedConsumer implements ClientConsumer {
 
     private ConsumerPart newPart(int partition) {
         scope.flow.operations.settled(Session.OPERATIONS_EACH);
-        return attach(new ConsumerSession(
+        ConsumerPart part = attach(new ConsumerSession(
                 scope, null, queue.parts().get(partition), prefetch.of(1), 0, firstNumber + partition));
+        part.declared = scope.allows(FormatFeature.MERGED_CONSUMERS);
+        return part;
     }
 
     private ConsumerPart attach(ConsumerSession session) {
@@ -530,6 +542,7 @@ final class MergedConsumer implements ClientConsumer {
         @Override
         public void delivered(Run run) {
             long firstTag = tags.add(part, run, settlements.ordersByKey);
+            declare(part);
             prefetch.sent(part, run);
             ackTimeout.changed();
             if (resumable && !logsSoon) {
@@ -558,13 +571,20 @@ final class MergedConsumer implements ClientConsumer {
 
         @Override
         public int room(Delivered run) {
+            part.maybeSeen &= run.deliveryCount() > 1;
             return scope.has(Trait.RESUMABLE) && barrier.bars(part) ? 0 : prefetch.room(part, run);
         }
 
         @Override
-        public void ackOverdue(long timeoutMs) {
+        public void ackOverdue(AckOverdue overdue) {
             part.recallHeld();
-            ackTimeout.overdue(timeoutMs);
+            // Such messages are from before the queue had partitions, and only their shard knows which are still out.
+            long uncounted = adopted == null ? 0 : tags.uncounted(part, overdue.tag());
+            if (uncounted > 0) {
+                timedOut(uncounted);
+            } else {
+                ackTimeout.overdue(overdue.timeoutMs());
+            }
         }
 
         @Override

@@ -93,7 +93,7 @@ final class MergedPrefetch {
     /** The partition has its consumer. */
     void add(ConsumerPart part) {
         parts.add(part);
-        while (part.outCount < limit.count() && part.shares < partitionCount && !fits(part, part.shares)) {
+        while (part.shares < partitionCount && !fits(part, part.shares)) {
             part.shares *= 2;
         }
         if (limit.count() == 0) {
@@ -287,7 +287,7 @@ final class MergedPrefetch {
 
     /** A suspect stays while the client settles what it has. Otherwise the other partitions would refill the client. */
     private void parkUnlessAwaited(ConsumerPart part) {
-        if (!trials.awaits(part) || prefetchRoom() == 0) {
+        if ((!trials.awaits(part) || prefetchRoom() == 0) && !(part.maybeSeen && part.holdsBack())) {
             park(part);
         }
     }

@@ -264,6 +264,16 @@ final class MergedTags {
         return false;
     }
 
+    /** The client's tag for that one of the partition, if it is open and takes no room; else 0. */
+    long uncounted(ConsumerPart part, long tag) {
+        for (Stretch each : open.values()) {
+            if (each.part.equals(part) && each.last + each.shift >= tag) {
+                return each.eachBytes == 0 && each.first + each.shift <= tag ? tag - each.shift : 0;
+            }
+        }
+        return 0;
+    }
+
     int stretchCount() {
         return open.size();
     }

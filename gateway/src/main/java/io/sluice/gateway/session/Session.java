@@ -39,6 +39,7 @@ import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand.Kind;
+import io.sluice.queuegroups.api.command.ClientTags;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
@@ -222,20 +223,31 @@ final class Session implements Operations {
         }
         admitConsumer(prefetch);
         long sender = scope.consumerIds.sender(earlierOrigin, queue, from.consumerId());
+        // Not refused for its heap: the client needs it to ack.
+        long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
         if (divided != null) {
-            SessionScope.requireHeap(
-                    scope.heap.clients, scope.heap.consumerBytes(address, SubscriptionSpec.NONE, divided.size()));
+            admitResumed(from, scope.heap.consumerBytes(address, SubscriptionSpec.NONE, divided.size()), bytes);
             return new MergedConsumer(scope, consumers, divided, SubscriptionSpec.NONE, prefetch)
                     .resume(new PartitionResume(earlierOrigin, sender, from, divided.size()));
         }
-        // Not refused for its heap: the client needs it to ack.
-        long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
         ConsumerSession consumer = new ConsumerSession(scope, consumers, queue, prefetch, bytes, 0);
         consumers.opening(consumer);
         Kind kind = merges ? Kind.WHOLE : Kind.UNDESCRIBED;
         return consumer.takeOver(
                 new AttachConsumerCommand(earlierOrigin, sender, from.lastTag(), kind, List.of()),
                 from.repeatedCount());
+    }
+
+    /** On a full node, a connection may resume as much as its most consumers would take without partitions. */
+    private void admitResumed(Resumption from, long bytes, long plainBytes) {
+        if (from.lastTag() > ClientTags.MAX_TAG / 2) {
+            throw Refusal.of(
+                    ErrorCode.NOT_FOUND, "no consumer was sent the tag " + from.lastTag() + "; subscribe anew");
+        }
+        if (scope.heap.clients.bytes() + bytes
+                > plainBytes * scope.loop.settings().maxConsumersPerConnection()) {
+            SessionScope.requireHeap(scope.heap.clients, bytes);
+        }
     }
 
     /** Refuses the request unless the queue may be there, and this client may consume it. */

@@ -160,6 +160,64 @@ final class PartitionedResumeTest {
         assertThat(other.read()).isEmpty();
     }
 
+    @Test
+    void aMessageThatMayBeInWorkGoesToNoOtherWorkerWhileItWaitsForRoom() {
+        prefetch = 1;
+        define("work", 4, 0);
+        producer.publish(2, "k2:0");
+        PartitionClient lost = client().subscribe(prefetch, NONE);
+        producer.publish(0, "k0:0");
+        PartitionClient other = client().subscribe(9, NONE);
+
+        PartitionClient back = reconnect(lost, Break.UNTOLD, 1, 0).subscribed();
+        rig.passEverywhere(1_000);
+
+        assertThat(bodies(other.read())).doesNotContain("k2:0");
+        assertThat(back.drain()).contains("k2:0");
+    }
+
+    @Test
+    void onePartitionStillFillsThePrefetchAfterAResume() {
+        define("work", 4, 0);
+        producer.publish(3, IntStream.range(0, 40).mapToObj(i -> i + ":0").toArray(String[]::new));
+        PartitionClient lost = client().subscribe(prefetch, NONE);
+        List<Got> held = lost.read();
+        PartitionClient back = reconnect(lost, Break.CUT, lastTag(held), 0).subscribed();
+
+        held.subList(0, 10).forEach(back::ack);
+
+        assertThat(back.read()).hasSize(10);
+    }
+
+    @Test
+    void messagesFromBeforeTheDivisionTimeOutOneAfterTheOther() {
+        define("work", 1, 1_000);
+        fill(1, 0, 1);
+        PartitionClient client = client().subscribe(prefetch, NONE);
+        define("work", 4, 1_000);
+        client.read();
+        List<String> again = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            rig.passEverywhere(1_100);
+            again.addAll(client.drain());
+        }
+        assertThat(again).containsExactly("k0:0", "k1:0", "k2:0", "k3:0");
+    }
+
+    @Test
+    void aConsumerOfVersion4GetsOneTimeForAcksToo() {
+        rig.tenants.version = 4;
+        define("work", 4, 0);
+        fill(4, 0, 1);
+        PartitionClient client = client().subscribe(prefetch, NONE);
+        client.read();
+        rig.tenants.version = 5;
+        define("work", 4, 1_000);
+        rig.passEverywhere(1_400);
+
+        assertThat(client.read()).hasSize(1);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void afterTheGraceOneMessageHasFailed(int partitions) {

@@ -94,7 +94,7 @@ public sealed interface ShardEvent extends Effect {
      * A part has had its oldest message for the queue's time for an ack. Only its gateway knows whether the client has
      * an older one. This is repeated after each such time.
      */
-    record AckOverdue(long sender, int epoch, long timeoutMs) implements ShardEvent {}
+    record AckOverdue(long sender, int epoch, long tag, long timeoutMs) implements ShardEvent {}
 
     /**
      * Messages checked out to a consumer.

@@ -93,7 +93,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         } else if (event instanceof ShardEvent.Resumed e) {
             SubscribedWire.write(start(out, 26, e), e);
         } else if (event instanceof ShardEvent.AckOverdue e) {
-            start(out, 27, e).appendInt(e.epoch()).appendLong(e.timeoutMs());
+            start(out, 27, e).appendInt(e.epoch()).appendLong(e.tag()).appendLong(e.timeoutMs());
         } else if (event instanceof ConsumerClosed e) {
             refusal(start(out, 8, e).appendInt(e.epoch()), e.code(), e.message());
         } else if (event instanceof Failed e) {
@@ -207,7 +207,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 39 -> new ShardEvent.Forwarding(sender, in.i64(), in.i64());
             case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.i64());
             case 26 -> SubscribedWire.readResumed(sender, in);
-            case 27 -> new ShardEvent.AckOverdue(sender, in.i32(), in.i64());
+            case 27 -> new ShardEvent.AckOverdue(sender, in.i32(), in.i64(), in.i64());
             case 28 -> new ShardEvent.OnTrial(sender, in.i32(), in.i64(), in.i32(), in.i64(), in.i64());
             default -> null;
         };

@@ -128,8 +128,8 @@ class WireTest {
                         .withExclusive(true)
                         .owned(),
                 List.of(new ShardEvent.Resumed.Held(new ClientTags(6, 7, 8), -9, 10)));
-        EventBatch sent =
-                new EventBatch(ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(resumed, new ShardEvent.AckOverdue(1, 2, 3)));
+        EventBatch sent = new EventBatch(
+                ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(resumed, new ShardEvent.AckOverdue(1, 2, 3, 4)));
         assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
     }
 

@@ -67,7 +67,9 @@ final class AckTimeouts {
                 all.remove(late);
                 changed(late);
                 context.emit(
-                        late.client(), new ShardEvent.AckOverdue(late.client().sender(), late.epoch(), timeoutMs));
+                        late.client(),
+                        new ShardEvent.AckOverdue(
+                                late.client().sender(), late.epoch(), late.firstTimedTag(), timeoutMs));
             } else {
                 fail.accept(late, first.getValue().tag());
             }
