@@ -1548,7 +1548,7 @@ class Consumer {
     this.client.consumersByHandle.set(consumer, this);
     this.returnedKeys.clear();
     this.kept.forEach((decision) => this.tell(decision));
-    if (orderByKey && this.kept.some(({ fields }) => fields.op === "nack")) {
+    if (orderByKey && this.kept.some(({ fields }) => fields.op === "nack" && fields.outcome !== "discard")) {
       // The nack took messages of its key along. It is unknown which: the last connection ended before its answer.
       Object.assign(this, { renewing: true, consumerId: null, buffer: [] });
     }

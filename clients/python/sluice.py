@@ -834,7 +834,7 @@ class Client:
         socket = None
         try:
             key = _text("the result of key", await self._current_key(), MAX_LOGIN_BYTES)
-            socket, answer = await asyncio.wait_for(self._greet(url, key), CONNECT_TIMEOUT_S)
+            socket, answer = await asyncio.wait_for(self._greet(url, key, before), CONNECT_TIMEOUT_S)
             if answer["op"] != "connected":
                 raise _error_of(answer)
             if self._ended or (self._socket and self._socket is not before):
@@ -853,11 +853,14 @@ class Client:
         self._connected(socket, answer)
         return None
 
-    async def _greet(self, url, key):
+    async def _greet(self, url, key, before):
         socket = await websockets.connect(
             url, subprotocols=[SUBPROTOCOL], max_size=None, compression=None, ping_interval=None, **self._settings
         )
         try:
+            if self._socket and self._socket is not before:
+                # The token is now that connection's, and the node would close it.
+                raise SluiceError("UNAVAILABLE", "another connection was faster")
             hello = {"op": "connect", "tenant": self._tenant, "key": key, "client": self._name, "durability": True}
             hello["partitions"] = self._asks_for_partitions
             hello["heartbeatMs"] = self._asked_heartbeat_ms or 0
@@ -1902,7 +1905,7 @@ class Consumer:
         self._received.clear()
         for decision in self._kept:
             self._tell(decision)
-        if self._order_by_key and any(decision.fields["op"] == "nack" for decision in self._kept):
+        if self._order_by_key and any(each.fields.get("outcome") in ("requeue", "release") for each in self._kept):
             # The nack took messages of its key along. It is unknown which, since the last connection ended before its
             # answer.
             self._renewing = True

@@ -7,7 +7,7 @@ import os
 import sys
 import time
 from pathlib import Path
-from unittest import TestCase
+from unittest import TestCase, mock
 
 sys.path.insert(0, str(Path(__file__).parent.parent))
 import sluice
@@ -46,6 +46,29 @@ async def timed_out_publishes_keep_order_and_do_not_pile_up():
     await client.close()
 
 
+async def a_late_attempt_to_connect_spares_the_connection_that_won():
+    states = asyncio.Queue()
+    client = await sluice.connect(URL, on_state_change=states.put_nowait, on_error=lambda error: None)
+    dial, dialing, won = sluice.websockets.connect, asyncio.Event(), asyncio.Event()
+
+    async def dial_slowly(*arguments, **options):
+        dialing.set()
+        await won.wait()
+        return await dial(*arguments, **options)
+
+    with mock.patch.object(sluice.websockets, "connect", dial_slowly):
+        late = asyncio.ensure_future(client._open())
+        await dialing.wait()
+    client._lost("cut by the test")
+    assert [await states.get() for _ in range(3)] == ["connected", "reconnecting", "connected"]
+    winner = client._socket
+    won.set()
+    await late
+    await client.receive("g/work")
+    assert client._socket is winner
+    await client.close()
+
+
 async def a_long_job_in_a_thread_is_done_once():
     calls, states = [], []
     begun, loop = asyncio.Event(), asyncio.get_running_loop()
@@ -81,6 +104,7 @@ def a_blocked_loop_gets_a_warning():
 
 async def main():
     await timed_out_publishes_keep_order_and_do_not_pile_up()
+    await a_late_attempt_to_connect_spares_the_connection_that_won()
     await asyncio.gather(a_long_job_in_a_thread_is_done_once(), asyncio.to_thread(a_blocked_loop_gets_a_warning))
     print("closed")
 
