@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** A script that uses one of the clients in {@code clients/}, and what it says, line by line. */
 final class ClientScript implements AutoCloseable {
@@ -82,19 +84,35 @@ final class ClientScript implements AutoCloseable {
 
     /** @param settings environment variables */
     ClientScript(Language language, String name, Map<String, String> settings) throws IOException {
+        this(language, name, settings, line -> {});
+    }
+
+    /** @param listener gets each line at once, on another thread */
+    ClientScript(Language language, String name, Map<String, String> settings, Consumer<String> listener)
+            throws IOException {
         Path script = CLIENTS.resolve(language.folder).resolve(name + "." + language.ending);
         ProcessBuilder builder = new ProcessBuilder(joined(language.command, List.of(script.toString())));
         builder.environment().putAll(settings);
         process = builder.redirectErrorStream(true).start();
-        reader = new Thread(this::read, name + "." + language.ending);
+        reader = new Thread(() -> read(listener), name + "." + language.ending);
         reader.start();
     }
 
-    private void read() {
+    private void read(Consumer<String> listener) {
         try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
-            out.lines().forEach(lines::add);
-        } catch (IOException | java.io.UncheckedIOException e) {
+            out.lines().forEach(listener.andThen(lines::add));
+        } catch (IOException | UncheckedIOException e) {
             lines.add("(" + e + ")");
+        }
+    }
+
+    /** Writes a line to its standard input. */
+    synchronized void tell(String line) {
+        try {
+            process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            process.getOutputStream().flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the script has ended; it said " + lines, e);
         }
     }
 

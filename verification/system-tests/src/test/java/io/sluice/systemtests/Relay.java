@@ -8,6 +8,7 @@ import io.vertx.core.net.NetSocket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Carries TCP connections to a port of this machine, and breaks them when a test asks for it. */
 final class Relay implements AutoCloseable {
@@ -17,9 +18,13 @@ final class Relay implements AutoCloseable {
     private final Set<NetSocket> open = ConcurrentHashMap.newKeySet();
     private final NetClient client;
     private final NetServer server;
+    private final AtomicBoolean losesRequest = new AtomicBoolean();
+    private final AtomicBoolean losesAnswer = new AtomicBoolean();
     private volatile boolean blocked;
+    private volatile int targetPort;
 
-    Relay(Vertx vertx, int targetPort) throws Exception {
+    Relay(Vertx vertx, int firstTargetPort) throws Exception {
+        targetPort = firstTargetPort;
         client = vertx.createNetClient();
         server = vertx.createNetServer()
                 .connectHandler(from -> {
@@ -45,13 +50,13 @@ final class Relay implements AutoCloseable {
             open.remove(from);
             to.close();
         });
-        to.handler(bytes -> carry(bytes, from));
-        from.handler(bytes -> carry(bytes, to));
+        to.handler(bytes -> carry(bytes, from, losesAnswer));
+        from.handler(bytes -> carry(bytes, to, losesRequest));
         from.resume();
     }
 
-    private void carry(Buffer bytes, NetSocket to) {
-        if (blocked) {
+    private void carry(Buffer bytes, NetSocket to, AtomicBoolean loses) {
+        if (blocked || loses.getAndSet(false)) {
             to.close();
         } else {
             to.write(bytes);
@@ -61,6 +66,21 @@ final class Relay implements AutoCloseable {
     /** While it is blocked, nothing passes. */
     void block(boolean isBlocked) {
         blocked = isBlocked;
+    }
+
+    /** The next bytes from a client are lost, and their connection breaks. */
+    void cutAtNextRequest() {
+        losesRequest.set(true);
+    }
+
+    /** The next bytes for a client are lost, and their connection breaks. */
+    void cutAtNextAnswer() {
+        losesAnswer.set(true);
+    }
+
+    /** Applies to new connections. */
+    void leadTo(int port) {
+        targetPort = port;
     }
 
     int port() {

@@ -1,0 +1,47 @@
+// Runs publishers and workers that SameAsPlainIT of system-tests drives. DrivenClients there describes the lines.
+import { createInterface } from "node:readline";
+import { connect } from "../sluice.js";
+
+const { SLUICE_TENANT: tenant, SLUICE_KEY: key } = process.env;
+const say = (...words) => process.stdout.write(`${words.join(" ")}\n`);
+const clients = new Map();
+/** For each worker with a message in hand, what takes the decision about it. */
+const waiting = new Map();
+
+async function open(id, port) {
+  const onStateChange = (state) => state === "connected" && say(id, state);
+  const onError = (error) => say(id, "noted", error.message);
+  clients.set(id, await connect({ url: `ws://127.0.0.1:${port}/ws`, tenant, key, onStateChange, onError }));
+  return clients.get(id);
+}
+
+async function handle(id, message) {
+  const decision = new Promise((decide) => waiting.set(id, decide));
+  say(id, "got", message.text, message.deliveryCount);
+  const action = await decision;
+  if (action !== "forget") {
+    message[action]();
+  }
+}
+
+const commands = {
+  async publisher(id, port) {
+    await open(id, port);
+    say(id, "ready");
+  },
+  async worker(id, port, queue, prefetch, subscription, durable) {
+    const of = subscription ? { subscription, durable: durable === "true" } : {};
+    const client = await open(id, port);
+    await client.consume(queue, (message) => handle(id, message), { prefetch: Number(prefetch), autoAck: false, ...of });
+    say(id, "ready");
+  },
+  publish: (id, queue, messageKey, body) => clients.get(id).publish(queue, body, { key: messageKey }),
+  decide: async (id, action) => waiting.get(id)(action),
+  close: async (id) => clients.get(id)?.close({ timeoutMs: 0 }),
+};
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const [id, command, ...words] = line.split(" ");
+  commands[command](id, ...words).catch((error) => say(id, "failed", command, error.message));
+}
+process.exit();
