@@ -231,7 +231,7 @@ public final class Loop implements LoopServices {
     public void stop(Dismissal reason) {
         stopped = true;
         readUsage.flush();
-        List.copyOf(connections).forEach(connection -> connection.dismiss(reason));
+        List.copyOf(connections).forEach(connection -> connection.dismissResumable(reason));
     }
 
     boolean isStopped() {

@@ -32,7 +32,9 @@ final class NodeStopTest {
     void aConsumerOutlastsTheStopIfItCanResumeAndItsSubscriptionWouldEnd(String queue, boolean resumable, int left) {
         consume(queue, SubscriptionSpec.NONE, resumable);
         rig.loop.stop(AWAY);
-        rig.time.pass(1_000);
+        rig.passEverywhere(1_000);
+        assertThat(rig.stats(queue).consumers()).as("within the grace").isEqualTo(resumable ? 1 : 0);
+        rig.passEverywhere(5_000);
         assertThat(rig.stats(queue).consumers()).isEqualTo(left);
     }
 
