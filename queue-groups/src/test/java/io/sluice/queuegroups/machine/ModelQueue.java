@@ -418,8 +418,8 @@ final class ModelQueue {
         message.failures++;
         message.alone = lost;
         message.mayHaveCompany = false;
-        message.exhausted =
-                message.failures - message.excused >= options.get(QueueOption.MAX_DELIVERIES) + extraFailures;
+        message.exhausted = message.failures - (lost || extraFailures > 0 ? message.excused : 0)
+                >= options.get(QueueOption.MAX_DELIVERIES) + extraFailures;
         long backOff = options.get(QueueOption.REDELIVERY_DELAY_MS) << Math.min(20, message.failures - 1);
         long most = Math.max(
                 options.get(QueueOption.REDELIVERY_DELAY_MS), options.get(QueueOption.MAX_REDELIVERY_DELAY_MS));

@@ -116,17 +116,15 @@ class PoisonMessagesTest {
     }
 
     @Test
-    void aMessageThatWasOnlyPrefetchedKeepsItsAttemptsForNacks() {
+    void aNackCountsAllFailuresAsAtOtherBrokers() {
         clients.send(10, plain(1, 2));
         for (int i = 1; i < LIMIT; i++) {
             crash(clients.subscribe(10, 2), true);
         }
         Taker taker = clients.subscribe(10, 2);
         taker.ack(1);
-        for (int i = 0; i < LIMIT; i++) {
-            assertThat(h.stats(11).ready()).isZero();
-            taker.fail(2);
-        }
+        assertThat(h.stats(11).ready()).isZero();
+        taker.fail(2);
         assertThat(h.stats(11).ready()).isOne();
     }
 

@@ -15,7 +15,7 @@ import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
  * @param deliveries times they were given out; consumers are told
  * @param failures times a consumer returned them as failed or was lost over them
  * @param excused those of the failures at which their consumer held an older message, so that it may not have begun
- *     them; {@code maxDeliveries} limits the others
+ *     them; they do not count at a loss
  * @param alone whether a consumer was lost over them: the next one gets them with nothing else beside
  * @param exhausted whether they had all the failures that they may have, and were not taken by a dead-letter queue
  * @param dead whether they wait for room in the dead-letter queue: no consumer gets them any more, and they hold up no
@@ -55,7 +55,7 @@ public record Attempts(
         this(deliveries, failures, 0, false, false, false, false, 0, false, false);
     }
 
-    /** The failures that {@code maxDeliveries} limits. */
+    /** The failures that {@code maxDeliveries} limits at the loss of a consumer. */
     int ownFailures() {
         return failures - excused;
     }
@@ -120,7 +120,7 @@ public record Attempts(
                 failures + 1,
                 excused,
                 false,
-                ownFailures() + 1 >= most,
+                failures + 1 >= most,
                 false,
                 false,
                 pulledMs,

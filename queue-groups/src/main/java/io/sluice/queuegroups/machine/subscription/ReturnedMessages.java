@@ -154,15 +154,14 @@ final class ReturnedMessages {
 
     /** A client gave back all that it held, begun or not. @param oldest whether its oldest message is among these */
     void recover(Lease lease, boolean oldest) {
-        if (oldest) {
-            settle(lease.first(1), Outcome.REQUEUE, 0);
-            if (lease.run().count() > 1) {
-                recover(lease.after(1), false);
-            }
+        if (oldest && lease.run().count() > 1) {
+            recover(lease.first(1), true);
+            recover(lease.after(1), false);
         } else if (totals.supersede(lease.run())) {
             totals.release(lease.run());
         } else {
-            fail(lease.run(), behind(lease).together(), 0, false);
+            Attempts failed = oldest ? lease.attempts().lost(totals.definition().maxDeliveries()) : behind(lease);
+            fail(lease.run(), failed.together(), 0, false);
         }
     }
 
@@ -228,7 +227,7 @@ final class ReturnedMessages {
     /** Whether it had its last visibility timeout, and goes to the dead-letter queue instead of to a receiver. */
     boolean isSpent(Waiting waiting) {
         return waiting.attempts().visibility()
-                && waiting.attempts().ownFailures() >= totals.definition().maxDeliveries()
+                && waiting.attempts().failures() >= totals.definition().maxDeliveries()
                 && hasWayOut(waiting.run());
     }
 
