@@ -92,6 +92,26 @@ class ClientsIT {
         node.awaitEmpty(tenant.name(), "g/dead");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void messagesGoStraightToTheirPartitions(Language language, Tenant tenant) throws Exception {
+        language.assumeInstalled();
+        tenant.createQueue("g/grows");
+        tenant.createQueue("g/keys", "{\"partitions\": 7}");
+        tenant.createQueue("g/news", "{\"partitions\": 7, \"form\": \"topic\"}");
+        tenant.createQueue("g/ids", "{\"partitions\": 7, \"dedupeHeader\": \"id\", \"dedupeScope\": \"key\"}");
+        tenant.createQueue(
+                "g/customers", "{\"partitions\": 7, \"orderByKey\": true, \"orderBy\": \"header:customer\"}");
+        try (ClientScript script = new ClientScript(language, "partitions", Map.of("SLUICE_URL", tenant.url()))) {
+            for (int count : List.of(2, 5)) {
+                script.await("grow to " + count);
+                node.define(tenant.name(), "g/grows", JsonObject.of("partitions", count));
+            }
+            assertThat(script.awaitEnd()).containsExactly("grow to 2", "grow to 5", "closed");
+            assertThat(script.exitCode()).isZero();
+        }
+    }
+
     private static ClientScript script(Language language, String name, int publishRate) throws Exception {
         return new ClientScript(language, name, onboard(language, name, publishRate));
     }

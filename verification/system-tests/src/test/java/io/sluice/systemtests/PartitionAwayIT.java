@@ -9,15 +9,22 @@ import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNode;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.Partitions;
+import io.sluice.systemtests.ClientScript.Language;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +41,12 @@ class PartitionAwayIT {
 
     private final LocalCluster cluster = sluice.cluster();
     private final Set<String> received = ConcurrentHashMap.newKeySet();
+    private final List<ClientScript> scripts = new ArrayList<>();
+
+    @AfterEach
+    void endScripts() {
+        scripts.forEach(ClientScript::close);
+    }
 
     @Test
     void shardThatIsAwayDelaysOnlyItsKeys() throws Exception {
@@ -71,10 +84,29 @@ class PartitionAwayIT {
             List<CompletableFuture<Confirmation>> direct = publish(client.publisher("g"), "direct ");
             staying.forEach(each -> direct.get(each).join());
             assertThat(direct.get(0)).isNotDone();
+            publishByScripts(cluster.node((home + 2) % 3), key, staying);
             cluster.start(home);
+            for (ClientScript script : scripts) {
+                assertThat(script.awaitEnd()).hasSize(COUNT + 1).endsWith("closed");
+            }
             direct.forEach(CompletableFuture::join);
             IntStream.range(0, COUNT).filter(each -> !staying.contains(each)).forEach(each -> read(client, each));
-            awaitReceived(2 * COUNT);
+            awaitReceived((2 + scripts.size()) * COUNT);
+        }
+    }
+
+    /** Returns once each script has its confirms from these partitions. */
+    private void publishByScripts(LocalNode node, String key, List<Integer> staying) throws IOException {
+        int http = URI.create(node.http()).getPort();
+        String url = "sluice://acme:" + key + "@" + node.tcp() + "?http=" + http;
+        for (Language language : Language.values()) {
+            if (language.isInstalled()) {
+                List<String> keys = keys(language + " ");
+                Map<String, String> settings = Map.of("SLUICE_URL", url, "KEYS", String.join(",", keys));
+                ClientScript script = new ClientScript(language, "away", settings);
+                scripts.add(script);
+                staying.forEach(each -> script.await(keys.get(each)));
+            }
         }
     }
 
@@ -96,15 +128,20 @@ class PartitionAwayIT {
                 .getString("leader");
     }
 
-    /** One message for each partition. */
     private static List<CompletableFuture<Confirmation>> publish(Publisher publisher, String prefix) {
+        return keys(prefix).stream()
+                .map(key -> publisher.publish("q", Message.of("x").withKey(key)))
+                .toList();
+    }
+
+    /** One for each partition. */
+    private static List<String> keys(String prefix) {
         return IntStream.range(0, COUNT)
                 .mapToObj(partition -> IntStream.range(0, 9_999)
                         .mapToObj(i -> prefix + i)
                         .filter(key -> Partitions.ofKey(key, COUNT) == partition)
                         .findFirst()
                         .orElseThrow())
-                .map(key -> publisher.publish("q", Message.of("x").withKey(key)))
                 .toList();
     }
 
