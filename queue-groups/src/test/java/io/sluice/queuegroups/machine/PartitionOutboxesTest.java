@@ -218,15 +218,15 @@ class PartitionOutboxesTest {
         assertThat(publish(7, 10, 13, 2, 3)).containsExactly("LATER", "LATER", "QUOTA_EXCEEDED", "LATER", "OK");
         assertThat(group.publish(next(QUEUE, keyed(5, 6, 16), true))).containsOnly("QUOTA_EXCEEDED");
         assertThat(told(send(1, 9))).containsExactly("3-4 QUOTA_EXCEEDED");
-        PublishCommand atomic = next(QUEUE, keyed(5, 6, 16), true);
-        assertThat(group.publish(atomic)).containsExactly("LATER", "OK", "LATER");
-        assertThat(publish(9, 19)).containsExactly("QUOTA_EXCEEDED", "LATER");
+        assertThat(group.publish(next(QUEUE, keyed(5, 6, 16), true))).containsOnly("OK");
+        PublishCommand behind = next(QUEUE, keyed(9, 19), false);
+        assertThat(group.publish(behind)).containsExactly("QUOTA_EXCEEDED", "LATER");
         forward();
-        // No partition refuses its part of an atomic publish.
-        assertThat(group.publish(atomic)).containsExactly("OK", "OK", "LATER");
+        // No partition refuses its part of a transaction.
+        assertThat(group.publish(behind)).containsExactly("QUOTA_EXCEEDED", "LATER");
         define(Map.of());
         forward();
-        assertThat(group.publish(atomic)).containsOnly("OK");
+        assertThat(group.publish(behind)).containsExactly("QUOTA_EXCEEDED", "OK");
         assertThat(stored()).isEqualTo("[[3, 6], [1, 4, 16, 19], [2, 5]]");
     }
 

@@ -59,12 +59,11 @@ final class ForwardedPublishes {
     }
 
     /**
-     * Runs the step that stores the messages of a publish, and notes those that it forwards. A publish that acks is a
+     * Runs the step that stores the messages of a publish, and notes those that it forwards. An atomic publish is a
      * transaction: it is confirmed at once.
      */
     void store(Producer producer, PublishCommand publish, int firstOrdinal, Runnable step) {
-        if (!context.shard().has(FormatFeature.OUTCOMES_ON_ARRIVAL)
-                || !publish.acks().isEmpty()) {
+        if (!context.shard().has(FormatFeature.OUTCOMES_ON_ARRIVAL) || publish.atomic()) {
             step.run();
             return;
         }
@@ -82,12 +81,12 @@ final class ForwardedPublishes {
                         step);
     }
 
-    /** No partition can refuse its part of what must be stored everywhere or nowhere. */
+    /** No partition can refuse its copy of a message that must reach all its queues or none. */
     private static @Nullable ErrorCode ifFull(PublishCommand publish, QueueDefinition queue) {
         if (publish.isRouted()) {
             return queue.refusesOwnCopy() && !queue.deadLettersRefusedCopy() ? ErrorCode.QUEUE_FULL : null;
         }
-        return publish.atomic() && publish.count() > 1 ? null : ErrorCode.QUOTA_EXCEEDED;
+        return ErrorCode.QUOTA_EXCEEDED;
     }
 
     /** How many of the first messages of an outbox their partition may refuse. */
