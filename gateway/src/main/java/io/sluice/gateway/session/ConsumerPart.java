@@ -20,8 +20,8 @@ final class ConsumerPart {
     long askedNs;
     /** The client's last frame that returned messages with their followers. */
     long returnFrame;
-    /** Whether the client may be working on its next message, under a tag that nobody knows. Others must not get it. */
-    boolean maybeSeen;
+    /** Up to this tag, the client may be working on its messages under tags that nobody knows. */
+    long doubtfulTag;
     /** Whether the shard was told that it is a part. */
     boolean declared;
 
@@ -59,6 +59,16 @@ final class ConsumerPart {
 
     boolean holdsBack() {
         return session.deliveries().heldCount() > 0;
+    }
+
+    /** Whether what waits here must go to no other consumer. */
+    boolean holdsBackDoubtful() {
+        return holdsBack() && session.deliveries().sentTag() < doubtfulTag;
+    }
+
+    /** The partition has sent again all that it had given out. */
+    void limitDoubt() {
+        doubtfulTag = Math.min(doubtfulTag, session.deliveries().receivedTag());
     }
 
     /** Returns what waits here to its queue. */

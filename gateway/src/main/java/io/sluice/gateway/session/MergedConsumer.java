@@ -16,7 +16,6 @@ import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
-import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
@@ -120,10 +119,9 @@ final class MergedConsumer implements ClientConsumer {
         for (int i = 0; i < queue.size(); i++) {
             int partition = i;
             ConsumerPart part = newPart(partition);
-            AttachConsumerCommand attach = earlier.attach(partition);
-            part.maybeSeen = attach.kind() == AttachConsumerCommand.Kind.DOUBTFUL_PART;
+            part.doubtfulTag = Long.MAX_VALUE;
             part.session
-                    .takeOver(attach, 0)
+                    .takeOver(earlier.attach(partition), 0)
                     .onComplete(
                             granted -> resumed(earlier, part, granted),
                             cause -> notResumed(earlier, part, partition, (Refusal) cause));
@@ -138,6 +136,7 @@ final class MergedConsumer implements ClientConsumer {
         }
         tags.restore(part, part.session.takeHeld(), granted.ordersByKey());
         settlements.catchUp();
+        timers.after(ShardSilence.PATIENCE_MS, part::limitDoubt);
         opened(part, granted);
         answered(earlier);
     }
@@ -571,7 +570,6 @@ final class MergedConsumer implements ClientConsumer {
 
         @Override
         public int room(Delivered run) {
-            part.maybeSeen &= run.deliveryCount() > 1;
             return scope.has(Trait.RESUMABLE) && barrier.bars(part) ? 0 : prefetch.room(part, run);
         }
 

@@ -173,6 +173,7 @@ final class MergedPrefetch {
     /** See {@link ConsumerOutlet#room}. */
     int room(ConsumerPart part, Delivered run) {
         trials.offered(part, run);
+        part.doubtfulTag = run.deliveryCount() > 1 ? part.doubtfulTag : 0;
         boolean hasTurn = due.isEmpty() || part.equals(served);
         nextBytes = hasTurn ? run.messages().remaining() / run.count() : nextBytes;
         int room = hasTurn ? (int) room() : 0;
@@ -287,7 +288,7 @@ final class MergedPrefetch {
 
     /** A suspect stays while the client settles what it has. Otherwise the other partitions would refill the client. */
     private void parkUnlessAwaited(ConsumerPart part) {
-        if ((!trials.awaits(part) || prefetchRoom() == 0) && !(part.maybeSeen && part.holdsBack())) {
+        if ((!trials.awaits(part) || prefetchRoom() == 0) && !part.holdsBackDoubtful()) {
             park(part);
         }
     }
@@ -305,7 +306,7 @@ final class MergedPrefetch {
         handle = 0;
         answer = null;
         for (ConsumerPart part : parts) {
-            if (part.session.isActive()) {
+            if (part.session.isActive() && !part.holdsBackDoubtful()) {
                 park(part);
                 part.session.recall();
                 part.session.endFrame();

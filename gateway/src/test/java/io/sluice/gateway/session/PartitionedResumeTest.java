@@ -170,6 +170,8 @@ final class PartitionedResumeTest {
         PartitionClient other = client().subscribe(9, NONE);
 
         PartitionClient back = reconnect(lost, Break.UNTOLD, 1, 0).subscribed();
+        rig.passEverywhere(3_000);
+        back = reconnect(back, Break.CUT, 1, 0).subscribed();
         rig.passEverywhere(1_000);
 
         assertThat(bodies(other.read())).doesNotContain("k2:0");

@@ -75,6 +75,18 @@ class AwaitedClientsTest {
     }
 
     @Test
+    void aDeclarationDoesNotKeepAWaitingAutoDeleteQueueForEver() {
+        consumeLocal(true, 0);
+        leave(SENT_AWAY);
+        group.pass(RETURN_MS - 1);
+        group.apply(new DeclareCommand(DeclareAction.INSPECT, "local", 0, true, 0, 9, LocalQueueSpec.NONE));
+        group.pass(4_999);
+        assertThat(count(false)).isOne();
+        group.pass(1);
+        assertThat(count(false)).isZero();
+    }
+
+    @Test
     void anAutoDeleteQueueEndsAtOnceWhenItsConsumerHasReturnedAndLeaves() {
         consumeLocal(true, 0);
         publish("local");

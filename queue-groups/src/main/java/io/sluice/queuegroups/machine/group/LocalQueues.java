@@ -73,7 +73,7 @@ final class LocalQueues {
         this.queues = queues;
         this.closer = closer;
         queues.whenRemoved(this::forget);
-        queues.policies().whenIdleTimeChanged(this::used);
+        queues.policies().whenIdleTimeChanged(this::restartIdleTime);
     }
 
     int size() {
@@ -161,8 +161,17 @@ final class LocalQueues {
         }
     }
 
-    /** Starts its idle time again. */
+    /** A declaration or a pull receive. It does not make a queue last for ever that waits for its consumers. */
     void used(long queueId) {
+        Rule rule = find(queueId);
+        if (rule == null || rule.endMs == Run.NEVER || idleEndMs(queueId, rule.spec) != Run.NEVER || !awaitsClients()) {
+            restartIdleTime(queueId);
+        } else {
+            update(rule, rule.inUse, Math.max(rule.endMs, endAfter(REMOVAL_MS)), rule.lostUntilMs);
+        }
+    }
+
+    private void restartIdleTime(long queueId) {
         Rule rule = find(queueId);
         if (rule != null && !rule.inUse) {
             update(rule, false, idleEndMs(rule.queueId, rule.spec));
