@@ -2,6 +2,7 @@ package io.sluice.mixed.clients;
 
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Target;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -28,6 +29,7 @@ final class JsonClient implements Client {
     private BlockingQueue<JsonObject> received;
     private WebSocket socket;
     private String resumeToken = "";
+    private JsonArray partitionTags = new JsonArray();
     private JsonObject subscription = new JsonObject();
     private JsonObject subscribed = new JsonObject();
     private long lastTag;
@@ -52,7 +54,8 @@ final class JsonClient implements Client {
                         door.login().tenant(),
                         "key",
                         door.login().secret())
-                .put("resumeToken", resumeToken));
+                .put("resumeToken", resumeToken)
+                .put("partitions", true));
         resumeToken = await(frame -> frame.getString("op").equals("connected")).getString("resumeToken");
     }
 
@@ -75,6 +78,7 @@ final class JsonClient implements Client {
     }
 
     private boolean open(JsonObject request) throws Exception {
+        partitionTags = new JsonArray();
         subscribed = ask(request);
         return subscribed.getString("op").equals("subscribed");
     }
@@ -100,7 +104,11 @@ final class JsonClient implements Client {
         long startNs = System.nanoTime();
         socket.abort();
         connect();
-        JsonObject request = subscription.copy().put("op", "resumeConsumer").put("lastTag", lastTag);
+        JsonObject request = subscription
+                .copy()
+                .put("op", "resumeConsumer")
+                .put("lastTag", lastTag)
+                .put("received", partitionTags);
         if (!open(request.put("consumerId", subscribed.getString("consumerId", "0")))) {
             deliveries.clear();
             lastTag = 0;
@@ -152,6 +160,15 @@ final class JsonClient implements Client {
         String op = frame == null ? "" : frame.getString("op");
         if (op.equals("deliver")) {
             lastTag = frame.getLong("tag");
+            if (frame.containsKey("partitionTag")) {
+                partitionTags.add(JsonObject.of(
+                        "tag",
+                        lastTag,
+                        "partition",
+                        frame.getInteger("partition", 0),
+                        "partitionTag",
+                        frame.getLong("partitionTag")));
+            }
             deliveries.add(frame.put("of", subscribed.getString("consumerId")));
         } else if (op.equals("closed") || op.equals("unsubscribed")) {
             throw new IOException("ended: " + frame);

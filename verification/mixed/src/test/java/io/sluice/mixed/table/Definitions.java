@@ -40,7 +40,7 @@ final class Definitions {
                 JsonObject.of("maxMessages", 2, "overflow", "dead-letter", "deadLetterQueue", dice.otherQueue()),
                 JsonObject.of("deadLetterQueue", dice.otherQueue(), "maxDeliveries", 1 + dice.below(2)),
                 JsonObject.of("deadLetterExchange", "x"),
-                JsonObject.of("poison", "dead-letter", "maxDeliveries", 1),
+                JsonObject.of("poison", "dead-letter", "maxDeliveries", 1, "ackTimeoutMs", 600_000),
                 JsonObject.of("ttlMs", dice.any(0, 200, 600_000)),
                 JsonObject.of("delayMs", dice.any(0, 100, 600_000)),
                 JsonObject.of("form", "stream", "maxAgeMs", dice.any(200, 600_000)),
