@@ -32,6 +32,9 @@ final class Outbox {
     private final int framesUnderWay;
     private final @Nullable PublishCallback[] ring;
     private final Deque<PublishBatch> sent = new ArrayDeque<>();
+    /** The last of {@code sent} that make a batch wait. A forwarded message may stay open for long, and must not. */
+    private final Deque<PublishBatch> underWay = new ArrayDeque<>();
+
     private final Deque<PublishBatch> waiting = new ArrayDeque<>();
     private final Deque<Retry> retries = new ArrayDeque<>();
     private @Nullable PublishBatch forming;
@@ -137,7 +140,19 @@ final class Outbox {
 
     /** Whether {@link #next} may have something, credit aside. */
     boolean wantsSending() {
-        return !waiting.isEmpty() || (forming != null && sent.size() < framesUnderWay);
+        return !waiting.isEmpty() || (forming != null && underWay.size() < framesUnderWay);
+    }
+
+    /** The last sequence under way if a batch that is not full must wait; else 0. */
+    long gathersBehind() {
+        return underWay.size() < framesUnderWay ? 0 : sentThrough;
+    }
+
+    /** No batch waits any longer for those that begin at this sequence or before. */
+    void stopGatheringBehind(long sequence) {
+        while (!underWay.isEmpty() && underWay.element().firstSequence() <= sequence) {
+            underWay.remove();
+        }
     }
 
     /** Whether a further message would join others that are not sent yet. */
@@ -177,6 +192,7 @@ final class Outbox {
         expectedBatchBytes = Math.min(options.batchBytes(), Math.max(1024, batch.bytes() + batch.bytes() / 4));
         creditUsed += first.cost();
         sent.add(first);
+        underWay.add(first);
         sentThrough = Math.max(sentThrough, first.lastSequence());
         everSentThrough = Math.max(everSentThrough, sentThrough);
         return first;
@@ -202,6 +218,7 @@ final class Outbox {
                 outcomes.add(callback, sequence);
             }
         }
+        stopGatheringBehind(to);
         retire();
     }
 
@@ -226,6 +243,7 @@ final class Outbox {
                 }
             }
         }
+        stopGatheringBehind(last);
         retire();
     }
 
@@ -256,6 +274,7 @@ final class Outbox {
         for (PublishBatch batch = sent.pollLast(); batch != null; batch = sent.pollLast()) {
             waiting.addFirst(batch);
         }
+        underWay.clear();
         sentThrough = lowest - 1;
     }
 
@@ -359,6 +378,7 @@ final class Outbox {
         retries.forEach(retry -> notStored.add(retry.callback(), 0));
         retries.clear();
         sent.clear();
+        underWay.clear();
         startAnew(next - 1);
         return List.of(unknown, notStored);
     }

@@ -28,6 +28,9 @@ final class ProducerChannel implements Channel {
     private static final long MAX_REOPEN_MS = 500;
     private static final long HOME_PATIENCE_MS = 1_000;
 
+    /** So long a batch that is not full waits for earlier ones, whose partitions may be away. */
+    private static final long GATHER_MS = 100;
+
     /** The partitions of a queue together have at most so many windows. */
     private static final int WINDOWS = 4;
 
@@ -49,6 +52,7 @@ final class ProducerChannel implements Channel {
 
     private boolean begun;
     private boolean watching;
+    private boolean gathering;
     private boolean toldOfPartitions;
     private boolean ended;
     /** Whether its group was deleted. The next message opens the producer again. */
@@ -241,16 +245,29 @@ final class ProducerChannel implements Channel {
     // Sending
 
     private void send() {
-
         while (true) {
             PublishBatch batch = buffer.next(handle >= 0);
             if (groupMissing && link != null && buffer.ask(Outbox::pending) > 0) {
                 reopen(link);
             }
             if (batch == null || link == null) {
+                limitGathering();
                 return;
             }
             link.sendNow(batch.frame(handle, flags()), batch.body());
+        }
+    }
+
+    /** The messages of a partition's own producer would all wait for the same shard. */
+    private void limitGathering() {
+        long last = gathering || Partitions.numberIn(group) != Partitions.ALL ? 0 : buffer.ask(Outbox::gathersBehind);
+        if (last > 0) {
+            gathering = true;
+            session.later(GATHER_MS, () -> {
+                gathering = false;
+                buffer.change(outbox -> outbox.stopGatheringBehind(last));
+                send();
+            });
         }
     }
 

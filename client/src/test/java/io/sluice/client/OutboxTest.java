@@ -62,6 +62,20 @@ class OutboxTest {
     }
 
     @Test
+    void messagesThatWaitForTheirPartitionStopNoLaterOne() {
+        for (int waits = 1; waits < 40; waits += 2) {
+            append(1);
+            assertNext(waits, waits);
+            append(1);
+            assertNext(waits + 1, waits + 1);
+            confirm(waits + 1, waits + 1);
+        }
+        outbox.disconnected();
+        assertNext(1, 1);
+        assertNext(2, 2);
+    }
+
+    @Test
     void sendsAtOnceWhileLittleIsUnderWayAndGathersWhenMuchIs() {
         for (int i = 0; i < Outbox.FRAMES_UNDER_WAY; i++) {
             append(1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
@@ -13,6 +14,7 @@ import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
+import io.sluice.protocol.frame.Ranges;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.ArrayList;
@@ -81,6 +83,21 @@ class PublisherIT {
         for (int i = 0; i < futures.size(); i++) {
             assertThat(futures.get(i).join().sequence()).isEqualTo(i + 1);
         }
+    }
+
+    @Test
+    void sendsOnWhileNoEarlierMessageHasAnOutcome() throws Exception {
+        server.script = (peer, frame) -> FakeServer.is(frame, FrameType.PUBLISH);
+        Publisher publisher = client.publisher("orders");
+        List<CompletableFuture<Confirmation>> futures = new ArrayList<>();
+        List<Publish> frames = new ArrayList<>();
+        for (int i = 0; i <= 2 * Outbox.FRAMES_UNDER_WAY; i++) {
+            futures.addAll(publish(publisher, i, i + 1));
+            frames.add(server.await(Publish.class));
+        }
+        assertThat(frames).extracting(Publish::firstSequence).doesNotHaveDuplicates();
+        server.lastPeer().send(new Confirm(frames.get(0).handle(), Ranges.of(1, frames.size())));
+        awaitAll(futures);
     }
 
     @Test
