@@ -56,6 +56,9 @@ final class HeldPublisher implements ClientProducer.Listener {
     /** Null unless it is open. */
     private @Nullable ClientProducer producer;
 
+    /** The first one that was unused at the opening. A resend may leave out earlier ones, which have their outcome. */
+    private long firstNewSequence;
+
     private boolean closing;
     private boolean forget;
     private boolean left;
@@ -181,13 +184,16 @@ final class HeldPublisher implements ClientProducer.Listener {
 
     private boolean mayGo(HeldPublish publish) {
         ClientProducer open = Objects.requireNonNull(producer);
-        boolean inLine = publish.sequence() == 0 || publish.sequence() == open.nextSequence();
+        long sequence = publish.sequence();
+        long next = open.nextSequence();
+        boolean inLine = sequence == 0 || sequence >= next && sequence <= Math.max(next, firstNewSequence);
         long most = open.room() + (publish.reject() ? OVERDRAFT : 0);
         return earlier.isEmpty() && (unconfirmed.isEmpty() && open.room() > 0 || inLine && publish.cost() <= most);
     }
 
     void opened(ClientProducer opened) {
         producer = opened;
+        firstNewSequence = opened.nextSequence();
         closeWhenSent();
         pumpLater();
     }

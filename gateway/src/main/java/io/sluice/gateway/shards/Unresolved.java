@@ -45,6 +45,9 @@ final class Unresolved {
     }
 
     void add(Entry entry) {
+        if (entries.isEmpty()) {
+            resolvedSequence = entry.first - 1;
+        }
         heldBytes += entry.heldBytes();
         entries.addLast(entry);
     }

@@ -37,6 +37,7 @@ final class HeldPublishersTest {
     private Promise<ClientProducer> opening;
     private ClientProducer.Listener listener;
     private long creditLimit;
+    private long lastSequence;
     private final ManualLoop loop = new ManualLoop();
     private final FakeWire wire = new FakeWire();
     private final HeldPublishers publishers = new HeldProducers(
@@ -74,7 +75,8 @@ final class HeldPublishersTest {
 
         @Override
         public long nextSequence() {
-            return 1 + sent.stream().mapToLong(Batch::sequenceCount).sum();
+            Batch last = sent.isEmpty() ? null : sent.get(sent.size() - 1);
+            return last == null ? lastSequence + 1 : last.firstSequence() + last.sequenceCount();
         }
 
         @Override
@@ -126,6 +128,17 @@ final class HeldPublishersTest {
     private void raise(long credit) {
         creditLimit = credit;
         listener.creditRaised(credit);
+    }
+
+    @Test
+    void resendWithGapsDoesNotWaitForItsFirstOutcome() {
+        for (long sequence : new long[] {5, 9, 13, 14, 16}) {
+            var message = MessageWriter.toBuffer(Message.of("x"));
+            publishers.publish(QUEUE, "", new HeldPublish(null, "created", sequence, false, message));
+        }
+        lastSequence = 12;
+        open(1 << 20);
+        assertThat(sent).extracting(Batch::firstSequence).containsExactly(5L, 9L, 13L, 14L);
     }
 
     @Test
