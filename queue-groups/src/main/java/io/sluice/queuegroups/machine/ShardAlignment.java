@@ -71,34 +71,33 @@ public final class ShardAlignment {
             Copy target = copies.get(id.toGroupId());
             GroupMachine source = Objects.requireNonNull(machine.groupState().find(id.groupId()));
             if (target != null) {
-                long next = OutboxId.isForPartition(id.toQueueId())
-                        ? nextInPartition(source, id)
-                        : target.group().queues().inboxes().nextPosition(id.toQueueId(), id.groupId());
-                source.queues().outboxes().release(id.toQueueId(), next);
+                if (OutboxId.isForPartition(id.toQueueId())) {
+                    catchUpWithPartition(source, id);
+                } else {
+                    source.catchUp(id.toQueueId(), target.group().queues().inboxes(), id.toQueueId());
+                }
                 machine.groupState().changed(source);
             }
         }
     }
 
     /** Finds the partition by its name, as the leader does. */
-    private long nextInPartition(GroupMachine home, OutboxId id) {
+    private void catchUpWithPartition(GroupMachine home, OutboxId id) {
         long firstId = OutboxId.queueIn(id.toQueueId());
         String name = Partitions.group(Partitions.home(withoutTenant(home)), OutboxId.partitionIn(id.toQueueId()));
-        return copies.values().stream()
+        copies.values().stream()
                 .map(Copy::group)
                 .filter(group -> group.tenantId() == id.tenantId()
                         && withoutTenant(group).equals(name))
                 .map(GroupMachine::queues)
-                .flatMapToLong(sibling -> sibling.all().stream()
+                .forEach(sibling -> sibling.all().stream()
                         .mapToLong(queue -> queue.definition().queueId())
                         .filter(queueId -> sibling.deadLetters()
                                         .name(queueId)
                                         .equals(home.queues().deadLetters().name(firstId))
                                 && deletion(sibling, queueId) == deletion(home.queues(), firstId))
-                        .map(queueId -> sibling.inboxes()
-                                .nextPosition(OutboxId.inPartition(id.toQueueId(), queueId), id.groupId())))
-                .max()
-                .orElse(0);
+                        .forEach(queueId -> home.catchUp(
+                                id.toQueueId(), sibling.inboxes(), OutboxId.inPartition(id.toQueueId(), queueId))));
     }
 
     /** Tells the kept queues of one name apart; 0 for a living one. */

@@ -288,17 +288,60 @@ class PartitionOutboxesTest {
         publish(2);
         assertThat(told(new PurgeQueueCommand(0, QUEUE, false).forGroup(TENANT, GROUP)))
                 .containsExactly("1-1 OK");
-        define(Map.of("maxMessages", 1L));
+        define(Map.of("maxMessages", 2L));
         publish(1);
         forward();
         publish(4);
-        ShardCommand refusal = send(1, 9);
-        assertThat(told(new KeepDeletedCommand(++controlIndex, QUEUE).forGroup(TENANT, GROUP)))
-                .containsExactly("3-3 OK");
-        define(Map.of());
-        assertThat(told(refusal)).isEmpty();
         forward();
+        publish(7, 10);
+        ShardCommand refusal = send(1, 1);
+        assertThat(told(new KeepDeletedCommand(++controlIndex, QUEUE).forGroup(TENANT, GROUP)))
+                .containsExactly("4-5 OK");
+        define(Map.of());
+        publish(13);
+        assertThat(told(refusal)).isEmpty();
+        group.home().restart();
+        assertThat(told(send(1, 2))).isEmpty();
+        assertThat(told(send(1, 9))).containsExactly("6-6 OK");
+        assertThat(stored()).isEqualTo("[[], [1, 4, 7, 10, 13], []]");
+    }
+
+    @Test
+    void messageThatIsTooLargeTakesNoSmallOneWithIt() {
+        Messages.Spec large = keyed(1).get(0).withHeader("h".repeat(200));
+        long bytes = Messages.encode(List.of(large)).remaining();
+        define(Map.of("maxBytes", 2 * bytes - 1));
+        group.publish(next(QUEUE, List.of(large), false));
+        forward();
+        group.publish(next(QUEUE, List.of(large), false));
+        publish(4);
+        assertThat(told(send(1, 9))).containsExactly("2-2 QUOTA_EXCEEDED", "3-3 OK");
         assertThat(stored()).isEqualTo("[[], [1, 4], []]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recoveryConfirmsNothingThatThePartitionRefused(boolean refusedTwice) {
+        define(Map.of("maxMessages", 2L));
+        publish(1, 4);
+        forward();
+        PublishCommand refused = next(QUEUE, keyed(7, 10), false);
+        group.publish(refused);
+        ForwardCommand read = shards.read(outbox(1), 1);
+        send(outbox(1), read);
+        if (refusedTwice) {
+            // Partition 0 has lost the entries that led to this.
+            send(
+                    outbox(1),
+                    new ForwardCommand(
+                            read.queueId(), GROUP, read.firstPosition() + 1, 1, 1, "", Messages.encode(keyed(10))));
+        }
+        ShardAlignment.align(shards.shards.stream().map(shard -> shard.machine).toList());
+        define(Map.of());
+        publish(13);
+        forward();
+        assertThat(group.publish(refused)).containsExactly("QUOTA_EXCEEDED", refusedTwice ? "QUOTA_EXCEEDED" : "OK");
+        assertThat(stored()).isEqualTo(refusedTwice ? "[[], [1, 4, 13], []]" : "[[], [1, 4, 10, 13], []]");
     }
 
     @ParameterizedTest

@@ -10,11 +10,14 @@ import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.Inboxes;
 import io.sluice.queuegroups.machine.queue.Outboxes;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import it.unimi.dsi.fastutil.longs.LongSet;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -110,18 +113,53 @@ final class ForwardedPublishes {
         if (outboxes.firstPosition(id) != first || outboxes.waitingCount(id) < verdict.count()) {
             return;
         }
+        settle(id, first, verdict);
+    }
+
+    /**
+     * After a recovery, releases what a partition has seen. Earlier refusals than its last are forgotten, so whatever
+     * they may have concerned is rejected, stored or not.
+     */
+    void catchUp(long id, Inboxes.Refusal last, long endPosition) {
         Report report = new Report(id);
-        for (int i = 0; i < verdict.count(); i++) {
-            Copy copy = pollBelow(id, first + i + 1);
-            if (copy != null) {
-                report.add(copy, verdict.isStored(i) ? null : Objects.requireNonNull(copy.ifFull));
-            } else if (!verdict.isStored(i)) {
-                // The deletion of its queue confirmed it while the verdict was on its way.
-                outboxes.requeueFirst(id);
-            }
-            outboxes.release(id, first + i + 1);
+        long first = last.firstPosition();
+        for (Copy copy = pollBelow(id, first); copy != null; copy = pollBelow(id, first)) {
+            report.add(copy, copy.ifFull);
         }
         report.flush();
+        outboxes.release(id, first);
+        settle(id, first, last.verdict());
+        outboxes.release(id, endPosition);
+    }
+
+    /** Ends the messages of a verdict, as far as they still wait. No earlier one does. */
+    private void settle(long id, long first, ForwardVerdict verdict) {
+        long endPosition = first + verdict.count();
+        Report report = new Report(id);
+        LongSet staying = new LongOpenHashSet();
+        long head = outboxes.firstPosition(id);
+        long end = Math.min(endPosition, head + outboxes.waitingCount(id));
+        for (long position = head; position < end; position++) {
+            boolean stored = verdict.isStored((int) (position - first));
+            Copy copy = pollBelow(id, position + 1);
+            if (copy != null) {
+                report.add(copy, stored ? null : Objects.requireNonNull(copy.ifFull));
+            } else if (!stored) {
+                // The deletion of its queue confirmed it while the verdict was on its way.
+                staying.add(position);
+            }
+        }
+        report.flush();
+        if (staying.isEmpty()) {
+            outboxes.release(id, endPosition);
+            return;
+        }
+        outboxes.releaseExcept(id, endPosition, staying);
+        ArrayDeque<Copy> later = byOutbox.getOrDefault(id, new ArrayDeque<>());
+        for (int left = later.size(); left > 0; left--) {
+            Copy copy = later.remove();
+            later.add(new Copy(copy.position + staying.size(), copy.producer, copy.sequence, copy.ifFull));
+        }
     }
 
     /** The outboxes of a queue that is deleted and kept stand still. Its messages are kept with it, and confirmed. */

@@ -15,6 +15,7 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.ExpiryHolds;
+import io.sluice.queuegroups.machine.queue.Inboxes;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
@@ -181,6 +182,17 @@ public final class GroupMachine {
 
     ForwardedPublishes forwarded() {
         return forwarded;
+    }
+
+    /** After a recovery, releases from an outbox what its target, the queue with that id, has stored or refused. */
+    public void catchUp(long toQueueId, Inboxes target, long targetId) {
+        long next = target.nextPosition(targetId, groupId());
+        Inboxes.Refusal last = target.lastRefusal(targetId, groupId());
+        if (last == null) {
+            queues.outboxes().release(toQueueId, next);
+        } else {
+            forwarded.catchUp(toQueueId, last, next);
+        }
     }
 
     /** Up to so many of the first messages of an outbox; null if none waits. Changes nothing. */

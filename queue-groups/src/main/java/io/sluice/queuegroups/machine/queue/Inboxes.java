@@ -44,7 +44,8 @@ public final class Inboxes {
     /** The last one of each inbox. Only partition 0 sends messages that may be refused. */
     private final StateMap<Refusal> refusals = new StateMap<>();
 
-    private record Refusal(long queueId, long fromGroupId, long firstPosition, ForwardVerdict verdict) {}
+    /** A verdict, and the position of its first message. */
+    public record Refusal(long queueId, long fromGroupId, long firstPosition, ForwardVerdict verdict) {}
 
     /** @param nextPositions by the id of the sending group */
     private record Inbox(long queueId, TreeMap<Long, Long> nextPositions) {}
@@ -99,12 +100,12 @@ public final class Inboxes {
      */
     private @Nullable ForwardVerdict judge(
             Queue queue, List<NewRun> newRuns, ForwardCommand forward, ByteBuffer entry) {
-        if (queue instanceof WorkQueue) {
+        if (queue instanceof WorkQueue work && work.bounds().roomMessages() <= 0) {
             return queues.deduplication().hasRoom(queue, 1)
                     ? new ForwardVerdict(Math.min(forward.refusableCount(), ForwardVerdict.MAX_COUNT), 0)
                     : null;
         }
-        // Updates of other keys, and messages for other subscriptions, may still fit.
+        // Smaller messages, updates of other keys, and messages for other subscriptions, may still fit.
         List<NewRun> singles = NewRun.singles(newRuns, entry);
         int most = Math.min(forward.refusableCount(), ForwardVerdict.MAX_JUDGED);
         RoutingBudget budget = new RoutingBudget(context, false);
@@ -200,6 +201,12 @@ public final class Inboxes {
     public long nextPosition(long queueId, long fromGroupId) {
         Inbox inbox = inboxes.find(queueId);
         return inbox == null ? 0 : inbox.nextPositions.getOrDefault(fromGroupId, 0L);
+    }
+
+    /** Null if the queue never refused a message of that sender. */
+    public @Nullable Refusal lastRefusal(long queueId, long fromGroupId) {
+        Refusal last = refusals.find(queueId);
+        return last != null && last.fromGroupId == fromGroupId ? last : null;
     }
 
     /** Keeps an empty queue empty until the control shard has deleted it, or has had the time for that. */

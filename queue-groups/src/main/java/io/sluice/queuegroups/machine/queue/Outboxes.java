@@ -21,6 +21,7 @@ import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
+import it.unimi.dsi.fastutil.longs.LongSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -99,14 +100,24 @@ public final class Outboxes {
         return box == null ? null : box.runs.first();
     }
 
-    /** Moves the first message for a queue behind the others. */
-    public void requeueFirst(long toQueueId) {
-        Box box = boxes.get(toQueueId);
-        add(
-                box.id.toGroupId(),
-                toQueueId,
-                Objects.requireNonNull(box.runs.first()).first(1));
-        release(toQueueId, box.firstPosition + 1);
+    /**
+     * Releases the messages below a position, except some. Those stay first, from that position on, so the positions of
+     * all later ones rise by their number.
+     */
+    public void releaseExcept(long toQueueId, long endPosition, LongSet stayingPositions) {
+        Box box = Objects.requireNonNull(boxes.remove(toQueueId));
+        RunDeque runs = new RunDeque();
+        for (long position = box.firstPosition; position < endPosition && !box.runs.isEmpty(); position++) {
+            Run one = box.runs.take(1);
+            if (stayingPositions.contains(position)) {
+                runs.add(one);
+            } else {
+                context.ledger().release(one);
+            }
+        }
+        runs.append(box.runs);
+        freePosition = Math.max(freePosition, endPosition + runs.messages());
+        boxes.put(toQueueId, new Box(box.id, endPosition, box.inheritedEnd, box.closingUntilMs, runs, box.route));
     }
 
     public int size() {
