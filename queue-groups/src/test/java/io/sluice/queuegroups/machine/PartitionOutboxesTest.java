@@ -553,10 +553,10 @@ class PartitionOutboxesTest {
     }
 
     @Test
-    void policiesAndLocalQueuesKnowNoPartitions() {
+    void policiesHoldAndLocalQueuesHaveNoPartitions() {
         group.change(new RoutingChange.PutPolicy(PolicySpec.of("all", "^q", "all", 0, Map.of("max-length", 1))));
         publish(0, 3);
-        assertThat(stored()).isEqualTo("[[0, 3], [], []]");
+        assertThat(stored()).isEqualTo("[[3], [], []]");
         assertThat(new LocalQueueSpec(false, false, 0, QueueOptions.DEFAULT.with(QueueOption.PARTITIONS, 2L), "")
                         .problem("q"))
                 .contains("cannot have partitions");
