@@ -153,7 +153,11 @@ public final class OptionRules {
     public record PairRule(QueueOption<?> option, QueueOption<?> other, Predicate<QueueOptions> broken, String text) {}
 
     /** A broken rule: the field of the request, and the sentence for people. */
-    public record Misfit(QueueOption<?> field, String text) {}
+    public record Misfit(QueueOption<?> field, String text, boolean namesQueue) {
+        public Misfit(QueueOption<?> field, String text) {
+            this(field, text, false);
+        }
+    }
 
     private OptionRules() {}
 
@@ -191,7 +195,7 @@ public final class OptionRules {
                 .replace("{default}", "" + option.standard())
                 .replace("{queue}", queue)
                 .replace("{value}", "" + set.json(option));
-        return new Misfit(FIELDS.getOrDefault(option, option), filled);
+        return new Misfit(FIELDS.getOrDefault(option, option), filled, text.contains("{queue}"));
     }
 
     private static List<GroupForm> allBut(GroupForm form) {

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
@@ -134,10 +135,17 @@ final class PartitionStarts {
         } else {
             enterFrom(
                     0,
-                    queue.form() != GroupForm.STATE && (grown || found.durable())
+                    mayGrow() && (grown || found.durable())
                             ? like(found)
                             : spec.withDurable(spec.durable() || found.durable()));
         }
+    }
+
+    /** Whether the partitions take a start at the earliest message as that of an older subscription. */
+    private boolean mayGrow() {
+        return queue.form() == GroupForm.TOPIC
+                ? FormatFeature.TOPIC_GROWTH.isIn(loop.directory().version())
+                : queue.form() != GroupForm.STATE;
     }
 
     private SubscriptionSpec like(SubscriptionStats found) {

@@ -349,6 +349,23 @@ final class PartitionedConsumingTest {
         assertThat(client.subscribed().drain()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void aDurableSubscriptionThatOnlyPartition0HasEntersTheOthers(int version) {
+        AdapterRig node = new AdapterRig(false, version);
+        node.admin.makeQueue(QUEUE, Map.of("form", "topic", "partitions", 3L));
+        node.time.run();
+        new PartitionClient(node, new byte[0])
+                .send(new Subscribe(1, 2, 0, "g~0/q", AUDIT))
+                .subscribed();
+
+        PartitionClient whole = new PartitionClient(node, new byte[0]).send(new Subscribe(1, 2, 0, QUEUE, AUDIT));
+
+        assertThat(whole.link.all(Failure.class)).isEmpty();
+        whole.subscribed().publish(2, "k:0");
+        assertThat(whole.drain()).containsExactly("k:0");
+    }
+
     @Test
     void inVersion4AnUnnamedSubscriptionOutlastsALostConnection() {
         rig.tenants.version = 4;

@@ -54,12 +54,12 @@ public final class AdapterRig {
 
     private static final int TICK_MS = 50;
 
-    private final InlineMachine machine = new InlineMachine();
+    private final InlineMachine machine;
     public final ManualLoop time = new ManualLoop();
     public final FakeTenants tenants = new FakeTenants().add(ACME, "acme");
-    public final FakeShards shards = new FakeShards(() -> time, machine);
-    public final FakeQueueAdmin admin = new FakeQueueAdmin(tenants, machine);
-    public final InlineReads reads = new InlineReads(machine, time);
+    public final FakeShards shards;
+    public final FakeQueueAdmin admin;
+    public final InlineReads reads;
     public final NoMeters meters = new NoMeters();
     public final Loop loop;
     private long lastPurgeIndex = 1_000_000;
@@ -70,6 +70,15 @@ public final class AdapterRig {
 
     /** @param realRates whether the real admission applies the tenants' limits, in place of their {@link FakeGate}s */
     public AdapterRig(boolean realRates) {
+        this(realRates, FormatVersion.NEWEST);
+    }
+
+    /** @param version the format version of the shard and of the directory */
+    public AdapterRig(boolean realRates, int version) {
+        machine = new InlineMachine(version);
+        shards = new FakeShards(() -> time, machine);
+        admin = new FakeQueueAdmin(tenants, machine);
+        reads = new InlineReads(machine, time);
         NodeServices node = new NodeServices(
                 "n1",
                 TestSettings.plain(),
@@ -87,7 +96,7 @@ public final class AdapterRig {
                 MessageTracer.off());
         loop = new Loop(node, 0, time, time);
         shards.reads = reads;
-        tenants.version = FormatVersion.NEWEST;
+        tenants.version = version;
         tenants.onChange(loop::changed);
         admin.makeQueue(JOBS, Map.of("maxMessages", 3L));
     }

@@ -1,6 +1,5 @@
 package io.sluice.gateway.testkit;
 
-import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.QueueStats;
@@ -25,8 +24,8 @@ final class InlineMachine {
     private final List<ByteBuffer> log = new ArrayList<>();
     private long nowMs = AdapterRig.NOW_MS;
 
-    InlineMachine() {
-        define(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+    InlineMachine(int version) {
+        define(new RaiseVersionCommand(version).forShard());
     }
 
     ShardMachine state() {

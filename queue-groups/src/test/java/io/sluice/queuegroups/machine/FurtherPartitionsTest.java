@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.CopySubscriptionCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.queuegroups.machine.context.MachineLimits;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,37 @@ class FurtherPartitionsTest {
         inherit(DIVIDED, 10, SHORT);
 
         assertThat(policyIn(SIBLING)).isEmpty();
+    }
+
+    /** As after an import, whose definitions have a later index than the control shard's record. */
+    @Test
+    void anOlderDefinitionWithTheSameOptionsBringsItsPolicy() {
+        shards.raise(5);
+        inherit(DIVIDED, 1, SHORT);
+        tell(SIBLING, new DefineQueueCommand(200, QUEUE, 0, "q", DIVIDED));
+        inherit(DIVIDED.with(Map.of("maxMessages", 1)), 2, null);
+        assertThat(policyIn(SIBLING)).containsExactly("short");
+
+        inherit(DIVIDED, 3, null);
+        assertThat(policyIn(SIBLING)).isEmpty();
+
+        inherit(DIVIDED.with(Map.of("maxMessages", 1)), 4, SHORT);
+        assertThat(policyIn(SIBLING)).isEmpty();
+    }
+
+    @Test
+    void aTenantThatHasAllItsSubscriptionsGetsTheirCopies() {
+        shards.raise(5);
+        MachineLimits one = new MachineLimits(10, 1_000, 10, 1_000, 100_000, 10, 1 << 20, 1_000, 1, 10);
+        shards.apply(shards.of(SIBLING), one.forShard());
+        shards.group(23, 1, "h");
+        shards.queue(23, 31, QueueOptions.DEFAULT.with(Map.of("form", "topic", "subscriptions", Map.of("s", "#"))));
+        inherit(DIVIDED.with(Map.of("form", "topic")), 1, null);
+        var durable = new DurablePage.Durable("s", "#", "", 0, false);
+
+        tell(SIBLING, new CopySubscriptionCommand(QUEUE, durable));
+
+        assertThat(durables().subscriptions()).containsExactly(durable);
     }
 
     @Test

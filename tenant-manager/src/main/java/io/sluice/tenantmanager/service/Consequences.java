@@ -39,6 +39,7 @@ final class Consequences {
     private final OptionQuestions options;
     private final RouteQuestions routes;
     private final SinkQuestions sinks;
+    private final DataShards shards;
 
     Consequences(ControlService control, DataShards shards) {
         this.control = control;
@@ -47,6 +48,7 @@ final class Consequences {
         this.options = new OptionQuestions(surveys);
         this.routes = new RouteQuestions(surveys);
         this.sinks = new SinkQuestions(shards);
+        this.shards = shards;
     }
 
     /** Whether {@link #of} can find a loss for the command. */
@@ -81,6 +83,7 @@ final class Consequences {
         if (after != null) {
             known.addAll(GrowthConsequences.of(before, after));
             questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
+            questions.addAll(GrowthConsequences.about(shards, before, after));
             questions.addAll(sinks.about(before, after));
             questions.addAll(aboutMoves(done, after));
         }

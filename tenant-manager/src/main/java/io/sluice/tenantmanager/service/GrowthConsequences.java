@@ -1,16 +1,19 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.spi.DataShards;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says what more partitions do to a queue that exists. No message moves, but keys do. Pure. */
+/** Says what more partitions do to a queue that exists. No message moves, but keys do. Safe for any thread. */
 final class GrowthConsequences {
     private GrowthConsequences() {}
 
@@ -26,6 +29,46 @@ final class GrowthConsequences {
             }
         }
         return found;
+    }
+
+    /** The bounds of a topic that grows. They may come from its policy. */
+    static List<ConsequenceQuestion> about(DataShards shards, TenantRecord before, TenantRecord after) {
+        List<ConsequenceQuestion> questions = new ArrayList<>();
+        for (GroupRecord group : before.homeGroups().values()) {
+            List<QueueRecord> topics = after.groups().getOrDefault(group.name(), group).queues().values().stream()
+                    .filter(next -> next.form() == GroupForm.TOPIC
+                            && next.partitions()
+                                    > group.queues()
+                                            .getOrDefault(next.name(), next)
+                                            .partitions())
+                    .toList();
+            if (!topics.isEmpty()) {
+                questions.add(new ConsequenceQuestion(
+                        group,
+                        () -> HomePolicies.read(
+                                shards,
+                                group,
+                                policies -> topics.stream()
+                                        .flatMap(topic -> ofBounds(group, topic, policies).stream())
+                                        .toList())));
+            }
+        }
+        return questions;
+    }
+
+    private static List<Consequence> ofBounds(GroupRecord group, QueueRecord topic, HomePolicies policies) {
+        PolicySpec policy = policies.choose(topic.name(), topic.options());
+        QueueOptions options = policy == null ? topic.options() : policy.over(topic.options());
+        if (options.get(QueueOption.MAX_MESSAGES) == 0 && options.get(QueueOption.MAX_BYTES) == 0) {
+            return List.of();
+        }
+        String subject = group.name() + "/" + topic.name() + ": ";
+        if (options.get(QueueOption.OVERFLOW) == OverflowPolicy.REJECT) {
+            return List.of(Consequence.risk(subject + "for about 40 s, acks make no room in the new partitions,"
+                    + " so publishes are rejected at their bound; raise it first to hold 40 s of messages"));
+        }
+        return List.of(Consequence.note(
+                subject + "its bound may drop messages of a subscription with a filter sooner in the new partitions"));
     }
 
     private static void add(String subject, QueueRecord queue, QueueRecord next, List<Consequence> found) {
@@ -51,7 +94,10 @@ final class GrowthConsequences {
         }
         if (next.form() == GroupForm.TOPIC) {
             found.add(Consequence.note(subject + "its subscriptions get all messages of the new partitions,"
-                    + " which keep every message for about 40 s, within their bounds"));
+                    + " which keep every message for about 40 s, within their bounds;"
+                    + " but the consumer of a subscription of a presence ends"));
+            found.add(Consequence.note(subject + "a subscription with a filter that enters a new partition after its"
+                    + " first message counts all messages there, in its lag and in the bounds"));
         }
         found.add(Consequence.note(subject + "bounds hold for each partition, and their number cannot fall again"));
     }

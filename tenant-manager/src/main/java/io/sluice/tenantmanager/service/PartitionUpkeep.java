@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class PartitionUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionUpkeep.class);
     private static final long PAUSE_MS = 5_000;
+    private static final long WARN_EVERY_MS = 60_000;
 
     /** Gateways follow a growth within this time, or end their sessions. */
     private static final long GROWTH_MS = 30_000;
@@ -45,6 +46,8 @@ final class PartitionUpkeep {
 
     /** When a growth ends, by the id of its partition. */
     private final Map<Long, Long> endsMs = new HashMap<>();
+
+    private final Map<Long, Long> nextWarningMs = new HashMap<>();
 
     /** Rises with each change of the role, which ends the rounds that were begun before. */
     private volatile long term;
@@ -104,6 +107,7 @@ final class PartitionUpkeep {
         }
         checked.retainAll(present);
         endsMs.keySet().retainAll(present);
+        nextWarningMs.keySet().retainAll(present);
         return steps;
     }
 
@@ -122,13 +126,15 @@ final class PartitionUpkeep {
         for (QueuePart part : parts.stream().skip(1).toList()) {
             present.add(part.queue().id());
             if (ready && !checked.contains(part.queue().id())) {
-                TopicGrowth growth = new TopicGrowth(definitions.shards(), tenant.id(), parts.get(0), part);
-                steps.add(new Step(tenant.name() + ":" + part.address(), () -> grow(growth)));
+                TopicGrowth growth =
+                        new TopicGrowth(definitions.shards(), tenant.id(), parts.get(0), parts.get(1), part);
+                steps.add(new Step(tenant.name() + ":" + part.address(), () -> grow(tenant.name(), growth)));
             }
         }
     }
 
-    private Future<Void> grow(TopicGrowth growth) {
+    /** One round for an added partition. */
+    Future<Void> grow(String tenant, TopicGrowth growth) {
         long id = growth.added().queue().id();
         return here(growth.isUnderWay()).compose(growing -> {
             long nowMs = definitions.clock().getAsLong();
@@ -140,8 +146,23 @@ final class PartitionUpkeep {
             if (endMs == null) {
                 return growth.copySubscriptions();
             }
-            return nowMs < endMs ? Future.succeededFuture() : growth.end();
+            return nowMs < endMs
+                    ? Future.succeededFuture()
+                    : here(growth.end()).onFailure(cause -> warn(tenant, growth, cause));
         });
+    }
+
+    private void warn(String tenant, TopicGrowth growth, Throwable cause) {
+        long id = growth.added().queue().id();
+        long nowMs = definitions.clock().getAsLong();
+        if (nowMs >= nextWarningMs.getOrDefault(id, 0L)) {
+            nextWarningMs.put(id, nowMs + WARN_EVERY_MS);
+            LOG.warn(
+                    "the growth of topic {}:{} cannot end, so that partition keeps every message until it can: {}",
+                    tenant,
+                    growth.added().address(),
+                    cause.getMessage());
+        }
     }
 
     private <T> Future<T> here(Future<T> answer) {

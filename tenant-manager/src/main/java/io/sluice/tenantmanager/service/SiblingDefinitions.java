@@ -42,7 +42,12 @@ record SiblingDefinitions(ControlState state, DataShards shards, LongSupplier cl
         GroupRecord sibling = tenant == null ? null : tenant.groups().get(task.group());
         QueueRecord first = home == null ? null : home.queues().get(task.queue());
         QueueRecord queue = sibling == null ? null : sibling.queues().get(task.queue());
-        if (home == null || sibling == null || first == null || queue == null || queue.id() != task.queueId()) {
+        if (tenant == null
+                || home == null
+                || sibling == null
+                || first == null
+                || queue == null
+                || queue.id() != task.queueId()) {
             return send(task, plain);
         }
         boolean added = !queue.ready() && ControlState.indexOf(queue.id()) > ControlState.indexOf(first.id());
@@ -53,13 +58,14 @@ record SiblingDefinitions(ControlState state, DataShards shards, LongSupplier cl
                 .recover(silent -> queue.ready() ? Future.succeededFuture(plain) : Future.failedFuture(silent))
                 .compose(command -> send(task, command))
                 .compose(defined -> added && queue.form() == GroupForm.TOPIC
-                        ? copySubscriptions(task, new QueuePart(home, first), new QueuePart(sibling, queue))
+                        ? copySubscriptions(
+                                task, tenant.parts(home.name(), task.queue()), new QueuePart(sibling, queue))
                         : Future.succeededFuture());
     }
 
     /** So that clients find them at once. If it fails, {@link PartitionUpkeep} repeats it. */
-    private Future<Void> copySubscriptions(ShardTask task, QueuePart first, QueuePart added) {
-        TopicGrowth growth = new TopicGrowth(shards, task.tenantId(), first, added);
+    private Future<Void> copySubscriptions(ShardTask task, List<QueuePart> parts, QueuePart added) {
+        TopicGrowth growth = new TopicGrowth(shards, task.tenantId(), parts.get(0), parts.get(1), added);
         return PartitionCalls.inTime(added.group(), growth.copySubscriptions()).otherwiseEmpty();
     }
 
@@ -128,7 +134,7 @@ record SiblingDefinitions(ControlState state, DataShards shards, LongSupplier cl
         return done;
     }
 
-    /** It has the queue's own revision, so the shard ignores it if the queue has changed or was deleted since. */
+    /** It has the queue's own revision, so the shard ignores it if the queue has other options by now, or is gone. */
     private static DefineQueueCommand again(GroupRecord sibling, QueueRecord queue, Chosen chosen) {
         QueueRecord dead = sibling.queues().get(queue.deadLetterQueue());
         return new DefineQueueCommand(

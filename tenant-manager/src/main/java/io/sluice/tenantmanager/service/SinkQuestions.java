@@ -60,7 +60,15 @@ record SinkQuestions(DataShards shards) {
         List<Consequence> found = new ArrayList<>();
         Future<?> asked = Future.succeededFuture();
         for (QueueRecord queue : positions) {
-            asked = asked.compose(any -> addRunning(group, queue, running));
+            boolean changes = next.stream().anyMatch(each -> each.name().equals(queue.name()));
+            asked = asked.compose(any -> runningWith(group, queue)).map(names -> {
+                if (changes && !names.isEmpty()) {
+                    found.add(Consequence.risk(group.name() + "/" + queue.name()
+                            + ": stops the running sinks or sources that keep their positions there (" + some(names)
+                            + "); keep its form 'state'"));
+                }
+                return running.addAll(names);
+            });
         }
         for (QueueRecord queue : next) {
             asked = asked.compose(any -> running.isEmpty()
@@ -70,13 +78,19 @@ record SinkQuestions(DataShards shards) {
         return asked.map(found);
     }
 
-    private Future<Void> addRunning(GroupRecord group, QueueRecord positions, Set<String> names) {
+    private static String some(Set<String> names) {
+        return String.join(", ", names.stream().limit(MOST_NAMED).toList());
+    }
+
+    private Future<Set<String>> runningWith(GroupRecord group, QueueRecord positions) {
+        Set<String> names = new TreeSet<>();
         return eachInUse(group, positions, "", subscription -> {
-            Matcher id = CHECKPOINT.matcher(subscription.name());
-            if (id.matches() && subscription.filter().equals(subscription.name())) {
-                names.add(id.group(1));
-            }
-        });
+                    Matcher id = CHECKPOINT.matcher(subscription.name());
+                    if (id.matches() && subscription.filter().equals(subscription.name())) {
+                        names.add(id.group(1));
+                    }
+                })
+                .map(names);
     }
 
     private Future<Void> eachInUse(
@@ -106,7 +120,7 @@ record SinkQuestions(DataShards shards) {
                     })
                     .map(found);
         }
-        String names = String.join(", ", running.stream().limit(MOST_NAMED).toList());
+        String names = some(running);
         return shards.stats(group.shard(), group.id(), next.id())
                 .map(report -> report.details().stats().consumers() != 1
                         ? List.of()

@@ -6,13 +6,16 @@ import io.sluice.queuegroups.api.command.CopySubscriptionCommand;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Brings the durable subscriptions of a topic into a partition that was added. Until that has ended, the subscription
  * {@link DurablePage#GROWTH} keeps the partition's messages, so each step may be repeated. Safe for any thread.
  */
-record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart added) {
+record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart second, QueuePart added) {
     private static final int AT_ONCE = 100;
 
     Future<Boolean> isUnderWay() {
@@ -21,13 +24,29 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
 
     /** Fails unless the partition has all of them. */
     Future<Void> copySubscriptions() {
-        return copyAfter("");
+        Future<Predicate<String>> wanted =
+                second.queue().ready() ? ofWholeTopic("", new HashSet<>()) : Future.succeededFuture(name -> true);
+        return wanted.compose(names -> copyAfter("", names));
     }
 
-    private Future<Void> copyAfter(String name) {
+    /** One that partition 1 lacks was made for partition 0 alone, unless partition 1 is new itself. */
+    private Future<Predicate<String>> ofWholeTopic(String after, Set<String> names) {
+        return page(second, after, AT_ONCE).compose(page -> {
+            if (page.growing()) {
+                return Future.succeededFuture(name -> true);
+            }
+            page.subscriptions().forEach(each -> names.add(each.name()));
+            return page.next().isEmpty() ? Future.succeededFuture(names::contains) : ofWholeTopic(page.next(), names);
+        });
+    }
+
+    private Future<Void> copyAfter(String name, Predicate<String> wanted) {
         return page(first, name, AT_ONCE)
-                .compose(page -> copy(page.subscriptions())
-                        .compose(copied -> page.next().isEmpty() ? Future.succeededFuture() : copyAfter(page.next())));
+                .compose(page -> copy(page.subscriptions().stream()
+                                .filter(each -> wanted.test(each.name()))
+                                .toList())
+                        .compose(copied ->
+                                page.next().isEmpty() ? Future.succeededFuture() : copyAfter(page.next(), wanted)));
     }
 
     private Future<Void> copy(List<DurablePage.Durable> subscriptions) {

@@ -91,6 +91,11 @@ public final class RecordingShards implements DataShards {
     /** What each home group tells its further partitions. */
     public volatile Map<Long, RoutingChange> homePolicies = Map.of();
 
+    /** By the id of the queue. */
+    public volatile Map<Long, DurablePage> durables = Map.of();
+
+    public final List<ShardCommand> told = new CopyOnWriteArrayList<>();
+
     /** The policies that came with definitions. */
     public final BlockingQueue<PolicySpec> inherited = new LinkedBlockingQueue<>();
 
@@ -346,8 +351,9 @@ public final class RecordingShards implements DataShards {
         } else if (query instanceof PolicyPage.Query) {
             Map<Long, RoutingChange> all = homePolicies;
             return Future.succeededFuture(new PolicyPage(true, all.size(), 0, RoutingPage.of(all)));
-        } else if (query instanceof DurablePage.Query) {
-            return Future.succeededFuture(new DurablePage(true, false, List.of(), ""));
+        } else if (query instanceof DurablePage.Query asked) {
+            return Future.succeededFuture(
+                    durables.getOrDefault(asked.queueId(), new DurablePage(true, false, List.of(), "")));
         } else if (query instanceof PolicyQuery) {
             return Future.succeededFuture(RoutingPage.of(Map.of(
                     0L,
@@ -383,6 +389,7 @@ public final class RecordingShards implements DataShards {
 
     @Override
     public Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command) {
+        told.add(command);
         return Future.succeededFuture(Optional.empty());
     }
 

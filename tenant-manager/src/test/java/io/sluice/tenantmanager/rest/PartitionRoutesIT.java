@@ -93,6 +93,22 @@ class PartitionRoutesIT {
                 .isEqualTo(200);
     }
 
+    @Test
+    void aTopicThatWouldRejectWhileItGrowsNeedsForce() throws Exception {
+        String topic = "/tenants/acme/groups/g/queues/t";
+        server.put(topic, "{'form':'topic','overflow':'reject'}");
+        assertThat(server.put(topic, "{'partitions':2}").status()).isEqualTo(200);
+        assertThat(server.put(topic, "{'partitions':3,'maxMessages':9}").raw().body())
+                .contains("acks make no room");
+
+        PolicySpec policy = PolicySpec.of("p", "^t", "all", 0, Map.of("max-length", 9, "overflow", "reject-publish"));
+        server.shards.homePolicies = Map.of(1L, new RoutingChange.PutPolicy(policy));
+
+        var refused = server.put(topic, "{'partitions':3}");
+        assertThat(refused.status()).isEqualTo(409);
+        assertThat(refused.raw().body()).contains("acks make no room");
+    }
+
     /** As after a crash between the change in the home group and its way to the others. */
     @Test
     void partitionsGetAPolicyThatNoRequestHasBroughtThem() throws Exception {

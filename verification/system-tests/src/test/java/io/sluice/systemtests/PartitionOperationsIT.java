@@ -328,6 +328,9 @@ class PartitionOperationsIT {
                 assertThat(admin("PATCH", preview, "{'partitions':2}").encode())
                         .contains("mirror", "a sink cannot read");
                 assertThat(admin("PATCH", preview, "{'form':'topic'}").encode()).contains("start it with form 'topic'");
+                assertThat(admin("PATCH", "/groups/g/queues/positions?dryRun=true", "{'form':'topic'}")
+                                .encode())
+                        .contains("keep their positions there (mirror)");
                 assertThat(run("queue put g/q --set partitions=2")).contains("--force");
                 assertThat(admin("GET", QUEUE, "").getInteger("partitions", 1)).isOne();
             }

@@ -129,10 +129,14 @@ record QueueKeeper(
         boolean isNew = queues.isUnused(queueId);
         Queue known = queues.find(queueId);
         boolean holds = known == null ? isNew : known.definition().controlIndex() <= definition.controlIndex();
-        if (inherited != null && holds) {
+        // After an import or an undeletion, the shard may hold the same definition under a later index.
+        QueueDefinition held =
+                known == null || holds ? definition : queues.policies().own(known.definition());
+        boolean inherits = holds || known != null && held.options().equals(definition.options());
+        if (inherited != null && inherits) {
             queues.policies().assign(queueId, inherited);
         }
-        queues.define(definition, consumers::forget, releases);
+        queues.define(inherited != null && inherits ? held : definition, consumers::forget, releases);
         if (inherited != null && inherited.added() && isNew && definition.form() == GroupForm.TOPIC) {
             NamedSubscriptions topic =
                     Objects.requireNonNull(queues.find(queueId)).named();

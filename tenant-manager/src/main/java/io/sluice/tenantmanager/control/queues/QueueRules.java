@@ -126,8 +126,7 @@ public final class QueueRules {
         }
         for (OptionRules.Misfit misfit : OptionRules.check(options, name)) {
             // Those of exchanges that do not name the queue come with the dead letters.
-            if (misfit.field() != QueueOption.DEAD_LETTER_EXCHANGE
-                    || misfit.text().contains(name)) {
+            if (misfit.field() != QueueOption.DEAD_LETTER_EXCHANGE || misfit.namesQueue()) {
                 return Refused.invalid(field + misfit.field(), misfit.text());
             }
         }

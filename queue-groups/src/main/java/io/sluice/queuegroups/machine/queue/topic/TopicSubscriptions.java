@@ -252,7 +252,8 @@ public final class TopicSubscriptions {
         String problem = spec.problem(shared.topic().definition().keySyntax());
         if (problem != null) {
             refuse.accept(ErrorCode.FORBIDDEN, problem);
-        } else if (!hasRoom(refuse)) {
+        } else if (!hasRoom(
+                spec.start().equals(StartPosition.EARLIEST) && byName.containsKey(DurablePage.GROWTH), refuse)) {
             return null;
         } else if (!shared.topic().definition().isStream() && !lines.hasRoomFor(LineMatch.of(spec))) {
             refuse.accept(
@@ -284,10 +285,16 @@ public final class TopicSubscriptions {
 
     /** Whether the tenant may have another one. */
     boolean hasRoom(BiConsumer<ErrorCode, String> refuse) {
+        return hasRoom(false, refuse);
+    }
+
+    /** @param counted whether the tenant's count has it already, since it comes from partition 0 */
+    private boolean hasRoom(boolean counted, BiConsumer<ErrorCode, String> refuse) {
         int most = shared.context().limits().maxSubscriptionsPerTenant();
-        if (shared.context().ledger().subscriptions()
-                                + shared.context().shard().elsewhere().subscriptions()
-                        >= most
+        if (!counted
+                        && shared.context().ledger().subscriptions()
+                                        + shared.context().shard().elsewhere().subscriptions()
+                                >= most
                 || shared.context().sibling() && weight - (byName.containsKey(DurablePage.GROWTH) ? 1 : 0) >= most) {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
