@@ -263,6 +263,20 @@ class PartitionOutboxesTest {
     }
 
     @Test
+    void messageThatReachesAllItsQueuesOrNoneIsAnsweredThoughItsPartitionIsFull() {
+        group.bind("amq.fanout", QUEUE, "");
+        define(Map.of("refusal", "message"));
+        assertThat(group.publish("amq.fanout", keyed(1))).containsExactly("LATER");
+        forward();
+        define(Map.of("refusal", "message", "maxMessages", 1L));
+        assertThat(group.publish("amq.fanout", keyed(4))).containsExactly("OK");
+        assertThat(group.publish("amq.fanout", keyed(7))).containsExactly("QUEUE_FULL");
+        define(Map.of());
+        forward();
+        assertThat(stored()).isEqualTo("[[], [1, 4], []]");
+    }
+
+    @Test
     void refusedMessageIsNeverStoredByALateForward() {
         define(Map.of("maxMessages", 2L));
         publish(1);

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.Inboxes;
 import io.sluice.queuegroups.machine.queue.Outboxes;
+import io.sluice.queuegroups.machine.queue.PartitionOutboxes;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -73,8 +74,12 @@ final class ForwardedPublishes {
         queues.partitions()
                 .observe(
                         (queue, toQueueId, run) -> {
-                            ArrayDeque<Copy> copies = byOutbox.computeIfAbsent(toQueueId, any -> new ArrayDeque<>());
                             ErrorCode ifFull = ifFull(publish, queue);
+                            if (ifFull == null && PartitionOutboxes.canFill(queue)) {
+                                // Its publisher would get no answer for as long as the partition is full.
+                                return;
+                            }
+                            ArrayDeque<Copy> copies = byOutbox.computeIfAbsent(toQueueId, any -> new ArrayDeque<>());
                             for (int i = 0; i < run.count(); i++) {
                                 long sequence = publish.firstSequence() + run.ordinal() + i - firstOrdinal;
                                 producer.forward(sequence);

@@ -194,6 +194,11 @@ public final class PartitionOutboxes {
         return Math.min(MAX_BYTES, bounded ? queue.maxBytes() : MAX_BYTES) - outboxes.waitingBytes(id);
     }
 
+    /** Whether a partition of that queue can lack room for a message. */
+    public static boolean canFill(QueueDefinition queue) {
+        return refuses(queue) && (queue.maxMessages() > 0 || queue.maxBytes() > 0);
+    }
+
     private static boolean refuses(QueueDefinition queue) {
         return !queue.isStream() && queue.overflow() != OverflowPolicy.DROP_OLDEST;
     }
