@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.config.ShardNumbers;
+import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.Routes;
 import io.sluice.gateway.spi.Batch;
@@ -285,7 +286,9 @@ final class PublishTarget {
             return new Queue(now.groupId(), LocalQueueIds.of(now.groupId(), name), false, null);
         }
         return queue == null
-                ? refused(ErrorCode.NOT_FOUND, "queue group " + group + " has no queue " + name)
+                ? refused(
+                        ErrorCode.NOT_FOUND,
+                        "queue group " + group + " has no queue " + name + QueueRef.partitionRemedy(group))
                 : new Queue(
                         now.groupId(), queue.queueId(), queue.options().get(QueueOption.FORM) == GroupForm.STATE, null);
     }

@@ -143,7 +143,10 @@ final class Session implements Operations {
         } else if (!name.isEmpty() && !Names.isValid(name)) {
             throw Refusal.of(ErrorCode.FORBIDDEN, String.valueOf(Names.problem("producer name", name)));
         } else if (group == null) {
-            throw Refusal.of(ErrorCode.NOT_FOUND, "there is no queue group " + shortened(wish.group()));
+            throw Refusal.of(
+                    ErrorCode.NOT_FOUND,
+                    "there is no queue group " + shortened(wish.group())
+                            + QueueRef.partitionRemedy(shortened(wish.group())));
         } else if (!mayProduce(group.name(), name)) {
             String message = "key " + scope.principal.keyName() + " may not publish in queue group " + group.name();
             throw Refusal.of(ErrorCode.FORBIDDEN, message);
@@ -264,7 +267,8 @@ final class Session implements Operations {
         boolean whole = Partitions.numberIn(parsed.group()) == Partitions.ALL;
         QueueView queue = group == null ? null : group.queues().get(parsed.queue());
         if (group == null || queue == null && !(whole && LocalTargets.areKnown(scope.loop.directory()))) {
-            throw Refusal.of(ErrorCode.NOT_FOUND, "there is no queue " + address);
+            throw Refusal.of(
+                    ErrorCode.NOT_FOUND, "there is no queue " + address + QueueRef.partitionRemedy(parsed.group()));
         }
         durabilities.tell(group);
         return new QueueRef(

@@ -18,6 +18,15 @@ public record QueueRef(String group, String queue, int shard, long groupId, long
         return Math.max(0, Partitions.numberIn(group));
     }
 
+    /** What to add when a queue is not found in that group. Empty unless the name addresses a partition above 0. */
+    public static String partitionRemedy(String group) {
+        int partition = Partitions.numberIn(group);
+        return partition < 1
+                ? ""
+                : ": partitions count from 0, so this needs a queue with more than " + partition
+                        + "; take a lower number, or the plain name " + Partitions.home(group);
+    }
+
     /** A shard's refusal, with the name that the shard could not know. */
     public Refusal explain(Refusal refusal) {
         return refusal.why == RefusalCause.NO_QUEUE

@@ -17,6 +17,7 @@ import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Nack;
+import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Receive;
@@ -300,6 +301,17 @@ final class PartitionedConsumingTest {
                             .drain())
                     .containsExactly("k" + i + ":0");
         }
+    }
+
+    @Test
+    void aPartitionThatIsNotThereIsRefusedWithItsRemedy() {
+        define("work", 4);
+        PartitionClient client =
+                client().send(new Subscribe(1, 9, 0, "g~4/q")).send(new OpenProducer(2, false, "g~4", ""));
+        assertThat(client.link.all(Failure.class))
+                .hasSize(2)
+                .allMatch(
+                        refusal -> refusal.message().endsWith("more than 4; take a lower number, or the plain name g"));
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
-import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.UsagePage;
@@ -38,7 +37,6 @@ import io.sluice.queuegroups.api.command.SkipSequencesCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.ShardScope;
-import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.move.DetachedGroup;
@@ -55,132 +53,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Partition N of the queue has the id {@code QUEUE + N}, in the group {@code GROUP + N}. */
-class PartitionOutboxesTest {
-    private static final long QUEUE = 10;
-    private static final long OTHER = 20;
-    private static final int COUNT = 3;
-
-    private final RoutedGroup group = new RoutedGroup().raised();
-    private final TwoShards shards = group.shards;
-    private long controlIndex = 100;
-
-    PartitionOutboxesTest() {
-        shards.group(GROUP + 1, 1, "g1~1");
-        shards.group(GROUP + 2, 1, "g1~2");
-        define(Map.of());
-    }
-
-    private void define(Map<String, ?> settings) {
-        QueueOptions options =
-                QueueOptions.DEFAULT.with(QueueOption.PARTITIONS, (long) COUNT).with(settings);
-        controlIndex++;
-        for (int each = 0; each < COUNT; each++) {
-            shards.apply(new DefineQueueCommand(controlIndex, QUEUE + each, 0, "q10", options)
-                    .forGroup(TENANT, GROUP + each));
-        }
-    }
-
-    /** Message N belongs into partition N % 3. */
-    private static List<Messages.Spec> keyed(long... ids) {
-        return LongStream.of(ids)
-                .mapToObj(id -> new Messages.Spec(id).withKey(keyOf(id % COUNT)))
-                .toList();
-    }
-
-    private static String keyOf(long partition) {
-        return IntStream.range(0, 99)
-                .mapToObj(i -> "k" + i)
-                .filter(key -> Partitions.ofKey(key, COUNT) == partition)
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private PublishCommand next(long queueId, List<Messages.Spec> messages, boolean atomic) {
-        PublishCommand routed = group.next(Routing.to(""), messages, false);
-        PublishCommand.Section section = routed.sections().get(0);
-        return new PublishCommand(
-                routed.epoch(),
-                routed.firstSequence(),
-                atomic,
-                List.of(new PublishCommand.Section(queueId, section.count(), section.bytes(), section.flags())),
-                routed.messages());
-    }
-
-    private List<String> publish(long... ids) {
-        return group.publish(next(QUEUE, keyed(ids), false));
-    }
-
-    /** Returns what the leader logs then. */
-    private ShardCommand send(int partition, int most) {
-        return send(outbox(partition), most);
-    }
-
-    private static OutboxId outbox(int partition) {
-        return new OutboxId(TENANT, GROUP, GROUP, OutboxId.forPartition(QUEUE, partition));
-    }
-
-    private ShardCommand send(OutboxId id, int most) {
-        return send(id, shards.read(id, most));
-    }
-
-    private ShardCommand send(OutboxId id, ForwardCommand read) {
-        int partition = OutboxId.partitionIn(id.toQueueId());
-        return shards.send(
-                        shards.of(GROUP + partition),
-                        new OutboxId(TENANT, id.groupId(), GROUP + partition, id.toQueueId()),
-                        read.to(OutboxId.inPartition(id.toQueueId(), QUEUE + partition)))
-                .forGroup(TENANT, id.groupId());
-    }
-
-    /** The outcomes that a command tells, such as {@code 2-3 OK}. */
-    private List<String> told(ShardCommand command) {
-        return shards.apply(command).stream()
-                .map(sent -> sent.effect() instanceof ShardEvent.Confirmed e
-                        ? e.firstSequence() + "-" + e.lastSequence() + " OK"
-                        : sent.effect() instanceof ShardEvent.Rejected e
-                                ? e.firstSequence() + "-" + e.lastSequence() + " " + e.code()
-                                : "")
-                .filter(text -> !text.isEmpty())
-                .toList();
-    }
-
-    /** Each round begins twice, as after a change of leader. */
-    private void forward() {
-        for (OutboxId id : shards.outboxes()) {
-            if (!OutboxId.isForPartition(id.toQueueId())) {
-                group.forward(id, 100);
-            } else {
-                send(id, 1);
-                shards.apply(send(id, 100));
-            }
-        }
-    }
-
-    /** The messages of each partition. */
-    private String stored() {
-        return IntStream.range(0, COUNT)
-                .mapToObj(each -> {
-                    Harness shard = shards.of(GROUP + each);
-                    return shard
-                            .machine
-                            .groupState()
-                            .find(GROUP + each)
-                            .queues()
-                            .find(QUEUE + each)
-                            .peek(Peek.Part.READY, 0, 100)
-                            .stream()
-                            .map(message -> Messages.id(
-                                    EntryMessages.of(shard.log.get(message.index()))
-                                            .slice(message.ordinal(), 1)
-                                            .slice(),
-                                    0))
-                            .toList();
-                })
-                .toList()
-                .toString();
-    }
-
+/** Messages on their way from partition 0 to the others. */
+class PartitionOutboxesTest extends DividedQueueRig {
     @Test
     void keysReachTheirPartitionsOnceThroughRestartRelocationAndMove() {
         PublishCommand repeated = next(QUEUE, keyed(0, 1, 2, 4), false);
