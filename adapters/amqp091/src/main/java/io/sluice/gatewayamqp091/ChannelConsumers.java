@@ -11,6 +11,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -227,7 +228,8 @@ final class ChannelConsumers {
     /** Serves {@code basic.recover}. */
     void recover() {
         List<UnackedTags.Unacked> all = channel.tags.take(0, true);
-        UnackedTags.forRuns(all, RabbitConsumer::recover);
+        Set<RabbitConsumer> begun = new HashSet<>();
+        UnackedTags.forRuns(all, (consumer, first, last) -> consumer.recover(first, last, begun.add(consumer)));
         channel.gets.recover(all);
         channel.tags.settled(all);
         deliver();

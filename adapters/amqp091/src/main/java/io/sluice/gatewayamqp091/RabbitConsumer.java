@@ -144,10 +144,21 @@ final class RabbitConsumer {
         forget(lastTag - firstTag + 1);
     }
 
-    /** For {@code basic.recover}. */
-    void recover(long firstTag, long lastTag) {
+    /** For {@code basic.recover}. @param oldest whether the first tag is the oldest that the client holds */
+    void recover(long firstTag, long lastTag, boolean oldest) {
         TagOutcome outcome = session.host.outcomeOfReturn(request.queue());
-        sendAndAwait(outcome, outcome == TagOutcome.REQUEUE ? Nack.NOT_REJECTED : 0, firstTag, lastTag);
+        if (outcome != TagOutcome.REQUEUE || !session.host.excusesFailures()) {
+            sendAndAwait(outcome, outcome == TagOutcome.REQUEUE ? Nack.NOT_REJECTED : 0, firstTag, lastTag);
+        } else {
+            // A shard cannot tell: older messages may be in another partition, or have just returned.
+            long behindTag = oldest ? firstTag + 1 : firstTag;
+            if (oldest) {
+                sendAndAwait(outcome, Nack.NOT_REJECTED, firstTag, firstTag);
+            }
+            if (behindTag <= lastTag) {
+                sendAndAwait(outcome, Nack.BEHIND, behindTag, lastTag);
+            }
+        }
         forget(lastTag - firstTag + 1);
     }
 

@@ -55,6 +55,11 @@ record VirtualHost(String name, String group, QueueAdmin.Caller caller, Director
         return !isStream(queue) && FormatFeature.SUSPECT_TRIALS.isIn(directory.version());
     }
 
+    /** Whether the shards know failures that do not use up a message's attempts. */
+    boolean excusesFailures() {
+        return FormatFeature.EXCUSED_FAILURES.isIn(directory.version());
+    }
+
     /** Of a message that returns although the client has not rejected it. */
     TagOutcome outcomeOfReturn(String queue) {
         return countsReturns(queue) ? TagOutcome.REQUEUE : TagOutcome.RELEASE;

@@ -26,6 +26,7 @@ import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gatewayamqp091.message.ReplyNames;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.queuegroups.api.LocalsPage;
 import java.io.DataInputStream;
@@ -216,6 +217,29 @@ final class RabbitConnectionTest {
         }
         call(new Basic.Get(0, "work", true), Basic.GetEmpty.class);
         call(new Basic.Get(0, "amq.dead-letters", true), Basic.GetOk.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "4"})
+    void aRecoverUsesUpTheAttemptsOfTheOldestMessageOnly(int partitions) throws IOException {
+        rig.admin.makeQueue("amqp/" + QueueOption.DEFAULT_DEAD_LETTER_QUEUE, Map.of("partitions", partitions));
+        rig.admin.makeQueue("amqp/work", Map.of("partitions", partitions, "maxDeliveries", 1, "poison", "dead-letter"));
+        rig.time.run();
+        openChannel();
+        publish("work", 8);
+        call(new Basic.Consume(0, "work", "c", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        for (int i = 0; i < 8; i++) {
+            next(Basic.Deliver.class);
+        }
+        call(new Basic.Cancel("c", false), Basic.CancelOk.class);
+        send(1, new Basic.Ack(3, false));
+        call(new Basic.Recover(true), Basic.RecoverOk.class);
+
+        call(new Basic.Consume(0, "work", "c", false, true, false, false, Map.of()), Basic.ConsumeOk.class);
+        for (int i = 0; i < 6; i++) {
+            assertThat(next(Basic.Deliver.class).getRedelivered()).isTrue();
+        }
+        assertThat(socket.in.readableBytes()).isZero();
     }
 
     @Test

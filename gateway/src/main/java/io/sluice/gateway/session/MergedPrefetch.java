@@ -187,7 +187,7 @@ final class MergedPrefetch {
 
     /** A partition that has used up its share gets a larger one, so that it alone can fill the client's prefetch. */
     void sent(ConsumerPart part, Run run) {
-        trials.sent(part, run);
+        trials.sent(part);
         part.dueSinceNs = scope.loop.timers().nowNs();
         if (room() == 0) {
             wakeCount = 1;

@@ -38,15 +38,16 @@ final class MergedTags {
      * @param shift from the client's tags to those of the partition
      * @param eachBytes the average size; 0 if they take no room, since the client may never settle them
      * @param key its hash; 0 if no message follows these when they return
+     * @param failed whether they are known to have failed before
      */
-    record Stretch(ConsumerPart part, long first, long last, long shift, int eachBytes, long key) {
+    record Stretch(ConsumerPart part, long first, long last, long shift, int eachBytes, long key, boolean failed) {
         /** Of deliveries from before the queue had partitions. */
         static final long UNKNOWN_KEY = -1;
 
         Stretch within(long from, long to) {
             return from <= first && to >= last
                     ? this
-                    : new Stretch(part, Math.max(first, from), Math.min(last, to), shift, eachBytes, key);
+                    : new Stretch(part, Math.max(first, from), Math.min(last, to), shift, eachBytes, key, failed);
         }
     }
 
@@ -72,6 +73,7 @@ final class MergedTags {
         long shift = run.firstTag() - firstTag;
         ByteBuffer messages = run.messages();
         int eachBytes = messages.remaining() / run.count();
+        boolean failed = run.failureCount() > 0;
         lastTag += run.count();
         int at = messages.position();
         long from = firstTag;
@@ -80,12 +82,12 @@ final class MergedTags {
             at += MessageFormat.sizeBytes(messages, at);
             long next = keyAt(messages, at);
             if (next != key) {
-                put(new Stretch(part, from, tag - 1, shift, eachBytes, key));
+                put(new Stretch(part, from, tag - 1, shift, eachBytes, key, failed));
                 from = tag;
                 key = next;
             }
         }
-        put(new Stretch(part, from, lastTag, shift, eachBytes, key));
+        put(new Stretch(part, from, lastTag, shift, eachBytes, key, failed));
         return firstTag;
     }
 
@@ -109,7 +111,8 @@ final class MergedTags {
             long key = byKey ? Integer.toUnsignedLong(each.key()) : 0;
             // Only a client that names wrong deliveries can make tags overlap.
             if (next == null || next.getValue().first > last) {
-                put(new Stretch(part, tags.clientTag(), last, tags.firstTag() - tags.clientTag(), eachBytes, key));
+                long shift = tags.firstTag() - tags.clientTag();
+                put(new Stretch(part, tags.clientTag(), last, shift, eachBytes, key, each.failed()));
             }
         }
     }
@@ -138,11 +141,11 @@ final class MergedTags {
         part.session
                 .deliveries()
                 .unacked()
-                .forEachRange((first, last) -> put(new Stretch(part, first, last, 0, doubtful ? 0 : 1, key)));
+                .forEachRange((first, last) -> put(new Stretch(part, first, last, 0, doubtful ? 0 : 1, key, false)));
         // The session forgets its oldest tags if more are open than its prefetch allows.
         long forgotten = open.isEmpty() ? lastTag : open.firstEntry().getValue().first - 1;
         if (forgotten > 0) {
-            put(new Stretch(part, 1, forgotten, 0, 0, key));
+            put(new Stretch(part, 1, forgotten, 0, 0, key, false));
         }
     }
 
@@ -203,7 +206,7 @@ final class MergedTags {
                 followers.add(later);
             } else if (firstTags.containsKey(new Line(later.part, Stretch.UNKNOWN_KEY))) {
                 remove(later);
-                put(new Stretch(later.part, later.first, later.last, later.shift, 0, later.key));
+                put(new Stretch(later.part, later.first, later.last, later.shift, 0, later.key, later.failed));
             }
         }
         return followers;

@@ -1,6 +1,5 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.queuegroups.api.ShardEvent.OnTrial;
@@ -48,8 +47,6 @@ final class MergedTrials {
     private long firstUntilMs = Long.MAX_VALUE;
     /** The client has held the messages up to this tag for a while, and is still there. */
     private long outlastedTag;
-    /** The last tag of a message that had failed before. */
-    private long failedTag;
 
     MergedTrials(SessionScope scope, MergedTags tags, List<ConsumerPart> parts) {
         this.parts = parts;
@@ -128,9 +125,8 @@ final class MergedTrials {
         }
     }
 
-    /** The run has got the client's last tags. */
-    void sent(ConsumerPart part, Run run) {
-        failedTag = run.failureCount() > 0 ? tags.lastTag() : failedTag;
+    /** A run of that partition has got the client's last tags. */
+    void sent(ConsumerPart part) {
         if (awaits(part) && suspect != null) {
             awaited = null;
             tried = suspect.aloneMs() > 0 ? part : null;
@@ -170,7 +166,7 @@ final class MergedTrials {
             return Map.of(tried, Standing.TRIED);
         }
         Map<ConsumerPart, Standing> standings = new HashMap<>();
-        if (failsAll || oldest.first() <= failedTag) {
+        if (failsAll || oldest.failed()) {
             holding.forEach(part -> standings.put(part, Standing.BEHIND));
         }
         standings.put(oldest.part(), Standing.OLDEST);

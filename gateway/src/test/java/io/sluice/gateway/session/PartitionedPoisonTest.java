@@ -7,7 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.gateway.session.PartitionClient.Got;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.frame.Connected;
+import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Nack;
+import io.sluice.protocol.frame.Ranges;
+import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.Subscribe;
+import io.sluice.protocol.frame.Subscribed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,6 +159,36 @@ final class PartitionedPoisonTest {
         }
         assertThat(handled).doesNotHaveDuplicates();
         assertThat(jobs.deadLetters()).isEmpty();
+    }
+
+    /** The client has rejected its messages from that tag on, and holds them again when it crashes. */
+    @ParameterizedTest
+    @CsvSource({"12, false, 2", "12, true, 2", "1, false, 24", "1, true, 24"})
+    void allMessagesFailOnlyIfTheOldestHasFailedBefore(long rejectedTag, boolean resumes, int failures) {
+        for (int partitions : List.of(1, 4)) {
+            Jobs jobs = new Jobs(partitions, false);
+            PartitionClient worker = jobs.worker(20);
+            worker.send(new Nack(worker.handle, Nack.Outcome.REQUEUE, 0, Ranges.of(rejectedTag, COUNT)));
+            jobs.rig.passEverywhere(500);
+            if (resumes) {
+                long id = worker.link.last(Subscribed.class).consumerId();
+                long lastTag = worker.read().size();
+                byte[] token = worker.link.last(Connected.class).resumeToken();
+                worker.connection.closed();
+                worker = new PartitionClient(jobs.rig, token)
+                        .send(new ResumeConsumer(1, id, lastTag, 20, 0, QUEUE, 0, null))
+                        .subscribed();
+            }
+            jobs.crash(worker);
+
+            PartitionClient next = jobs.worker(20);
+            next.drain();
+            assertThat(next.link.all(Deliver.class).stream()
+                            .mapToInt(run -> run.count() * run.failureCount())
+                            .sum())
+                    .as("with %d partitions", partitions)
+                    .isEqualTo(failures);
+        }
     }
 
     @Test

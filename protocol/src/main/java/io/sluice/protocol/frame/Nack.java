@@ -17,6 +17,9 @@ public record Nack(int handle, Outcome outcome, long delayMs, Ranges tags) imple
      */
     public static final long NOT_REJECTED = -2;
 
+    /** The same for messages behind an older one of their consumer, whose failure is excused. From version 5 on. */
+    public static final long BEHIND = -4;
+
     /** What becomes of the messages. On the wire: 1 + ordinal. */
     public enum Outcome {
         /** Failed: counted as a failure, and delivered again after the delay. */

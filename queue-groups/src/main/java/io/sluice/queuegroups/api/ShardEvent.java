@@ -76,8 +76,11 @@ public sealed interface ShardEvent extends Effect {
      * @param held what the client of a part has, by ascending tag. Messages behind the last one are sent again
      */
     record Resumed(Subscribed consumer, SubscriptionSpec subscription, List<Held> held) implements ShardEvent {
-        /** @param key see {@link KeyHashes#fold}; 0 if no message follows these when they return */
-        public record Held(ClientTags tags, int key, long bytes) {
+        /**
+         * @param key see {@link KeyHashes#fold}; 0 if no message follows these when they return
+         * @param failed whether they have failed before
+         */
+        public record Held(ClientTags tags, int key, long bytes, boolean failed) {
             /** In the partition; 0 if there is none. */
             public static long lastTag(List<Held> all) {
                 return all.isEmpty() ? 0 : all.get(all.size() - 1).tags().lastTag();

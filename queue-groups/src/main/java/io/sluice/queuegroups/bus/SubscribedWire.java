@@ -11,6 +11,9 @@ import java.util.List;
 
 /** The fields of the events with which a consumer begins; see {@link EventWire}. */
 final class SubscribedWire {
+    /** In the highest bit of the size of held messages. */
+    private static final long FAILED = Long.MIN_VALUE;
+
     private SubscribedWire() {}
 
     static void write(Buffer out, Subscribed event) {
@@ -33,7 +36,7 @@ final class SubscribedWire {
         for (Resumed.Held each : event.held()) {
             ClientTags tags = each.tags();
             out.appendLong(tags.firstTag()).appendInt(tags.count()).appendLong(tags.clientTag());
-            out.appendInt(each.key()).appendLong(each.bytes());
+            out.appendInt(each.key()).appendLong(each.bytes() | (each.failed() ? FAILED : 0));
         }
     }
 
@@ -42,7 +45,10 @@ final class SubscribedWire {
         SubscriptionSpec spec = new SubscriptionSpec(in.text(), in.text(), in.u8() != 0).withOptions(in.text());
         List<Resumed.Held> held = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
-            held.add(new Resumed.Held(new ClientTags(in.i64(), in.i32(), in.i64()), in.i32(), in.i64()));
+            ClientTags tags = new ClientTags(in.i64(), in.i32(), in.i64());
+            int key = in.i32();
+            long sized = in.i64();
+            held.add(new Resumed.Held(tags, key, sized & ~FAILED, (sized & FAILED) != 0));
         }
         return new Resumed(consumer, spec, held);
     }

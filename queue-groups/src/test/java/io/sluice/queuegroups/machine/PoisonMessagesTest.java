@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.frame.Nack;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
+import io.sluice.queuegroups.api.command.RestoreMessagesCommand.State;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.machine.Clients.Taker;
 import io.sluice.queuegroups.machine.subscription.SuspectDelivery;
 import io.sluice.queuegroups.machine.subscription.SuspectTrials;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +132,21 @@ class PoisonMessagesTest {
         taker.ack(1);
         assertThat(h.stats(11).ready()).isZero();
         taker.fail(2);
+        assertThat(h.stats(11).ready()).isOne();
+    }
+
+    @Test
+    void anImportedMessageKeepsItsAttempts() {
+        ByteBuffer one = MessageWriter.toBuffer(Message.of("body"));
+        h.apply(new RestoreMessagesCommand(10, State.RETURNED, 1, Long.MAX_VALUE, 0, LIMIT, LIMIT, null, 1, one)
+                .forGroup(Harness.TENANT, Harness.GROUP));
+        var sent =
+                h.apply(new SubscribeCommand(10, 1, 1 << 20).from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 900));
+        int epoch = Harness.only(sent, ShardEvent.Subscribed.class).get(0).epoch();
+        for (int tag = 1; tag <= LIMIT; tag++) {
+            assertThat(h.stats(11).ready()).isZero();
+            h.apply(h.settle(900, epoch, tag, Harness.requeue(tag, tag, Nack.NOT_REJECTED)));
+        }
         assertThat(h.stats(11).ready()).isOne();
     }
 

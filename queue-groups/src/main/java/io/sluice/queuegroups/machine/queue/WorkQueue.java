@@ -339,7 +339,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public Restoration restoration() {
-        return new Restoration(totals, log, subscription);
+        return new Restoration(context, totals, log, subscription);
     }
 
     @Override

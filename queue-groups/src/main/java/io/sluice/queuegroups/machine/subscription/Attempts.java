@@ -51,8 +51,8 @@ public record Attempts(
     private static final int PREPAID = 128;
 
     /** Of a message that an archive brings. */
-    public Attempts(int deliveries, int failures) {
-        this(deliveries, failures, 0, false, false, false, false, 0, false, false);
+    public Attempts(int deliveries, int failures, int excused) {
+        this(deliveries, failures, excused, false, false, false, false, 0, false, false);
     }
 
     /** The failures that {@code maxDeliveries} limits at the loss of a consumer. */

@@ -68,7 +68,11 @@ record PartTags(Subscriber subscriber, CheckedOutMessages checkedOut) {
                 break;
             }
             ClientTags tags = new ClientTags(lease.firstTag(), lease.run().count(), lease.clientTag());
-            held.add(new Held(tags, lease.run().key(), lease.run().bytes()));
+            held.add(new Held(
+                    tags,
+                    lease.run().key(),
+                    lease.run().bytes(),
+                    lease.attempts().failures() > 0));
         }
         return held;
     }

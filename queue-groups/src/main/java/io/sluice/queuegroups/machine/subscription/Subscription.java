@@ -326,7 +326,7 @@ public final class Subscription {
     }
 
     private long takeBack(Subscriber subscriber, Outcome outcome, long delayMs, long firstTag, long lastTag) {
-        boolean recovers = delayMs == Nack.NOT_REJECTED
+        boolean recovers = (delayMs == Nack.NOT_REJECTED || delayMs == Nack.BEHIND)
                 && outcome == Outcome.REQUEUE
                 && context.shard().has(FormatFeature.SUSPECT_TRIALS);
         if (recovers && !totals.definition().countsReturns()) {
@@ -334,7 +334,7 @@ public final class Subscription {
         }
         boolean excuses =
                 recovers && subscriber.firstTimedTag() > 0 && context.shard().has(FormatFeature.EXCUSED_FAILURES);
-        long oldestTag = excuses ? subscriber.firstLeasedTag() : 0;
+        long oldestTag = delayMs == Nack.BEHIND ? 0 : Math.max(firstTag, subscriber.firstLeasedTag());
         long unackedBefore = checkedOut.unacked();
         IntSet returnedKeys = outcome.returns() ? new IntLinkedOpenHashSet() : IntSets.EMPTY_SET;
         checkedOut.takeBack(subscriber, firstTag, lastTag, lease -> {

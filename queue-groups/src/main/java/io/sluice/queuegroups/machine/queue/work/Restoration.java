@@ -1,9 +1,11 @@
 package io.sluice.queuegroups.machine.queue.work;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.command.RestoreCountersCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand.State;
+import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
@@ -18,8 +20,10 @@ public final class Restoration {
     private final QueueTotals totals;
     private final QueueLog log;
     private final Subscription subscription;
+    private final GroupContext context;
 
-    public Restoration(QueueTotals totals, QueueLog log, Subscription subscription) {
+    public Restoration(GroupContext context, QueueTotals totals, QueueLog log, Subscription subscription) {
+        this.context = context;
         this.totals = totals;
         this.log = log;
         this.subscription = subscription;
@@ -40,7 +44,9 @@ public final class Restoration {
                 // Counted from the due time itself, so that it is not rounded a second time.
                 case DELAYED -> log.delayed().add(Math.min(command.notBeforeMs(), run.expiryMs()), 0, run);
                 case RETURNED -> {
-                    Attempts attempts = new Attempts(command.deliveries(), command.failures());
+                    // An archive does not say which failures were the message's own.
+                    int excused = context.shard().has(FormatFeature.EXCUSED_FAILURES) ? command.failures() : 0;
+                    Attempts attempts = new Attempts(command.deliveries(), command.failures(), excused);
                     subscription.redeliveries().add(new Waiting(log.place(run), attempts, command.notBeforeMs()));
                 }
             }
