@@ -28,6 +28,8 @@ final class ChannelConsumers {
     private static final int SECOND_PREFETCH_BYTES = 1 << 20;
     private static final int LEAST_PREFETCH_BYTES = 64 * 1024;
 
+    final HeldRejects rejects;
+
     private final RabbitChannel channel;
     private final RabbitSession session;
     private final GlobalPrefetch global = new GlobalPrefetch();
@@ -46,6 +48,7 @@ final class ChannelConsumers {
     ChannelConsumers(RabbitChannel channel) {
         this.channel = channel;
         this.session = channel.session;
+        this.rejects = new HeldRejects(channel);
     }
 
     Future<MethodAnswer> qos(long bytes, int count, boolean isGlobal) {
@@ -175,7 +178,10 @@ final class ChannelConsumers {
             session.replies.close(replyName);
         }
         RabbitConsumer consumer = byTag.remove(tag);
-        return consumer == null ? answer.now() : consumer.cancel(!noWait).map(answer);
+        Future<MethodAnswer> cancelled =
+                consumer == null ? answer.now() : consumer.cancel(!noWait).map(answer);
+        rejects.cancelled();
+        return cancelled;
     }
 
     /** The gateway has closed a consumer. One that the shard gave up is replaced without the client's help. */
@@ -265,6 +271,7 @@ final class ChannelConsumers {
     }
 
     Future<?> close() {
+        rejects.pass();
         session.replies.close(replyName);
         return Future.join(List.copyOf(open).stream().map(RabbitConsumer::close).toList());
     }

@@ -38,10 +38,11 @@ final class ChannelMethods {
                 method == MethodId.BASIC_ACK ? TagOutcome.ACK : requeue ? TagOutcome.REQUEUE : TagOutcome.DISCARD;
         List<UnackedTags.Unacked> taken = channel.tags.take(tag, !single && flags.at(0));
         ChannelTransaction transaction = channel.publishes.transaction();
-        if (transaction == null) {
-            channel.consumers.settle(taken, outcome);
-        } else {
+        if (transaction != null) {
             transaction.settle(taken, outcome);
+        } else if (!single || !requeue || !channel.consumers.rejects.take(taken.get(0), !channel.hasWaiting())) {
+            channel.consumers.rejects.pass();
+            channel.consumers.settle(taken, outcome);
         }
     }
 

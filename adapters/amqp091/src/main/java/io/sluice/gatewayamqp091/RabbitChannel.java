@@ -134,7 +134,12 @@ final class RabbitChannel {
         return !answering && (!synchronous || pendingCount == 0);
     }
 
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     private void submit(Command command) {
+        consumers.rejects.before(command.method);
         if (waiting.isEmpty() && mayRun(command.synchronous)) {
             run(command);
         } else {
@@ -214,6 +219,7 @@ final class RabbitChannel {
     /** Completes when all commands have their outcomes. No further ones may come. */
     Future<?> served() {
         if (served == null) {
+            consumers.rejects.before(MethodId.NONE);
             served = Promise.promise();
             continueLater();
         }

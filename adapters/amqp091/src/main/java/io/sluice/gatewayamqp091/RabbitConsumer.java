@@ -39,6 +39,8 @@ final class RabbitConsumer {
     /** Whether a settlement of the client is not applied yet. */
     private boolean awaiting;
 
+    private boolean cancelled;
+    private boolean leftAny;
     private boolean muted;
     private boolean leaving;
     private boolean lost;
@@ -162,6 +164,27 @@ final class RabbitConsumer {
         forget(lastTag - firstTag + 1);
     }
 
+    /** For rejects around its cancel. Only the first can be of a message that the program has begun. */
+    void leaveBehind(long firstTag, long lastTag) {
+        long behindTag = leftAny ? firstTag : firstTag + 1;
+        if (!leftAny) {
+            leftAny = true;
+            sendAndAwait(TagOutcome.REQUEUE, Nack.LEAVING, firstTag, firstTag);
+        }
+        if (behindTag <= lastTag) {
+            sendAndAwait(TagOutcome.REQUEUE, Nack.BEHIND, behindTag, lastTag);
+        }
+        forget(lastTag - firstTag + 1);
+    }
+
+    boolean isCancelled() {
+        return cancelled;
+    }
+
+    boolean prefetches() {
+        return prefetchCount > 1;
+    }
+
     private void sendAndAwait(TagOutcome outcome, long delayMs, long firstTag, long lastTag) {
         if (!leaving) {
             Future<Void> applied = source.allApplied();
@@ -196,6 +219,7 @@ final class RabbitConsumer {
 
     /** @param deliversRest whether the client takes the messages that are on their way, until the future completes */
     Future<Void> cancel(boolean deliversRest) {
+        cancelled = true;
         muted = !deliversRest;
         source.stop().onComplete(done -> {
             releaseHeld();

@@ -242,6 +242,35 @@ final class RabbitConnectionTest {
         assertThat(socket.in.readableBytes()).isZero();
     }
 
+    /** As pika does at each cancel. */
+    @ParameterizedTest
+    @CsvSource({"1,true,7", "4,true,7", "1,false,0"})
+    void rejectsBeforeACancelUseUpTheAttemptsOfTheFirstMessageOnly(int partitions, boolean atOnce, int left)
+            throws IOException {
+        rig.admin.makeQueue("amqp/" + QueueOption.DEFAULT_DEAD_LETTER_QUEUE, Map.of("partitions", partitions));
+        rig.admin.makeQueue("amqp/work", Map.of("partitions", partitions, "maxDeliveries", 1, "poison", "dead-letter"));
+        rig.time.run();
+        openChannel();
+        publish("work", 8);
+        call(new Basic.Consume(0, "work", "c", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        for (int tag = 1; tag <= 8; tag++) {
+            next(Basic.Deliver.class);
+        }
+        ByteBuf rejects = Unpooled.buffer();
+        for (int tag = 1; tag <= 8; tag++) {
+            new Basic.Reject(tag, true).toFrame(1).writeTo(new DataOutputStream(new ByteBufOutputStream(rejects)));
+        }
+        socket.send(rejects);
+        rig.time.pass(atOnce ? 0 : 30);
+        call(new Basic.Cancel("c", false), Basic.CancelOk.class);
+
+        call(new Basic.Consume(0, "work", "c", false, true, false, false, Map.of()), Basic.ConsumeOk.class);
+        for (int i = 0; i < left; i++) {
+            assertThat(next(Basic.Deliver.class).getRedelivered()).isTrue();
+        }
+        assertThat(socket.in.readableBytes()).isZero();
+    }
+
     @Test
     void refusesArgumentsOfFormat4WhileTheVersionIs3() throws IOException {
         rig.tenants.version = 3;

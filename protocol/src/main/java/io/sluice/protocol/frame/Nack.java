@@ -20,6 +20,9 @@ public record Nack(int handle, Outcome outcome, long delayMs, Ranges tags) imple
     /** The same for messages behind an older one of their consumer, whose failure is excused. From version 5 on. */
     public static final long BEHIND = -4;
 
+    /** As {@link #NOT_REJECTED}, but it fails in every queue: a leaving client rejects it. From version 5 on. */
+    public static final long LEAVING = -5;
+
     /** What becomes of the messages. On the wire: 1 + ordinal. */
     public enum Outcome {
         /** Failed: counted as a failure, and delivered again after the delay. */

@@ -41,7 +41,7 @@ public record SettleCommand(
     /**
      * What was decided about a range of tags.
      *
-     * @param delayMs only with {@code REQUEUE}; -1: the queue's back-off; -2, -4: see {@code Nack}
+     * @param delayMs only with {@code REQUEUE}; -1: the queue's back-off; -2, -4, -5: see {@code Nack}
      */
     public record Settlement(Outcome outcome, long delayMs, long firstTag, long lastTag) {
 

@@ -326,6 +326,14 @@ public final class Subscription {
     }
 
     private long takeBack(Subscriber subscriber, Outcome outcome, long delayMs, long firstTag, long lastTag) {
+        if (delayMs == Nack.LEAVING && context.shard().has(FormatFeature.EXCUSED_FAILURES)) {
+            return takeBack(
+                    subscriber,
+                    outcome,
+                    totals.definition().countsReturns() ? Nack.NOT_REJECTED : 0,
+                    firstTag,
+                    lastTag);
+        }
         boolean recovers = (delayMs == Nack.NOT_REJECTED || delayMs == Nack.BEHIND)
                 && outcome == Outcome.REQUEUE
                 && context.shard().has(FormatFeature.SUSPECT_TRIALS);

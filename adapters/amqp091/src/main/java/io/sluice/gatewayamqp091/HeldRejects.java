@@ -1,0 +1,88 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gateway.spi.session.TagOutcome;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Holds a channel's requeuing {@code basic.reject}s for a moment, to see whether their consumer is cancelled next. pika
+ * then rejects all that it has prefetched, although its program has seen none of it.
+ *
+ * <p><em>Invariants:</em> no later command of the channel overtakes them, except a cancel.
+ */
+final class HeldRejects {
+    private static final int HOLD_MS = 25;
+
+    private final RabbitChannel channel;
+    private List<UnackedTags.Unacked> held = new ArrayList<>();
+    /** A cancel has come, and waits for its turn. */
+    private boolean cancelComes;
+
+    HeldRejects(RabbitChannel channel) {
+        this.channel = channel;
+    }
+
+    /**
+     * Returns false if it is an ordinary reject, which the caller must settle.
+     *
+     * @param isLast whether no further command waits in the channel
+     */
+    boolean take(UnackedTags.Unacked rejected, boolean isLast) {
+        RabbitConsumer consumer = rejected.consumer();
+        if (consumer == null || !channel.session.host.excusesFailures()) {
+            return false;
+        } else if (consumer.isCancelled()) {
+            leave(List.of(rejected));
+            return true;
+        } else if (!isLast || !consumer.prefetches()) {
+            return false;
+        }
+        List<UnackedTags.Unacked> burst = held;
+        if (burst.isEmpty()) {
+            channel.session.gateway.after(HOLD_MS, () -> {
+                if (!burst.isEmpty() && !cancelComes && !channel.isAbandoned()) {
+                    pass();
+                }
+            });
+        }
+        burst.add(rejected);
+        return true;
+    }
+
+    /** A command has come from the client. */
+    void before(MethodId method) {
+        if (method == MethodId.BASIC_CANCEL) {
+            cancelComes = true;
+        } else if (method != MethodId.BASIC_REJECT && !cancelComes) {
+            pass();
+        }
+    }
+
+    /** After each cancel. */
+    void cancelled() {
+        cancelComes = false;
+        List<UnackedTags.Unacked> leaving = held.stream()
+                .filter(each -> each.consumer() != null && each.consumer().isCancelled())
+                .toList();
+        held.removeIf(each -> each.consumer() != null && each.consumer().isCancelled());
+        leave(leaving);
+        pass();
+    }
+
+    private void leave(List<UnackedTags.Unacked> rejected) {
+        UnackedTags.forRuns(rejected, RabbitConsumer::leaveBehind);
+        channel.tags.settled(rejected);
+        channel.consumers.deliver();
+    }
+
+    /** They count as ordinary rejects. */
+    void pass() {
+        if (!held.isEmpty()) {
+            List<UnackedTags.Unacked> burst = held;
+            held = new ArrayList<>();
+            channel.consumers.settle(burst, TagOutcome.REQUEUE);
+            burst.clear();
+        }
+    }
+}
