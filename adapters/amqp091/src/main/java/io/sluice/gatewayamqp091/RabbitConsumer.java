@@ -164,11 +164,12 @@ final class RabbitConsumer {
         forget(lastTag - firstTag + 1);
     }
 
-    /** For rejects around its cancel. Only the first can be of a message that the program has begun. */
+    /** For rejects around its cancel. Only its oldest can be of a message that the program has begun. */
     void leaveBehind(long firstTag, long lastTag) {
-        long behindTag = leftAny ? firstTag : firstTag + 1;
-        if (!leftAny) {
-            leftAny = true;
+        boolean oldest = !leftAny && !channel.tags.holdsBefore(this, firstTag);
+        long behindTag = oldest ? firstTag + 1 : firstTag;
+        leftAny = true;
+        if (oldest) {
             sendAndAwait(TagOutcome.REQUEUE, Nack.LEAVING, firstTag, firstTag);
         }
         if (behindTag <= lastTag) {

@@ -244,8 +244,8 @@ final class RabbitConnectionTest {
 
     /** As pika does at each cancel. */
     @ParameterizedTest
-    @CsvSource({"1,true,7", "4,true,7", "1,false,0"})
-    void rejectsBeforeACancelUseUpTheAttemptsOfTheFirstMessageOnly(int partitions, boolean atOnce, int left)
+    @CsvSource({"1,1,true,7", "4,1,true,7", "1,2,true,7", "1,1,false,0"})
+    void rejectsBeforeACancelUseUpTheAttemptsOfTheFirstMessageOnly(int partitions, int first, boolean atOnce, int left)
             throws IOException {
         rig.admin.makeQueue("amqp/" + QueueOption.DEFAULT_DEAD_LETTER_QUEUE, Map.of("partitions", partitions));
         rig.admin.makeQueue("amqp/work", Map.of("partitions", partitions, "maxDeliveries", 1, "poison", "dead-letter"));
@@ -257,7 +257,7 @@ final class RabbitConnectionTest {
             next(Basic.Deliver.class);
         }
         ByteBuf rejects = Unpooled.buffer();
-        for (int tag = 1; tag <= 8; tag++) {
+        for (int tag = first; tag <= 8; tag++) {
             new Basic.Reject(tag, true).toFrame(1).writeTo(new DataOutputStream(new ByteBufOutputStream(rejects)));
         }
         socket.send(rejects);

@@ -75,7 +75,7 @@ class AwaitedClientsTest {
     }
 
     @Test
-    void aDeclarationDoesNotKeepAWaitingAutoDeleteQueueForEver() {
+    void aPassiveDeclarationDoesNotKeepAWaitingAutoDeleteQueueForEver() {
         consumeLocal(true, 0);
         leave(SENT_AWAY);
         group.pass(RETURN_MS - 1);
@@ -84,6 +84,16 @@ class AwaitedClientsTest {
         assertThat(count(false)).isOne();
         group.pass(1);
         assertThat(count(false)).isZero();
+    }
+
+    @Test
+    void anAutoDeleteQueueThatIsDeclaredAgainWaitsForItsFirstConsumer() {
+        consumeLocal(true, 0);
+        leave(SENT_AWAY);
+        LocalQueueSpec spec = new LocalQueueSpec(false, true, 0, QueueOptions.DEFAULT, "");
+        group.apply(new DeclareCommand(DeclareAction.MAKE, "local", 0, true, 0, 9, spec));
+        group.pass(600_000);
+        assertThat(count(false)).isOne();
     }
 
     @Test

@@ -68,7 +68,11 @@ final class DeclareCommands {
         } else if (lock != null) {
             context.fail(command, ErrorCode.CONFLICT, lock);
         } else {
-            locals.used(queue.definition().queueId());
+            if (declare.action() == DeclareAction.MAKE) {
+                locals.restartIdleTime(queue.definition().queueId());
+            } else {
+                locals.used(queue.definition().queueId());
+            }
             switch (declare.action()) {
                 case INSPECT, MAKE -> answer(command, queue, false);
                 case PURGE -> purge(command, queue);

@@ -161,7 +161,7 @@ final class LocalQueues {
         }
     }
 
-    /** A declaration or a pull receive. It does not make a queue last for ever that waits for its consumers. */
+    /** A look, a purge or a pull receive. It does not make a queue last for ever that waits for its consumers. */
     void used(long queueId) {
         Rule rule = find(queueId);
         if (rule == null || rule.endMs == Run.NEVER || idleEndMs(queueId, rule.spec) != Run.NEVER || !awaitsClients()) {
@@ -171,7 +171,8 @@ final class LocalQueues {
         }
     }
 
-    private void restartIdleTime(long queueId) {
+    /** One that waits for lost consumers then waits for a first one again, as a new queue does. */
+    void restartIdleTime(long queueId) {
         Rule rule = find(queueId);
         if (rule != null && !rule.inUse) {
             update(rule, false, idleEndMs(rule.queueId, rule.spec));
