@@ -117,10 +117,13 @@ class FrameCodecTest {
     void skipsFieldsThatANewerPeerAddedAtTheEnd() {
         // A newer peer writes its fields behind all of ours, so it leaves none of them out.
         List<Frame> frames = new ArrayList<>(new SampleFrames(11).all());
-        frames.removeIf(
-                frame -> frame instanceof Receive || frame instanceof Unsubscribe || frame instanceof Subscribed);
+        frames.removeIf(frame -> frame instanceof Receive
+                || frame instanceof Unsubscribe
+                || frame instanceof Subscribed
+                || frame instanceof ResumeConsumer);
         frames.addAll(SampleFrames.withOptions());
         frames.add(new Subscribed(1, 2, 3, 4, 5, true, new QueueBounds(6, 7, 8), true));
+        frames.add(new ResumeConsumer(1, 2, 3, 4, 5, "g/q", 6, List.of(new PartitionTags(7, 8, 9, 10))));
         for (Frame frame : frames) {
             ByteBuf bytes = encode(frame);
             bytes.writeBytes(new byte[] {1, 2, 3}).setInt(0, bytes.getInt(0) + 3);
