@@ -40,7 +40,7 @@ final class RabbitConsumer {
     private boolean awaiting;
 
     private boolean cancelled;
-    private boolean leftAny;
+    private boolean settledAny;
     private boolean muted;
     private boolean leaving;
     private boolean lost;
@@ -164,11 +164,10 @@ final class RabbitConsumer {
         forget(lastTag - firstTag + 1);
     }
 
-    /** For rejects around its cancel. Only its oldest can be of a message that the program has begun. */
+    /** For rejects around its cancel. The program is known to have begun only its first message. */
     void leaveBehind(long firstTag, long lastTag) {
-        boolean oldest = !leftAny && !channel.tags.holdsBefore(this, firstTag);
+        boolean oldest = !settledAny && !channel.tags.holdsBefore(this, firstTag);
         long behindTag = oldest ? firstTag + 1 : firstTag;
-        leftAny = true;
         if (oldest) {
             sendAndAwait(TagOutcome.REQUEUE, Nack.LEAVING, firstTag, firstTag);
         }
@@ -213,6 +212,7 @@ final class RabbitConsumer {
 
     /** So many of its messages are settled. */
     void forget(long count) {
+        settledAny = true;
         unackedCount -= count;
         channel.consumers.countUnacked(-count);
         closeIfDone();

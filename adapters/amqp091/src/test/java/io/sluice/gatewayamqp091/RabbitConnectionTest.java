@@ -244,7 +244,7 @@ final class RabbitConnectionTest {
 
     /** As pika does at each cancel. */
     @ParameterizedTest
-    @CsvSource({"1,1,true,7", "4,1,true,7", "1,2,true,7", "1,1,false,0"})
+    @CsvSource({"1,1,true,7", "4,1,true,7", "1,2,true,7", "4,3,true,6", "1,1,false,0"})
     void rejectsBeforeACancelUseUpTheAttemptsOfTheFirstMessageOnly(int partitions, int first, boolean atOnce, int left)
             throws IOException {
         rig.admin.makeQueue("amqp/" + QueueOption.DEFAULT_DEAD_LETTER_QUEUE, Map.of("partitions", partitions));
@@ -255,6 +255,9 @@ final class RabbitConnectionTest {
         call(new Basic.Consume(0, "work", "c", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
         for (int tag = 1; tag <= 8; tag++) {
             next(Basic.Deliver.class);
+        }
+        if (first == 3) {
+            send(1, new Basic.Ack(2, true));
         }
         ByteBuf rejects = Unpooled.buffer();
         for (int tag = first; tag <= 8; tag++) {

@@ -87,7 +87,7 @@ final class JsonFrames {
             if (deliver.firstOffset() != 0) {
                 json.put("offset", deliver.firstOffset() + i);
             }
-            if (deliver.partition() != 0) {
+            if (deliver.partition() != 0 || deliver.partitionTag() != 0) {
                 json.put("partition", deliver.partition());
             }
             if (deliver.partitionTag() != 0) {

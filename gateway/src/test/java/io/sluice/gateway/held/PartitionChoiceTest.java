@@ -71,9 +71,11 @@ class PartitionChoiceTest implements ClientLink, HeldPublishers.Answers {
     void transactionFollowsDirectPublishesAndLaterOnesFollowIt() {
         publish(HeldPublish.atomic("transaction", List.of(to(0, "")), List.of(), List.of()));
         publish(to(1, "after"));
+        publish(to(0, "last"));
         assertThat(confirmed).isEmpty();
         rig.time.pass(4_000);
-        assertThat(confirmed).containsExactly("late", "transaction", "after");
+        // A direct one would be confirmed. This one waits in its outbox, which nothing empties here.
+        assertThat(confirmed).containsExactly("late", "transaction", "last");
     }
 
     @Override

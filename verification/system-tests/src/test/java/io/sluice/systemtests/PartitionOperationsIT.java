@@ -232,6 +232,8 @@ class PartitionOperationsIT {
                 .contains("g~0/q: its new bound drops 1 of 3", "g~3/q: its new bound drops 1 of 3");
         admin("POST", "/groups/g/policies", policy);
         node.awaitHeld(shop.name(), "g/q", 8);
+        assertThat(admin("GET", QUEUE, "").getJsonObject("policyOptions").getLong("maxMessages"))
+                .isEqualTo(2);
         admin(
                 "POST",
                 "/groups/g/policies",

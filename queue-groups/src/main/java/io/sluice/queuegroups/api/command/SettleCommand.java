@@ -134,7 +134,9 @@ public record SettleCommand(
     /** Number of tags in a SETTLE that is not in an entry. Does not read all of it: stops at {@code most}. */
     public static long tagsOf(ShardCommand settle, long most) {
         int first = settle.head().position() + HEAD_BYTES;
-        int end = first + SETTLEMENT_BYTES * settle.head().getInt(first - Integer.BYTES);
+        int end = (settle.flags() & PART) == 0
+                ? settle.head().limit()
+                : first + SETTLEMENT_BYTES * settle.head().getInt(first - Integer.BYTES);
         long tags = end < settle.head().limit() ? settle.head().getInt(end) : 0;
         for (int at = first; tags < most && at < end; at += SETTLEMENT_BYTES) {
             tags += settle.head().getLong(at + SETTLEMENT_BYTES - 8)

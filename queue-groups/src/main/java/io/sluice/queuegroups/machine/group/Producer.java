@@ -32,7 +32,7 @@ final class Producer {
     private static final int RANGE_BYTES = 48;
 
     private final String name;
-    private final List<Range> rejected = new ArrayList<>(0);
+    private final List<Range> rejected = new ArrayList<>(2);
 
     /** How many copies of a sequence have yet to reach their partitions. {@link ForwardedPublishes} stores this. */
     private @Nullable Long2IntSortedMap forwarding;

@@ -116,13 +116,26 @@ public final class GroupHandlers {
             return;
         }
         List<QueuePart> parts = at.parts();
+        QueueRecord queue = at.queue();
         if (parts.size() > 1) {
+            // A silent partition 0 makes the view incomplete, and is not asked again.
             new PartitionFigures(shards)
                     .answered(parts)
-                    .onSuccess(found -> request.answer(200, () -> PartitionViews.queue(parts, found)));
+                    .onSuccess(found -> PolicyViews.find(
+                                    state,
+                                    shards,
+                                    at.group(),
+                                    found.containsKey(queue.id()) ? List.of(queue.id()) : List.of())
+                            .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                            .onSuccess(policies -> request.answer(
+                                    200,
+                                    () -> PolicyViews.withPolicy(
+                                            queue,
+                                            policies.get(queue.id()),
+                                            merged -> PartitionViews.queue(parts, found, merged))))
+                            .onFailure(failure -> request.shardFailed(at.group(), failure)));
             return;
         }
-        QueueRecord queue = at.queue();
         Future<Map<Long, PolicySpec>> policies = PolicyViews.find(state, shards, at.group(), List.of(queue.id()));
         shards.stats(at.group().shard(), at.group().id(), queue.id())
                 .compose(stats -> policies.map(found -> PolicyViews.queue(queue, stats, found.get(queue.id()))))

@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Policies as the admin API reads and shows them. */
@@ -39,9 +40,15 @@ final class PolicyViews {
 
     /** A queue with its figures, its values in force, its policy, and the options that this changes. */
     static JsonObject queue(QueueRecord queue, Report stats, @Nullable PolicySpec policy) {
+        return withPolicy(queue, policy, merged -> Views.withInForce(Views.queue(queue, stats), merged, stats));
+    }
+
+    /** @param viewer gets the options that hold under the policy */
+    static JsonObject withPolicy(
+            QueueRecord queue, @Nullable PolicySpec policy, Function<QueueOptions, JsonObject> viewer) {
         QueueOptions own = queue.options();
         QueueOptions merged = policy == null ? own : policy.over(own);
-        JsonObject view = Views.withInForce(Views.queue(queue, stats), merged, stats);
+        JsonObject view = viewer.apply(merged);
         if (policy == null) {
             return view;
         }

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.request;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -32,13 +33,13 @@ public final class PartitionViews {
 
     private PartitionViews() {}
 
-    /** @param found by queue id, of the partitions that answered */
-    public static JsonObject queue(List<QueuePart> parts, Map<Long, Report> found) {
+    /** @param found by queue id, of the partitions that answered @param options with those of its policy */
+    public static JsonObject queue(List<QueuePart> parts, Map<Long, Report> found, QueueOptions options) {
         QueueRecord first = parts.get(0).queue();
-        JsonObject view = Views.withInForce(Views.queue(first), first.options(), found.get(first.id()));
+        JsonObject view = Views.withInForce(Views.queue(first), options, found.get(first.id()));
         return sums(view, parts, found).put("partitionFigures", Views.array(parts, part -> {
             Report report = found.get(part.queue().id());
-            JsonObject row = Views.withInForce(row(part, report), first.options(), report);
+            JsonObject row = Views.withInForce(row(part, report), options, report);
             // Only the later partitions of a queue from before format 4 differ.
             row.getMap().remove("inForce", view.getValue("inForce"));
             return row;
