@@ -1,6 +1,6 @@
 package io.sluice.gateway.session;
 
-import io.sluice.queuegroups.api.command.ClientTags;
+import io.sluice.queuegroups.api.ClientTags;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongConsumer;

@@ -2,9 +2,9 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.protocol.frame.PartitionTags;
+import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand.Kind;
-import io.sluice.queuegroups.api.command.ClientTags;
 import java.util.BitSet;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.sluice.gateway.shards;
 
+import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.command.ClientTags;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;

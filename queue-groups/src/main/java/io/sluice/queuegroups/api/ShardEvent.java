@@ -5,7 +5,6 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.queuegroups.api.command.ClientTags;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.sluice.queuegroups.bus;
 
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.ShardEvent.Resumed;
 import io.sluice.queuegroups.api.ShardEvent.Subscribed;
-import io.sluice.queuegroups.api.command.ClientTags;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

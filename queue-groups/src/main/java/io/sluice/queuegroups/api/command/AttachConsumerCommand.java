@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api.command;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.CommandType;
 import java.util.List;
 
@@ -58,7 +59,7 @@ public record AttachConsumerCommand(long oldOrigin, long oldSender, long lastTag
     public void write(PayloadWriter out) {
         out.i64(oldOrigin).i64(oldSender).i64(lastTag);
         if (kind != Kind.UNDESCRIBED) {
-            ClientTags.write(received, out.u8(kind.ordinal()));
+            ClientTagLists.write(received, out.u8(kind.ordinal()));
         }
     }
 
@@ -67,6 +68,6 @@ public record AttachConsumerCommand(long oldOrigin, long oldSender, long lastTag
                 (in.flags() & HAS_KIND) == 0
                         ? new AttachConsumerCommand(in.i64(), in.i64(), in.i64())
                         : new AttachConsumerCommand(
-                                in.i64(), in.i64(), in.i64(), in.constant(Kind.values()), ClientTags.read(in)));
+                                in.i64(), in.i64(), in.i64(), in.constant(Kind.values()), ClientTagLists.read(in)));
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api.command;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ public record SettleCommand(
             s.write(out);
         }
         if (sent != null) {
-            ClientTags.write(sent, out);
+            ClientTagLists.write(sent, out);
         }
     }
 
@@ -127,7 +128,7 @@ public record SettleCommand(
         for (int i = 0; i < count; i++) {
             settlements.add(Settlement.read(in));
         }
-        List<ClientTags> sent = (in.flags() & PART) == 0 ? null : ClientTags.read(in);
+        List<ClientTags> sent = (in.flags() & PART) == 0 ? null : ClientTagLists.read(in);
         return in.whole(new SettleCommand(epoch, lastFrame, frames, settlements, sent));
     }
 

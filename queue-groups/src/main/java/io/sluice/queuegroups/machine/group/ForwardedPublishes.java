@@ -17,7 +17,7 @@ import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
-import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import it.unimi.dsi.fastutil.longs.LongSet;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -141,7 +141,7 @@ final class ForwardedPublishes {
     private void settle(long id, long first, ForwardVerdict verdict) {
         long endPosition = first + verdict.count();
         Report report = new Report(id);
-        LongSet staying = new LongOpenHashSet();
+        LongSet staying = new LongLinkedOpenHashSet();
         long head = outboxes.firstPosition(id);
         long end = Math.min(endPosition, head + outboxes.waitingCount(id));
         for (long position = head; position < end; position++) {

@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.ShardEvent.Resumed.Held;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
-import io.sluice.queuegroups.api.command.ClientTags;
 import java.util.ArrayList;
 import java.util.List;
 

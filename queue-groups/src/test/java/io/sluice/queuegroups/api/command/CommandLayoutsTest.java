@@ -24,6 +24,7 @@ import io.sluice.protocol.Stamp;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Golden;
+import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ShardCommand;
