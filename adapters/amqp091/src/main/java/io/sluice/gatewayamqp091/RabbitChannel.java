@@ -103,6 +103,8 @@ final class RabbitChannel {
     }
 
     private void take(MethodId method, ByteBuf fields) {
+        // First, since it decides whether the method has to wait.
+        consumers.rejects.before(method);
         if (abandoned) {
             takeWhileClosing(method);
         } else if (method == MethodId.BASIC_PUBLISH) {
@@ -139,7 +141,6 @@ final class RabbitChannel {
     }
 
     private void submit(Command command) {
-        consumers.rejects.before(command.method);
         if (waiting.isEmpty() && mayRun(command.synchronous)) {
             run(command);
         } else {
