@@ -13,11 +13,15 @@ import java.util.List;
  */
 final class HeldRejects {
     private static final int HOLD_MS = 25;
+    /** While further rejects come. */
+    private static final int MOST_HOLDS = 8;
 
     private final RabbitChannel channel;
     private List<UnackedTags.Unacked> held = new ArrayList<>();
     /** A cancel has come, and waits for its turn. */
     private boolean cancelComes;
+
+    private int burstCount;
 
     HeldRejects(RabbitChannel channel) {
         this.channel = channel;
@@ -38,16 +42,25 @@ final class HeldRejects {
         } else if (!isLast || !consumer.prefetches()) {
             return false;
         }
-        List<UnackedTags.Unacked> burst = held;
-        if (burst.isEmpty()) {
-            channel.session.gateway.after(HOLD_MS, () -> {
-                if (!burst.isEmpty() && !cancelComes && !channel.isAbandoned()) {
-                    pass();
-                }
-            });
+        held.add(rejected);
+        if (held.size() == 1) {
+            passAfterPause(++burstCount, MOST_HOLDS);
         }
-        burst.add(rejected);
         return true;
+    }
+
+    private void passAfterPause(int burst, int holdsLeft) {
+        int count = held.size();
+        channel.session.gateway.after(HOLD_MS, () -> {
+            if (burst != burstCount || cancelComes || channel.isAbandoned()) {
+                return;
+            }
+            if (held.size() > count && holdsLeft > 1) {
+                passAfterPause(burst, holdsLeft - 1);
+            } else {
+                pass();
+            }
+        });
     }
 
     /** A command has come from the client. */
@@ -82,7 +95,6 @@ final class HeldRejects {
             List<UnackedTags.Unacked> burst = held;
             held = new ArrayList<>();
             channel.consumers.settle(burst, TagOutcome.REQUEUE);
-            burst.clear();
         }
     }
 }

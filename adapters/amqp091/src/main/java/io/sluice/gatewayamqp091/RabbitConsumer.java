@@ -34,13 +34,13 @@ final class RabbitConsumer {
     private final Runnable deliver = this::deliver;
     private int prefetchCount;
     private long unackedCount;
+    private long firstWrittenTag;
     /** By partition. */
     private long[] nextOffsets;
     /** Whether a settlement of the client is not applied yet. */
     private boolean awaiting;
 
     private boolean cancelled;
-    private boolean settledAny;
     private boolean muted;
     private boolean leaving;
     private boolean lost;
@@ -125,6 +125,7 @@ final class RabbitConsumer {
         if (request.noAck()) {
             source.ackSoon(next.tag());
         } else {
+            firstWrittenTag = firstWrittenTag == 0 ? next.tag() : firstWrittenTag;
             unackedCount++;
             source.written(next, unackedCount);
             channel.consumers.countUnacked(1);
@@ -166,7 +167,7 @@ final class RabbitConsumer {
 
     /** For rejects around its cancel. The program is known to have begun only its first message. */
     void leaveBehind(long firstTag, long lastTag) {
-        boolean oldest = !settledAny && !channel.tags.holdsBefore(this, firstTag);
+        boolean oldest = firstTag == firstWrittenTag;
         long behindTag = oldest ? firstTag + 1 : firstTag;
         if (oldest) {
             sendAndAwait(TagOutcome.REQUEUE, Nack.LEAVING, firstTag, firstTag);
@@ -212,7 +213,6 @@ final class RabbitConsumer {
 
     /** So many of its messages are settled. */
     void forget(long count) {
-        settledAny = true;
         unackedCount -= count;
         channel.consumers.countUnacked(-count);
         closeIfDone();

@@ -70,15 +70,6 @@ final class UnackedTags {
         return taken;
     }
 
-    /** Whether the client holds a delivery of that consumer with a lower tag of the gateway. */
-    boolean holdsBefore(RabbitConsumer consumer, long gatewayTag) {
-        return ascending.values().stream()
-                .filter(each -> consumer.equals(each.consumer))
-                .findFirst()
-                .filter(oldest -> oldest.gatewayTag < gatewayTag)
-                .isPresent();
-    }
-
     void restore(List<Unacked> taken) {
         long highest = taken.stream().mapToLong(Unacked::tag).max().orElse(0);
         List<Unacked> front = new ArrayList<>(taken);

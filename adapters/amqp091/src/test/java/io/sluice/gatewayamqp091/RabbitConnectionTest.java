@@ -264,8 +264,12 @@ final class RabbitConnectionTest {
             new Basic.Reject(tag, true).toFrame(1).writeTo(new DataOutputStream(new ByteBufOutputStream(rejects)));
         }
         socket.send(rejects);
-        rig.time.pass(atOnce ? 0 : 30);
+        rig.time.pass(atOnce ? 0 : 60);
         call(new Basic.Cancel("c", false), Basic.CancelOk.class);
+        if (first == 2) {
+            // The program fails on the message that it has kept.
+            send(1, new Basic.Reject(1, true));
+        }
 
         call(new Basic.Consume(0, "work", "c", false, true, false, false, Map.of()), Basic.ConsumeOk.class);
         for (int i = 0; i < left; i++) {

@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.api;
 
-
 /**
  * Under which tags a client that reads several partitions was sent adjacent messages of one.
  *

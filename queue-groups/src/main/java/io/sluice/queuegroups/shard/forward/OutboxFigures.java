@@ -40,7 +40,7 @@ public final class OutboxFigures {
         String number = Integer.toString(shard);
         meters.gauge(
                 "sluice_shard_outbox_messages",
-                "Confirmed messages that wait to be forwarded to their queues",
+                "Messages that wait to be forwarded to their queues",
                 () -> outboxes.values().stream().mapToLong(Depth::count).sum(),
                 "shard",
                 number);
