@@ -42,7 +42,8 @@ final class ChannelMethods {
             transaction.settle(taken, outcome);
         } else if (!single || !requeue || !channel.consumers.rejects.take(taken.get(0), !channel.hasWaiting())) {
             channel.consumers.rejects.pass();
-            channel.consumers.settle(taken, outcome);
+            channel.consumers.settle(
+                    outcome == TagOutcome.REQUEUE ? channel.consumers.rejects.withoutCancelled(taken) : taken, outcome);
         }
     }
 

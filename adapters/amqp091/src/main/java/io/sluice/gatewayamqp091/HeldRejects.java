@@ -27,6 +27,19 @@ final class HeldRejects {
         this.channel = channel;
     }
 
+    /** Returns those of a requeuing {@code basic.nack} that are not of a cancelled consumer, and settles the others. */
+    List<UnackedTags.Unacked> withoutCancelled(List<UnackedTags.Unacked> nacked) {
+        if (!channel.session.host.excusesFailures() || nacked.stream().noneMatch(HeldRejects::isCancelled)) {
+            return nacked;
+        }
+        leave(nacked.stream().filter(HeldRejects::isCancelled).toList());
+        return nacked.stream().filter(each -> !isCancelled(each)).toList();
+    }
+
+    private static boolean isCancelled(UnackedTags.Unacked delivery) {
+        return delivery.consumer() != null && delivery.consumer().isCancelled();
+    }
+
     /**
      * Returns false if it is an ordinary reject, which the caller must settle.
      *
@@ -75,10 +88,9 @@ final class HeldRejects {
     /** After each cancel. */
     void cancelled() {
         cancelComes = false;
-        List<UnackedTags.Unacked> leaving = held.stream()
-                .filter(each -> each.consumer() != null && each.consumer().isCancelled())
-                .toList();
-        held.removeIf(each -> each.consumer() != null && each.consumer().isCancelled());
+        List<UnackedTags.Unacked> leaving =
+                held.stream().filter(HeldRejects::isCancelled).toList();
+        held.removeIf(HeldRejects::isCancelled);
         leave(leaving);
         pass();
     }

@@ -242,6 +242,26 @@ final class RabbitConnectionTest {
         assertThat(socket.in.readableBytes()).isZero();
     }
 
+    @Test
+    void aNackAfterACancelUsesUpTheAttemptsOfTheFirstMessageOnly() throws IOException {
+        rig.admin.makeQueue("amqp/work", Map.of("maxDeliveries", 1, "poison", "dead-letter"));
+        rig.time.run();
+        openChannel();
+        publish("work", 4);
+        call(new Basic.Consume(0, "work", "c", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        for (int tag = 1; tag <= 4; tag++) {
+            next(Basic.Deliver.class);
+        }
+        call(new Basic.Cancel("c", false), Basic.CancelOk.class);
+        send(1, new Basic.Nack(4, true, true));
+
+        call(new Basic.Consume(0, "work", "c", false, true, false, false, Map.of()), Basic.ConsumeOk.class);
+        for (int i = 0; i < 3; i++) {
+            assertThat(next(Basic.Deliver.class).getRedelivered()).isTrue();
+        }
+        assertThat(socket.in.readableBytes()).isZero();
+    }
+
     /** As pika does at each cancel. */
     @ParameterizedTest
     @CsvSource({"1,1,true,7", "4,1,true,7", "1,2,true,7", "4,3,true,6", "1,1,false,0"})
