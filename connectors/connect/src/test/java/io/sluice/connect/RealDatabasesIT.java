@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -201,13 +202,21 @@ final class RealDatabasesIT {
                         jdbc,
                         "SELECT confirmed_flush_lsn - '0/0' FROM pg_replication_slots WHERE database = 'released'")
                 .get(0);
-        release.restoreCheckpoints("capture", rig, value -> value.replaceFirst("(?<= |\"lsn\":)\\d+", lsn));
+        List<String> expected = new ArrayList<>(List.of("insert{\"id\":3}", "insert{\"id\":4}"));
+        release.restoreCheckpoints("capture", rig, value -> {
+            if (value.contains("\"tables\"")) {
+                // This checkpoint names the recorded table by its OID, which the table here lacks. A snapshot follows.
+                expected.add("truncatetruncate");
+                IntStream.rangeClosed(1, 4).forEach(id -> expected.add("snapshot{\"id\":" + id + "}"));
+            }
+            return value.replaceFirst("(?<= |\"lsn\":)\\d+", lsn);
+        });
         sql(jdbc, FOUR_ROWS);
         Queue<String> seen = rig.watch("g/work", each -> each.headers().get("op") + each.key());
         try (ConnectorSet unused = rig.start(captureOfARelease(jdbc))) {
-            eventually(() -> assertThat(seen).hasSizeGreaterThan(1));
+            eventually(() -> assertThat(seen).hasSizeGreaterThanOrEqualTo(expected.size()));
         }
-        assertThat(seen).containsExactly("insert{\"id\":3}", "insert{\"id\":4}");
+        assertThat(seen).containsExactlyElementsOf(expected);
     }
 
     private static String databaseOfARelease() throws Exception {
