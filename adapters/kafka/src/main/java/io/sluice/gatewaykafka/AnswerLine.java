@@ -3,8 +3,8 @@ package io.sluice.gatewaykafka;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaApi;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
 import io.vertx.core.AsyncResult;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +37,16 @@ final class AnswerLine {
     /** One open request. */
     static final class Place {
         final KafkaApi api;
-        final boolean flexible;
+        final int version;
         private final int correlationId;
         long heapBytes;
+        int entryCount;
         private @Nullable AsyncResult<KafkaAnswer> outcome;
 
         private Place(KafkaApi api, int version, int correlationId) {
             this.api = api;
-            this.flexible = api.has(version) && api.isFlexible(version);
+            // Only ApiVersions is answered in an unknown version, and then in version 0.
+            this.version = api.has(version) ? version : 0;
             this.correlationId = correlationId;
         }
 
@@ -109,10 +111,15 @@ final class AnswerLine {
         ByteBuf buffer = output.begin();
         int start = buffer.writerIndex();
         try {
-            KafkaWriter out = new KafkaWriter(buffer, place.flexible, delivery ? Integer.MAX_VALUE : MAX_ANSWER_BYTES);
-            out.int32(0).int32(place.correlationId);
+            buffer.writeInt(0).writeInt(place.correlationId);
             // A client reads this header before it knows the broker's versions, so it never has tags.
-            answer.write(place.api == KafkaApi.API_VERSIONS ? out : out.tags());
+            if (place.api != KafkaApi.API_VERSIONS && place.api.layout.isFlexible(place.version)) {
+                buffer.writeByte(0);
+            }
+            AnswerWriter out = new AnswerWriter(
+                    buffer, place.api.layout, place.version, delivery ? Integer.MAX_VALUE : MAX_ANSWER_BYTES);
+            answer.write(out);
+            out.finish();
         } catch (RuntimeException e) {
             buffer.writerIndex(start).capacity(start);
             listener.failed(place.api, e);

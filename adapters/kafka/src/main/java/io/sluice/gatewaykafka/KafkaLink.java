@@ -20,6 +20,7 @@ import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaReader;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
@@ -196,16 +197,15 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private void serve(AnswerLine.Place place, int version, ByteBuf frame) {
         // Records are charged as input, until they have their outcome.
         int keptBytes = place.api == KafkaApi.PRODUCE ? 0 : frame.readableBytes();
-        KafkaReader body = new KafkaReader(frame, place.flexible);
         long startNs = loop.services.timers().nowNs();
-        Future<KafkaAnswer> answer = handle(place.api, version, body);
+        Future<KafkaAnswer> answer = handle(place, version, frame);
         if (!place.hasRecords()) {
             worked((int) Math.min(MOST_TIMED_BYTES, (loop.services.timers().nowNs() - startNs) / NS_PER_BYTE));
         }
         if (answer.failed()) {
             input.stop();
         } else if (!answer.isComplete() && gateway.isLoggedIn()) {
-            charge(place, REQUEST_BYTES + keptBytes + (long) ENTRY_BYTES * body.entryCount());
+            charge(place, REQUEST_BYTES + keptBytes + (long) ENTRY_BYTES * place.entryCount);
         }
         answer.onComplete(outcome -> line.complete(place, outcome));
     }
@@ -220,9 +220,12 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         }
     }
 
-    private Future<KafkaAnswer> handle(KafkaApi api, int version, KafkaReader body) {
+    private Future<KafkaAnswer> handle(AnswerLine.Place place, int version, ByteBuf frame) {
+        KafkaApi api = place.api;
         try {
-            body.tags();
+            new KafkaReader(frame, api.layout.isFlexible(place.version)).tags();
+            place.entryCount = RequestReader.check(frame, api.layout, place.version);
+            RequestReader body = new RequestReader(frame, api.layout, place.version);
             return switch (api) {
                 case API_VERSIONS -> Future.succeededFuture(loop.versions(version));
                 case SASL_HANDSHAKE -> Future.succeededFuture(login.handshake(version, body));

@@ -7,9 +7,9 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.Seeds;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -148,7 +148,7 @@ final class KafkaFuzzTest {
                 ? answer
                 : new KafkaAnswer() {
                     @Override
-                    public void write(KafkaWriter out) {
+                    public void write(AnswerWriter out) {
                         try {
                             answer.write(out);
                         } catch (RuntimeException e) {

@@ -70,7 +70,7 @@ final class KafkaLoginTest {
             ApiKeys theirs = ApiKeys.forId(api.key);
             assertThat(theirs.name()).isEqualTo(api.name());
             for (int version : KafkaRig.versions(api)) {
-                assertThat(api.isFlexible(version)).isEqualTo(theirs.requestHeaderVersion((short) version) == 2);
+                assertThat(api.layout.isFlexible(version)).isEqualTo(theirs.requestHeaderVersion((short) version) == 2);
             }
         }
     }

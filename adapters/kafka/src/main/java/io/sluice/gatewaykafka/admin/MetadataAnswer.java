@@ -6,6 +6,7 @@ import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.KafkaWriter;
 import io.sluice.tenantmanager.api.Permissions;
@@ -68,7 +69,7 @@ record MetadataAnswer(
     }
 
     @Override
-    public void write(KafkaWriter out) {
+    public void write(AnswerWriter out) {
         Brokers brokers = client.node().cluster().brokers(client.peer().hasTls());
         writeCluster(out, brokers);
         Map<Integer, ShardNodes> known = new HashMap<>();

@@ -8,6 +8,7 @@ import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.KafkaReader;
 import io.sluice.gatewaykafka.wire.KafkaWriter;
@@ -129,7 +130,7 @@ public final class FetchCall {
         records.end();
         return new KafkaAnswer() {
             @Override
-            public void write(KafkaWriter out) {
+            public void write(AnswerWriter out) {
                 FetchCall.this.write(out, result.throttleMs(), records.buffer);
             }
 

@@ -9,6 +9,7 @@ import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.KafkaReader;
 import io.sluice.gatewaykafka.wire.KafkaWriter;
@@ -90,7 +91,7 @@ record OffsetFetchHandler(GroupCoordinators coordinators) implements KafkaHandle
             KafkaError error)
             implements KafkaAnswer {
         @Override
-        public void write(KafkaWriter out) {
+        public void write(AnswerWriter out) {
             GroupFields.throttle(out, version >= WITH_THROTTLE_TIME).array(topics, topic -> write(out, topic));
             if (version >= WITH_GROUP_ERROR) {
                 out.error(error);

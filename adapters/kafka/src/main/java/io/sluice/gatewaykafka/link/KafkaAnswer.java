@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.link;
 
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 
 /** The body of an answer. It is written or dropped once, on the client's event loop. */
 @FunctionalInterface
@@ -9,7 +9,7 @@ public interface KafkaAnswer {
     KafkaAnswer NONE = out -> {};
 
     /** Called as soon as all earlier requests of the connection are answered. */
-    void write(KafkaWriter out);
+    void write(AnswerWriter out);
 
     /** The client's output is charged for it now. */
     default void written() {}

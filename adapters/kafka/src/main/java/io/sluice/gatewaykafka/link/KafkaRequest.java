@@ -1,11 +1,11 @@
 package io.sluice.gatewaykafka.link;
 
-import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.RequestReader;
 
 /**
  * One request of a client that has logged in.
  *
  * @param version one that its {@link KafkaApi} has
- * @param body valid only during {@link KafkaHandler#handle}
+ * @param body well-formed, and valid only during {@link KafkaHandler#handle}
  */
-public record KafkaRequest(KafkaClient client, int version, KafkaReader body) {}
+public record KafkaRequest(KafkaClient client, int version, RequestReader body) {}

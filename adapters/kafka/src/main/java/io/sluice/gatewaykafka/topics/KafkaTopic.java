@@ -7,9 +7,13 @@ import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.Objects;
+import java.util.UUID;
 
 /** A stream as a topic, at one moment. Methods take only partitions below {@link #partitions}. Immutable. */
 public final class KafkaTopic {
+    /** The upper half of each topic's UUID, "Sluice" in ASCII. Kafka reserves some that begin with 0. */
+    static final long ID_PREFIX = 0x536c_7569_6365_0000L;
+
     private final TenantView tenant;
     private final GroupView home;
     private final String queue;
@@ -34,6 +38,11 @@ public final class KafkaTopic {
     /** New when the topic is made again. An import or an undone deletion keeps it. */
     public long id() {
         return first.lastingId();
+    }
+
+    /** The {@link #id} as Kafka's clients know it. */
+    public UUID uuid() {
+        return new UUID(ID_PREFIX, id());
     }
 
     public int partitions() {

@@ -10,12 +10,14 @@ import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the topics of one client in one picture of its tenant. Make one for each request. Immutable. */
+/** Finds the topics of one client in one picture of its tenant. Make one for each request. */
 public final class TopicLookup {
     /** The queue whose labels hold the broker configs of its group. It is no topic. */
     public static final String BROKER_CONFIGS = "__broker_configs";
@@ -24,6 +26,9 @@ public final class TopicLookup {
     private final @Nullable GroupView home;
     private final String group;
     private final Permissions permissions;
+
+    /** Filled at its first use. */
+    private final Map<Long, String> namesById = new HashMap<>(0);
 
     /** A topic, or else Kafka's error with its cause. */
     public record Found(@Nullable KafkaTopic topic, KafkaError error, String message) {}
@@ -91,6 +96,21 @@ public final class TopicLookup {
             }
         }
         return topics;
+    }
+
+    /**
+     * The name of the topic with that id, whatever the client may do with it. Null calls for
+     * {@link KafkaError#UNKNOWN_TOPIC_ID}.
+     */
+    public @Nullable String nameOf(UUID id) {
+        if (namesById.isEmpty() && home != null) {
+            home.queues().forEach((queue, view) -> {
+                if (isStream(view) && !queue.equals(BROKER_CONFIGS)) {
+                    namesById.put(view.lastingId(), KafkaNames.topicOf(queue, view.options()));
+                }
+            });
+        }
+        return id.getMostSignificantBits() == KafkaTopic.ID_PREFIX ? namesById.get(id.getLeastSignificantBits()) : null;
     }
 
     /** The topic need not exist. */

@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka.wire;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ public enum KafkaApi {
     PRODUCE(0, 3, 8),
     FETCH(1, 4, 11),
     LIST_OFFSETS(2, 1, 5),
-    METADATA(3, 0, 10, 9),
+    METADATA(3, 0, 10),
     OFFSET_COMMIT(8, 2, 7),
     OFFSET_FETCH(9, 1, 5),
     FIND_COORDINATOR(10, 0, 2),
@@ -19,9 +20,9 @@ public enum KafkaApi {
     LEAVE_GROUP(13, 0, 3),
     SYNC_GROUP(14, 0, 3),
     DESCRIBE_GROUPS(15, 0, 4),
-    LIST_GROUPS(16, 0, 5, 3),
+    LIST_GROUPS(16, 0, 5),
     SASL_HANDSHAKE(17, 0, 1),
-    API_VERSIONS(18, 0, 3, 3),
+    API_VERSIONS(18, 0, 3),
     CREATE_TOPICS(19, 2, 4),
     DELETE_TOPICS(20, 1, 3),
     DELETE_RECORDS(21, 0, 1),
@@ -41,17 +42,13 @@ public enum KafkaApi {
     public final int key;
     public final int minVersion;
     public final int maxVersion;
-    private final int firstFlexibleVersion;
+    public final Layout layout;
 
     KafkaApi(int key, int minVersion, int maxVersion) {
-        this(key, minVersion, maxVersion, Integer.MAX_VALUE);
-    }
-
-    KafkaApi(int key, int minVersion, int maxVersion, int firstFlexibleVersion) {
         this.key = key;
         this.minVersion = minVersion;
         this.maxVersion = maxVersion;
-        this.firstFlexibleVersion = firstFlexibleVersion;
+        this.layout = Objects.requireNonNull(Layouts.find(key));
     }
 
     public static @Nullable KafkaApi find(int key) {
@@ -60,11 +57,6 @@ public enum KafkaApi {
 
     public boolean has(int version) {
         return version >= minVersion && version <= maxVersion;
-    }
-
-    /** Whether that version has compact lengths and tagged fields. */
-    public boolean isFlexible(int version) {
-        return version >= firstFlexibleVersion;
     }
 
     /** Older releases of librdkafka compress only for a broker that lists version 0 of Produce. */

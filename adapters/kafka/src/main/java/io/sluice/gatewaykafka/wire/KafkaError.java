@@ -61,7 +61,8 @@ public enum KafkaError {
     GROUP_MAX_SIZE_REACHED(81),
     FENCED_INSTANCE_ID(82),
     GROUP_SUBSCRIBED_TO_TOPIC(86),
-    INVALID_RECORD(87);
+    INVALID_RECORD(87),
+    UNKNOWN_TOPIC_ID(100);
 
     public final int code;
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> no length exceeds the bytes that are left, and all arrays together have at most
  * {@link #MAX_ENTRIES} entries.
  */
-public final class KafkaReader {
+public class KafkaReader {
     public static final int MAX_ENTRIES = 32_768;
 
     private final ByteBuf in;
@@ -26,7 +26,7 @@ public final class KafkaReader {
         this(in, false);
     }
 
-    /** @param flexible see {@link KafkaApi#isFlexible} */
+    /** @param flexible see {@link Layout#isFlexible} */
     public KafkaReader(ByteBuf in, boolean flexible) {
         this.in = in;
         this.flexible = flexible;
@@ -52,16 +52,40 @@ public final class KafkaReader {
         return need(Long.BYTES).readLong();
     }
 
+    /** A signed number of 1, 2, 4 or 8 bytes. */
+    long number(int bytes) {
+        return switch (bytes) {
+            case Byte.BYTES -> int8();
+            case Short.BYTES -> int16();
+            case Integer.BYTES -> int32();
+            case Long.BYTES -> int64();
+            default -> throw new IllegalStateException("the field is no number");
+        };
+    }
+
+    void skip(int bytes) {
+        need(bytes).skipBytes(bytes);
+    }
+
+    void skipString() {
+        skip(Math.max(0, stringLength()));
+    }
+
     public String string() {
         return required(nullableString());
     }
 
     public @Nullable String nullableString() {
+        int length = stringLength();
+        return length < 0 ? null : need(length).readCharSequence(length, UTF_8).toString();
+    }
+
+    private int stringLength() {
         int length = flexible ? varint() - 1 : int16();
         if (length > Short.MAX_VALUE) {
             throw new MalformedRequest("a string has more than " + Short.MAX_VALUE + " bytes");
         }
-        return length < 0 ? null : need(length).readCharSequence(length, UTF_8).toString();
+        return length;
     }
 
     /** A copy. */
@@ -96,12 +120,17 @@ public final class KafkaReader {
         return counted(length());
     }
 
+    /** The same, or -1 for null. */
+    int nullableCount() {
+        int count = length();
+        return count < 0 ? -1 : counted(count);
+    }
+
     /** Skips the tagged fields that end each structure of a flexible version. */
     public void tags() {
         for (int left = flexible ? counted(varint()) : 0; left > 0; left--) {
             varint();
-            int length = varint();
-            need(length).skipBytes(length);
+            skip(varint());
         }
     }
 

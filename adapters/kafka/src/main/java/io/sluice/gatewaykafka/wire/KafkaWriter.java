@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Appends the fields of one answer to a buffer. Throws {@link MalformedRequest} if the answer cannot be written. */
-public final class KafkaWriter {
+public class KafkaWriter {
     private final ByteBuf out;
     private final boolean flexible;
     private final int startIndex;
     private final int maxBytes;
 
     /**
-     * @param flexible see {@link KafkaApi#isFlexible}
+     * @param flexible see {@link Layout#isFlexible}
      * @param maxBytes no string, array or field of bytes may begin beyond them
      */
     public KafkaWriter(ByteBuf out, boolean flexible, int maxBytes) {
@@ -46,6 +46,34 @@ public final class KafkaWriter {
     public KafkaWriter int64(long value) {
         out.writeLong(value);
         return this;
+    }
+
+    /** A number of 1, 2, 4 or 8 bytes. */
+    KafkaWriter number(int bytes, long value) {
+        return switch (bytes) {
+            case Byte.BYTES -> int8((int) value);
+            case Short.BYTES -> int16((int) value);
+            case Integer.BYTES -> int32((int) value);
+            case Long.BYTES -> int64(value);
+            default -> throw new IllegalStateException("the field is no number");
+        };
+    }
+
+    /** Bytes whose length is known only afterwards. A compact length is padded to four bytes, so nothing is moved. */
+    void sized(Consumer<ByteBuf> content) {
+        int start = out.writeInt(0).writerIndex();
+        content.accept(out);
+        int length = out.writerIndex() - start;
+        if (length == 0) {
+            out.writerIndex(start - Integer.BYTES);
+            count(0);
+        } else if (flexible) {
+            for (int i = 0; i < Integer.BYTES; i++) {
+                out.setByte(start - Integer.BYTES + i, (length + 1) >>> 7 * i & 0x7F | (i < 3 ? 0x80 : 0));
+            }
+        } else {
+            out.setInt(start - Integer.BYTES, length);
+        }
     }
 
     public KafkaWriter error(KafkaError error) {

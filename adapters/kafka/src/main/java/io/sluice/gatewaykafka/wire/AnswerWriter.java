@@ -1,0 +1,134 @@
+package io.sluice.gatewaykafka.wire;
+
+import io.netty.buffer.ByteBuf;
+import java.util.Collection;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the body of an answer by the names of its {@link Layout}. Name the fields in the order of the table. Those in
+ * between get their defaults, and one that this version lacks is left out. Where this version allows no null, it is
+ * written as empty. Throws {@link MalformedRequest} if the answer cannot be written.
+ */
+public final class AnswerWriter extends KafkaWriter {
+    private final KafkaWriter out = this;
+    private final FieldCursor cursor;
+
+    /** @param maxBytes no string, array or field of bytes may begin beyond them */
+    public AnswerWriter(ByteBuf buffer, Layout layout, int version, int maxBytes) {
+        super(buffer, layout.isFlexible(version), maxBytes);
+        this.cursor = new FieldCursor(layout.answer, version, this::writeDefault);
+    }
+
+    /** Whether the present structure has that field in this version. */
+    public boolean has(String name) {
+        return cursor.has(name);
+    }
+
+    public AnswerWriter put(String name, long value) {
+        Field field = cursor.seek(name);
+        if (cursor.exists(field)) {
+            out.number(field.type().bytes, value);
+        }
+        return this;
+    }
+
+    public AnswerWriter put(String name, boolean value) {
+        return put(name, value ? 1 : 0);
+    }
+
+    public AnswerWriter put(String name, KafkaError error) {
+        return put(name, error.code);
+    }
+
+    public AnswerWriter put(String name, @Nullable String value) {
+        Field field = cursor.seek(name);
+        if (cursor.exists(field)) {
+            out.string(value == null && !cursor.mayBeNull(field) ? "" : value);
+        }
+        return this;
+    }
+
+    public AnswerWriter put(String name, byte[] value) {
+        if (cursor.exists(cursor.seek(name))) {
+            out.bytes(value);
+        }
+        return this;
+    }
+
+    public AnswerWriter put(String name, UUID id) {
+        if (cursor.exists(cursor.seek(name))) {
+            out.int64(id.getMostSignificantBits()).int64(id.getLeastSignificantBits());
+        }
+        return this;
+    }
+
+    public AnswerWriter numbers(String name, Collection<Integer> values) {
+        Field field = cursor.seek(name);
+        if (cursor.exists(field)) {
+            out.count(values.size());
+            values.forEach(value -> out.number(field.type().bytes, value));
+        }
+        return this;
+    }
+
+    /** An array of structures, each written by {@code entry}. A single structure counts as an array of one. */
+    public <T> AnswerWriter list(String name, @Nullable Collection<T> entries, Consumer<T> entry) {
+        Field field = cursor.seek(name);
+        if (cursor.exists(field) && entries == null) {
+            writeEmpty(field, true);
+        } else if (cursor.exists(field) && entries != null) {
+            if (field.array()) {
+                out.count(entries.size());
+            } else if (cursor.mayBeNull(field)) {
+                out.int8(1);
+            }
+            for (T each : entries) {
+                cursor.within(field, () -> entry.accept(each));
+                out.tags();
+            }
+        }
+        return this;
+    }
+
+    /** @param content appends the batches to the buffer, in which earlier answers may stand */
+    public AnswerWriter records(String name, Consumer<ByteBuf> content) {
+        if (cursor.exists(cursor.seek(name))) {
+            out.sized(content);
+        }
+        return this;
+    }
+
+    /** Writes the defaults of the fields that are left. */
+    public void finish() {
+        if (cursor.hasBegun()) {
+            cursor.passRest();
+            out.tags();
+        }
+    }
+
+    private void writeDefault(Field field) {
+        if (field.array() || field.type().bytes == 0) {
+            writeEmpty(field, field.nullByDefault());
+        } else if (field.type() == Field.Type.UUID) {
+            out.int64(0).int64(0);
+        } else {
+            out.number(field.type().bytes, field.fallback());
+        }
+    }
+
+    private void writeEmpty(Field field, boolean wantsNull) {
+        boolean isNull = wantsNull && cursor.mayBeNull(field);
+        if (field.array() || field.type() == Field.Type.BYTES || field.type() == Field.Type.RECORDS) {
+            out.count(isNull ? -1 : 0);
+        } else if (field.type() == Field.Type.STRING) {
+            out.string(isNull ? null : "");
+        } else if (cursor.mayBeNull(field)) {
+            out.int8(-1);
+        } else {
+            cursor.within(field, () -> {});
+            out.tags();
+        }
+    }
+}
