@@ -1,19 +1,18 @@
 package io.sluice.gatewaykafka.groups;
 
-import io.sluice.gatewaykafka.wire.KafkaReader;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.MappedNames;
 import java.util.List;
 
 /** One topic of an OffsetFetch or OffsetDelete. */
-record AskedPartitions(String topic, List<Integer> partitions) {
-    static AskedPartitions read(KafkaReader in) {
-        return new AskedPartitions(in.string(), in.array(in::int32));
-    }
-
-    /** The names of their stored offsets, in the order of the partitions. */
+record AskedPartitions(TopicName topic, List<Integer> partitions) {
+    /** The names of their stored offsets, in the order of the partitions. None for an unknown id. */
     List<String> entryNames() {
-        String queue = MappedNames.queue(topic);
+        String name = topic.name();
+        if (name == null) {
+            return List.of();
+        }
+        String queue = MappedNames.queue(name);
         return partitions.stream()
                 .map(partition -> ConsumerGroupEntries.offsetName(queue, partition))
                 .toList();

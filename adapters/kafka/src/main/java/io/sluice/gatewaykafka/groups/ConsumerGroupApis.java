@@ -28,7 +28,7 @@ public final class ConsumerGroupApis {
         table.put(KafkaApi.LEAVE_GROUP, members::leave);
         table.put(KafkaApi.OFFSET_COMMIT, offsets::commit);
         table.put(KafkaApi.OFFSET_DELETE, offsets::delete);
-        table.put(KafkaApi.OFFSET_FETCH, new OffsetFetchHandler(coordinators));
+        table.put(KafkaApi.OFFSET_FETCH, request -> OffsetFetchCall.handle(coordinators, request));
         table.put(KafkaApi.DESCRIBE_GROUPS, admin::describe);
         table.put(KafkaApi.LIST_GROUPS, admin::list);
         table.put(KafkaApi.DELETE_GROUPS, admin::delete);

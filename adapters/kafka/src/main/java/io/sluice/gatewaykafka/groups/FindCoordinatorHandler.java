@@ -7,11 +7,13 @@ import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.GroupForm;
 import io.sluice.tenantmanager.api.GroupView;
 import io.vertx.core.Future;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Names the node that coordinates all consumer groups of the client's queue group. */
@@ -21,60 +23,75 @@ final class FindCoordinatorHandler implements KafkaHandler {
     private static final String NO_TRANSACTIONS =
             "Sluice does not serve Kafka's transactions: remove transactional.id, and process at least once";
 
+    private static final Broker NOBODY = new Broker(-1, "", -1, null);
+
+    /** It holds for all keys of a request. */
+    private record Found(
+            Broker broker, KafkaError error, @Nullable String reason) {}
+
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        KafkaClient client = request.client();
-        int version = request.version();
-        request.body().string();
-        int keyType = version >= 1 ? request.body().int8() : GROUP;
+        RequestReader in = request.body();
+        int keyType = in.int32("keyType");
+        List<String> keys = in.strings("coordinatorKeys");
+        return find(request.client(), keyType).map(found -> out -> write(out, keys, found));
+    }
+
+    private static Future<Found> find(KafkaClient client, int keyType) {
         if (keyType == TRANSACTION) {
             client.report(NO_TRANSACTIONS);
-            return Future.succeededFuture(
-                    refusal(version, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, NO_TRANSACTIONS));
+            return Future.succeededFuture(refusal(KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, NO_TRANSACTIONS));
         } else if (keyType != GROUP) {
             return Future.succeededFuture(
-                    refusal(version, KafkaError.INVALID_REQUEST, "only consumer groups have a coordinator"));
+                    refusal(KafkaError.INVALID_REQUEST, "only consumer groups have a coordinator"));
         } else if (!GroupCoordinators.permits(client)) {
             return Future.succeededFuture(refusal(
-                    version,
                     KafkaError.GROUP_AUTHORIZATION_FAILED,
                     "the key needs the permission consume:" + client.group() + "/TOPIC"));
         } else if (client.tenant().groups().containsKey(client.group())
                 || !client.principal().permissions().mayManage(client.group(), "*")) {
-            return Future.succeededFuture(find(client, version));
+            return Future.succeededFuture(coordinator(client));
         }
         return client.node()
                 .admin()
                 .createGroup(client.gateway().caller(), client.group(), GroupForm.STREAM)
                 .otherwiseEmpty()
-                .map(verdict -> find(client, version));
+                .map(verdict -> coordinator(client));
     }
 
-    private static KafkaAnswer find(KafkaClient client, int version) {
+    private static Found coordinator(KafkaClient client) {
         GroupView home = client.tenant().groups().get(client.group());
         if (home == null) {
             String reason = "consumer groups wait until queue group " + client.group() + " exists: create a topic";
             client.report(reason);
-            return refusal(version, KafkaError.COORDINATOR_NOT_AVAILABLE, reason);
+            return refusal(KafkaError.COORDINATOR_NOT_AVAILABLE, reason);
         }
         KafkaCluster cluster = client.node().cluster();
         Broker broker = cluster.brokers(client.peer().hasTls()).byId(cluster.coordinatorId(home.shard()));
         return broker == null
                 ? refusal(
-                        version,
                         KafkaError.COORDINATOR_NOT_AVAILABLE,
                         "the coordinator does not serve this port: open it on all nodes")
-                : out -> begin(out, version, KafkaError.NONE, null)
-                        .int32(broker.id())
-                        .string(broker.host())
-                        .int32(broker.port());
+                : new Found(broker, KafkaError.NONE, null);
     }
 
-    private static KafkaAnswer refusal(int version, KafkaError error, String reason) {
-        return out -> begin(out, version, error, reason).int32(-1).string("").int32(-1);
+    private static Found refusal(KafkaError error, String reason) {
+        return new Found(NOBODY, error, reason);
     }
 
-    private static KafkaWriter begin(KafkaWriter out, int version, KafkaError error, @Nullable String reason) {
-        return version >= 1 ? out.int32(0).error(error).string(reason) : out.error(error);
+    private static void write(AnswerWriter out, List<String> keys, Found found) {
+        if (out.has("coordinators")) {
+            out.list("coordinators", keys, key -> writeError(writeBroker(out.put("key", key), found.broker), found));
+        } else {
+            writeBroker(writeError(out, found), found.broker);
+        }
+    }
+
+    private static AnswerWriter writeError(AnswerWriter out, Found found) {
+        return out.put("errorCode", found.error).put("errorMessage", found.reason);
+    }
+
+    private static AnswerWriter writeBroker(AnswerWriter out, Broker broker) {
+        return out.put("nodeId", broker.id()).put("host", broker.host()).put("port", broker.port());
     }
 }

@@ -12,16 +12,13 @@ import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.Collection;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,20 +28,13 @@ import java.util.stream.Stream;
 
 /** Serves DescribeGroups, ListGroups and DeleteGroups. */
 record GroupAdminRequests(GroupCoordinators coordinators) {
-    // The first versions with these fields.
-    private static final int DESCRIBE_WITH_OPERATIONS = 3;
-    private static final int DESCRIBE_WITH_INSTANCE = 4;
-    private static final int LIST_WITH_STATE = 4;
-    private static final int LIST_WITH_TYPE = 5;
-
-    /** A request loads so many groups at a time. */
-    private static final int STEP_COUNT = 8;
-
     /** Kafka's operations READ, DELETE and DESCRIBE. */
     private static final int OPERATIONS = 1 << 3 | 1 << 6 | 1 << 8;
 
     private static final int OPERATIONS_NOT_ASKED = Integer.MIN_VALUE;
     private static final String GROUP_TYPE = "classic";
+
+    private static final String DEAD = "Dead";
 
     private record Description(
             KafkaError error, String state, String protocolType, String protocol, List<MemberSummary> members) {
@@ -52,7 +42,7 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
             GroupMembership all = group.members();
             return Future.succeededFuture(new Description(
                     KafkaError.NONE,
-                    group.exists() ? all.phase().kafkaName : "Dead",
+                    group.exists() ? all.phase().kafkaName : DEAD,
                     all.head().protocolType(),
                     all.protocol(),
                     all.members()));
@@ -60,105 +50,80 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
     }
 
     Future<KafkaAnswer> describe(KafkaRequest request) {
-        KafkaReader in = request.body();
-        int version = request.version();
-        List<String> ids = in.array(in::string);
-        int operations = version >= DESCRIBE_WITH_OPERATIONS && in.bool() ? OPERATIONS : OPERATIONS_NOT_ASKED;
+        RequestReader in = request.body();
+        List<String> ids = in.strings("groups");
+        int operations = in.bool("includeAuthorizedOperations") ? OPERATIONS : OPERATIONS_NOT_ASKED;
         return callEach(request.client(), ids, Description::of, error -> new Description(error, "", "", "", List.of()))
-                .map(groups -> out -> {
-                    GroupFields.throttle(out, version >= 1).count(groups.size());
-                    groups.forEach((id, group) -> write(out, version, id, group, operations));
-                });
+                .map(groups -> out ->
+                        out.list("groups", groups, each -> write(out, each.getKey(), each.getValue(), operations)));
     }
 
-    private static void write(KafkaWriter out, int version, String id, Description group, int operations) {
-        out.error(group.error)
-                .string(id)
-                .string(group.state)
-                .string(group.protocolType)
-                .string(group.protocol);
-        out.array(
-                group.members,
-                member -> GroupFields.writeIdentity(out, member.identity(), version >= DESCRIBE_WITH_INSTANCE)
-                        .string(member.clientId())
-                        .string(member.clientHost())
-                        .bytes(member.metadata().array())
-                        .bytes(member.assignment().array()));
-        if (version >= DESCRIBE_WITH_OPERATIONS) {
-            out.int32(operations);
-        }
+    /** A missing group is an error only in the versions that can explain it. */
+    private static void write(AnswerWriter out, String id, Description group, int operations) {
+        boolean missing = group.state.equals(DEAD) && out.has("errorMessage");
+        out.put("errorCode", missing ? KafkaError.GROUP_ID_NOT_FOUND : group.error)
+                .put("errorMessage", missing ? "the consumer group does not exist" : null)
+                .put("groupId", id)
+                .put("groupState", group.state)
+                .put("protocolType", group.protocolType)
+                .put("protocolData", group.protocol)
+                .list(
+                        "members",
+                        group.members,
+                        member -> GroupFields.writeIdentity(out, member.identity())
+                                .put("clientId", member.clientId())
+                                .put("clientHost", member.clientHost())
+                                .put("memberMetadata", member.metadata().array())
+                                .put("memberAssignment", member.assignment().array()))
+                .put("authorizedOperations", operations);
     }
 
     Future<KafkaAnswer> delete(KafkaRequest request) {
-        List<String> ids = request.body().array(request.body()::string);
+        List<String> ids = request.body().strings("groupsNames");
         TopicLookup lookup = request.client().topics();
         Predicate<String> permitted =
                 queue -> lookup.may(queue, TopicAccess.CONSUME) || lookup.may(queue, TopicAccess.MANAGE);
         return callEach(request.client(), ids, group -> group.delete(permitted).map(KafkaError.NONE), error -> error)
-                .map(errors -> out -> out.int32(0)
-                        .array(
-                                errors.entrySet(),
-                                each -> out.string(each.getKey()).error(each.getValue())));
+                .map(errors -> out -> out.list(
+                        "results",
+                        errors,
+                        each -> out.put("groupId", each.getKey()).put("errorCode", each.getValue())));
     }
 
-    private <T> Future<Map<String, T>> callEach(
+    /** Completes with each distinct id and its result. */
+    private <T> Future<List<Map.Entry<String, T>>> callEach(
             KafkaClient client,
             List<String> ids,
             Function<CoordinatedGroup, Future<T>> call,
             Function<KafkaError, T> refused) {
-        Promise<Map<String, T>> all = Promise.promise();
-        step(
+        return GroupSteps.callEach(
                 client,
-                ids.stream().distinct().iterator(),
-                id -> coordinators.call(client, id, call).recover(GroupRefusal.as(refused)),
-                new LinkedHashMap<>(),
-                all);
-        return all.future();
-    }
-
-    private static <T> void step(
-            KafkaClient client,
-            Iterator<String> ids,
-            Function<String, Future<T>> call,
-            Map<String, T> results,
-            Promise<Map<String, T>> all) {
-        Map<String, Future<T>> open = new LinkedHashMap<>();
-        while (ids.hasNext() && open.size() < STEP_COUNT) {
-            open.computeIfAbsent(ids.next(), call);
-        }
-        Future.all(List.copyOf(open.values())).onFailure(all::fail).onSuccess(done -> {
-            open.forEach((id, result) -> results.put(id, result.result()));
-            if (ids.hasNext()) {
-                client.gateway().after(0, () -> step(client, ids, call, results, all));
-            } else {
-                all.complete(results);
-            }
-        });
+                ids.stream().distinct().toList(),
+                id -> coordinators
+                        .call(client, id, call)
+                        .recover(GroupRefusal.as(refused))
+                        .map(result -> Map.entry(id, result)));
     }
 
     /** Clients ask every broker and join the answers, so only the coordinator lists groups. */
     Future<KafkaAnswer> list(KafkaRequest request) {
-        KafkaReader in = request.body();
         KafkaClient client = request.client();
-        int version = request.version();
-        List<String> states = version >= LIST_WITH_STATE ? in.array(in::string) : List.of();
-        List<String> types = version >= LIST_WITH_TYPE ? in.array(in::string) : List.of();
-        in.tags();
+        List<String> states = request.body().strings("statesFilter");
+        List<String> types = request.body().strings("typesFilter");
         List<GroupPhase> phases = Stream.of(GroupPhase.values())
                 .filter(phase -> passes(states, phase.kafkaName))
                 .toList();
         GroupView home = coordinators.home(client);
         if (home == null || !GroupCoordinators.permits(client) || !passes(types, GROUP_TYPE)) {
-            return Future.succeededFuture(listed(version, KafkaError.NONE, List.of()));
+            return Future.succeededFuture(listed(KafkaError.NONE, List.of()));
         }
         return listAll(client, home)
                 .map(all -> listed(
-                        version,
                         KafkaError.NONE,
                         all.stream()
                                 .filter(group -> phases.contains(group.phase()))
                                 .toList()))
-                .recover(GroupRefusal.as(error -> listed(version, error, List.of())));
+                .recover(GroupRefusal.as(error -> listed(error, List.of())));
     }
 
     private Future<Collection<GroupListing>> listAll(KafkaClient client, GroupView home) {
@@ -188,20 +153,14 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
         return filter.isEmpty() || filter.stream().anyMatch(value::equalsIgnoreCase);
     }
 
-    private static KafkaAnswer listed(int version, KafkaError error, List<GroupListing> groups) {
-        return out -> {
-            GroupFields.throttle(out, version >= 1).error(error).count(groups.size());
-            for (GroupListing group : groups) {
-                out.string(group.groupId()).string(group.protocolType());
-                if (version >= LIST_WITH_STATE) {
-                    out.string(group.phase().kafkaName);
-                }
-                if (version >= LIST_WITH_TYPE) {
-                    out.string(GROUP_TYPE);
-                }
-                out.tags();
-            }
-            out.tags();
-        };
+    private static KafkaAnswer listed(KafkaError error, List<GroupListing> groups) {
+        return out -> out.put("errorCode", error)
+                .list(
+                        "groups",
+                        groups,
+                        group -> out.put("groupId", group.groupId())
+                                .put("protocolType", group.protocolType())
+                                .put("groupState", group.phase().kafkaName)
+                                .put("groupType", GROUP_TYPE));
     }
 }

@@ -3,6 +3,7 @@ package io.sluice.gatewaykafka.groups;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
+import io.sluice.gatewaykafka.groups.members.GroupProtocol;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
@@ -10,9 +11,9 @@ import io.sluice.gatewaykafka.groups.members.SyncOutcome;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -23,106 +24,104 @@ import java.util.function.Function;
 
 /** Serves JoinGroup, SyncGroup, Heartbeat and LeaveGroup. */
 record MemberRequests(GroupCoordinators coordinators) {
-    // The first versions with these fields.
-    private static final int JOIN_WITH_INSTANCE = 5;
-    private static final int JOIN_WITH_OFFERED_ID = 4;
-    private static final int JOIN_WITH_THROTTLE_TIME = 2;
-    private static final int SYNC_WITH_INSTANCE = 3;
-    private static final int HEARTBEAT_WITH_INSTANCE = 3;
-    private static final int LEAVE_WITH_MEMBERS = 3;
+    /** From this version of JoinGroup on, clients understand {@code MEMBER_ID_REQUIRED}. */
+    private static final int TAKES_OFFERED_ID = 4;
 
     private static final int MAX_PROTOCOLS = 32;
 
     Future<KafkaAnswer> join(KafkaRequest request) {
-        KafkaReader in = request.body();
+        RequestReader in = request.body();
         KafkaClient client = request.client();
-        int version = request.version();
-        String groupId = in.string();
-        int sessionMs = in.int32();
-        int rebalanceMs = version >= 1 ? in.int32() : -1;
-        MemberIdentity who = GroupFields.readIdentity(in, version >= JOIN_WITH_INSTANCE);
-        String type = in.string();
+        boolean takesOffer = request.version() >= TAKES_OFFERED_ID;
+        String groupId = in.string("groupId");
+        int sessionMs = in.int32("sessionTimeoutMs");
+        int rebalanceMs = in.int32("rebalanceTimeoutMs");
+        MemberIdentity who = GroupFields.readIdentity(in);
+        String type = in.string("protocolType");
         MemberProfile profile = new MemberProfile(
                 GroupFields.kept(client.clientId()),
                 "/" + client.peer().remoteHost(),
                 sessionMs,
                 rebalanceMs < 0 ? sessionMs : rebalanceMs,
-                readNamedBytes(in));
+                readNamedBytes(in, "protocols", "name", "metadata"));
         Future<JoinOutcome> joined = profile.protocols().size() > MAX_PROTOCOLS
                 ? GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
-                : call(client, groupId, members -> members.join(who, type, profile, version >= JOIN_WITH_OFFERED_ID));
+                : call(client, groupId, members -> members.join(who, type, profile, takesOffer));
         return joined.recover(GroupRefusal.as(error -> JoinOutcome.refused(error, who.memberId())))
-                .map(outcome -> out -> write(out, version, outcome));
+                .map(outcome -> out -> write(out, outcome));
     }
 
-    private static void write(KafkaWriter out, int version, JoinOutcome outcome) {
-        GroupFields.throttle(out, version >= JOIN_WITH_THROTTLE_TIME)
-                .error(outcome.error())
-                .int32(outcome.generation());
-        out.string(outcome.protocol()).string(outcome.leaderId()).string(outcome.memberId());
-        out.array(
-                outcome.members(),
-                member -> GroupFields.writeIdentity(out, member.identity(), version >= JOIN_WITH_INSTANCE)
-                        .bytes(member.metadata().array()));
+    private static void write(AnswerWriter out, JoinOutcome outcome) {
+        out.put("errorCode", outcome.error()).put("generationId", outcome.generation());
+        write(out, outcome.protocol())
+                .put("leader", outcome.leaderId())
+                .put("skipAssignment", outcome.skipsAssignment())
+                .put("memberId", outcome.memberId())
+                .list(
+                        "members",
+                        outcome.members(),
+                        member -> GroupFields.writeIdentity(out, member.identity())
+                                .put("metadata", member.metadata().array()));
     }
 
-    private static Map<String, ByteBuffer> readNamedBytes(KafkaReader in) {
+    private static AnswerWriter write(AnswerWriter out, GroupProtocol protocol) {
+        return out.put("protocolType", protocol.type()).put("protocolName", protocol.name());
+    }
+
+    private static Map<String, ByteBuffer> readNamedBytes(RequestReader in, String list, String name, String bytes) {
         Map<String, ByteBuffer> all = new LinkedHashMap<>();
-        for (int left = in.count(); left > 0; left--) {
-            all.putIfAbsent(GroupFields.kept(in.string()), ByteBuffer.wrap(in.bytes()));
-        }
+        in.list(list, () -> Map.entry(GroupFields.kept(in.string(name)), ByteBuffer.wrap(in.bytes(bytes))))
+                .forEach(each -> all.putIfAbsent(each.getKey(), each.getValue()));
         return all;
     }
 
     Future<KafkaAnswer> sync(KafkaRequest request) {
-        KafkaReader in = request.body();
-        int version = request.version();
-        String groupId = in.string();
-        int generation = in.int32();
-        MemberIdentity who = GroupFields.readIdentity(in, version >= SYNC_WITH_INSTANCE);
-        Map<String, ByteBuffer> assignments = readNamedBytes(in);
-        return call(request.client(), groupId, members -> members.sync(who, generation, assignments))
-                .recover(GroupRefusal.as(SyncOutcome::refused))
-                .map(outcome -> out -> GroupFields.throttle(out, version >= 1)
-                        .error(outcome.error())
-                        .bytes(outcome.assignment().array()));
+        RequestReader in = request.body();
+        String groupId = in.string("groupId");
+        int generation = in.int32("generationId");
+        MemberIdentity who = GroupFields.readIdentity(in);
+        boolean mustNameProtocol = in.has("protocolType");
+        GroupProtocol protocol =
+                new GroupProtocol(in.nullableString("protocolType"), in.nullableString("protocolName"));
+        Map<String, ByteBuffer> assignments = readNamedBytes(in, "assignments", "memberId", "assignment");
+        Future<SyncOutcome> synced = mustNameProtocol && (protocol.type() == null || protocol.name() == null)
+                ? GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
+                : call(request.client(), groupId, members -> members.sync(who, generation, protocol, assignments));
+        return synced.recover(GroupRefusal.as(SyncOutcome::refused))
+                .map(outcome -> out -> write(out.put("errorCode", outcome.error()), outcome.protocol())
+                        .put("assignment", outcome.assignment().array()));
     }
 
     Future<KafkaAnswer> heartbeat(KafkaRequest request) {
-        KafkaReader in = request.body();
-        int version = request.version();
-        String groupId = in.string();
-        int generation = in.int32();
-        MemberIdentity who = GroupFields.readIdentity(in, version >= HEARTBEAT_WITH_INSTANCE);
+        RequestReader in = request.body();
+        String groupId = in.string("groupId");
+        int generation = in.int32("generationId");
+        MemberIdentity who = GroupFields.readIdentity(in);
         return call(request.client(), groupId, members -> Future.succeededFuture(members.heartbeat(who, generation)))
                 .recover(GroupRefusal.as(error -> error))
-                .map(error -> out -> GroupFields.throttle(out, version >= 1).error(error));
+                .map(error -> out -> out.put("errorCode", error));
     }
 
     Future<KafkaAnswer> leave(KafkaRequest request) {
-        KafkaReader in = request.body();
-        int version = request.version();
-        String groupId = in.string();
-        List<MemberIdentity> leavers = version >= LEAVE_WITH_MEMBERS
-                ? in.array(() -> GroupFields.readIdentity(in, true))
-                : List.of(GroupFields.readIdentity(in, false));
+        RequestReader in = request.body();
+        String groupId = in.string("groupId");
+        List<MemberIdentity> leavers = in.has("members")
+                ? in.list("members", () -> GroupFields.readIdentity(in))
+                : List.of(new MemberIdentity(in.string("memberId"), null));
         return call(request.client(), groupId, members -> Future.succeededFuture(members.leave(leavers)))
-                .map(errors ->
-                        left(version, version >= LEAVE_WITH_MEMBERS ? KafkaError.NONE : errors.get(0), leavers, errors))
-                .recover(GroupRefusal.as(error -> left(version, error, List.of(), List.of())));
+                .<KafkaAnswer>map(errors -> out -> writeLeft(out, leavers, errors.iterator()))
+                .recover(GroupRefusal.as(error -> out -> out.put("errorCode", error)));
     }
 
-    private static KafkaAnswer left(
-            int version, KafkaError error, List<MemberIdentity> leavers, List<KafkaError> errors) {
-        return out -> {
-            GroupFields.throttle(out, version >= 1).error(error);
-            if (version >= LEAVE_WITH_MEMBERS) {
-                Iterator<KafkaError> each = errors.iterator();
-                out.array(
-                        leavers,
-                        who -> GroupFields.writeIdentity(out, who, true).error(each.next()));
-            }
-        };
+    private static void writeLeft(AnswerWriter out, List<MemberIdentity> leavers, Iterator<KafkaError> errors) {
+        if (out.has("members")) {
+            out.list(
+                    "members",
+                    leavers,
+                    who -> GroupFields.writeIdentity(out, who).put("errorCode", errors.next()));
+        } else {
+            out.put("errorCode", errors.next());
+        }
     }
 
     private <T> Future<T> call(KafkaClient client, String groupId, Function<GroupMembership, Future<T>> call) {

@@ -9,9 +9,9 @@ import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -23,51 +23,47 @@ import java.util.function.Function;
 
 /** Serves OffsetCommit and OffsetDelete. */
 record OffsetChanges(GroupCoordinators coordinators) {
-    // The versions in which the fields of OffsetCommit change.
-    private static final int WITH_INSTANCE = 7;
-    private static final int WITHOUT_RETENTION_TIME = 5;
-    private static final int WITH_THROTTLE_TIME = 3;
-    private static final int WITH_EPOCH = 6;
+    /** From this version of OffsetCommit on, a member of a missing group hears that in place of a wrong generation. */
+    private static final int NAMES_MISSING_GROUP = 9;
 
     private static final int MAX_METADATA_CHARS = 4_096;
 
     /** @param error {@code NONE} if it is passed on to the group */
     private record CheckedPartition(int index, KafkaError error) {}
 
-    private record CheckedTopic(String name, List<CheckedPartition> partitions) {}
+    private record CheckedTopic(TopicName name, List<CheckedPartition> partitions) {}
 
     Future<KafkaAnswer> commit(KafkaRequest request) {
-        KafkaReader in = request.body();
-        int version = request.version();
-        String groupId = in.string();
-        int generation = in.int32();
-        MemberIdentity who = GroupFields.readIdentity(in, version >= WITH_INSTANCE);
-        if (version < WITHOUT_RETENTION_TIME) {
-            in.int64();
-        }
+        RequestReader in = request.body();
+        String groupId = in.string("groupId");
+        int generation = in.int32("generationIdOrMemberEpoch");
+        MemberIdentity who = GroupFields.readIdentity(in);
+        TopicLookup lookup = request.client().topics();
         List<CommittedOffset> offsets = new ArrayList<>();
-        List<CheckedTopic> topics = in.array(() -> readCommits(request, offsets));
+        List<CheckedTopic> topics = in.list("topics", () -> readCommits(request, lookup, offsets));
+        KafkaError missing = request.version() >= NAMES_MISSING_GROUP
+                ? KafkaError.GROUP_ID_NOT_FOUND
+                : KafkaError.ILLEGAL_GENERATION;
         Future<Void> stored = offsets.isEmpty()
                 ? Future.succeededFuture()
                 : coordinators.call(request.client(), groupId, group -> group.commit(who, generation, offsets));
         return stored.map(KafkaError.NONE)
-                .recover(GroupRefusal.as(error -> error))
-                .map(error ->
-                        out -> write(GroupFields.throttle(out, version >= WITH_THROTTLE_TIME), topics, topic -> error));
+                .recover(GroupRefusal.as(error -> error == KafkaError.GROUP_ID_NOT_FOUND ? missing : error))
+                .map(error -> out -> write(out, topics, topic -> error));
     }
 
-    private static CheckedTopic readCommits(KafkaRequest request, List<CommittedOffset> accepted) {
-        KafkaReader in = request.body();
+    private static CheckedTopic readCommits(KafkaRequest request, TopicLookup lookup, List<CommittedOffset> accepted) {
+        RequestReader in = request.body();
         KafkaNode node = request.client().node();
-        String name = in.string();
-        TopicLookup.Found found = request.client().topics().find(name, TopicAccess.CONSUME);
+        TopicName name = TopicName.read(in, lookup);
+        TopicLookup.Found found = find(name, lookup);
         KafkaTopic topic = found.topic();
         long nowMs = node.nowMs().getAsLong();
-        return new CheckedTopic(name, in.array(() -> {
-            int partition = in.int32();
-            long offset = in.int64();
-            int leaderEpoch = request.version() >= WITH_EPOCH ? in.int32() : -1;
-            String metadata = Objects.requireNonNullElse(in.nullableString(), "");
+        return new CheckedTopic(name, in.list("partitions", () -> {
+            int partition = in.int32("partitionIndex");
+            long offset = in.int64("committedOffset");
+            int leaderEpoch = in.int32("committedLeaderEpoch");
+            String metadata = Objects.requireNonNullElse(in.nullableString("committedMetadata"), "");
             KafkaError error = check(found, partition);
             if (error == KafkaError.NONE && metadata.length() > MAX_METADATA_CHARS) {
                 error = KafkaError.OFFSET_METADATA_TOO_LARGE;
@@ -87,50 +83,64 @@ record OffsetChanges(GroupCoordinators coordinators) {
         }));
     }
 
+    private static TopicLookup.Found find(TopicName topic, TopicLookup lookup) {
+        String name = topic.name();
+        return name == null
+                ? new TopicLookup.Found(null, KafkaError.UNKNOWN_TOPIC_ID, "")
+                : lookup.find(name, TopicAccess.CONSUME);
+    }
+
     private static KafkaError check(TopicLookup.Found found, int partition) {
         KafkaTopic topic = found.topic();
-        boolean exists = topic != null && partition >= 0 && partition < topic.partitions();
-        return exists || found.error() == KafkaError.TOPIC_AUTHORIZATION_FAILED
-                ? found.error()
-                : KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+        boolean missing = topic == null
+                ? found.error() == KafkaError.INVALID_TOPIC_EXCEPTION
+                : partition < 0 || partition >= topic.partitions();
+        return missing ? KafkaError.UNKNOWN_TOPIC_OR_PARTITION : found.error();
     }
 
     Future<KafkaAnswer> delete(KafkaRequest request) {
-        KafkaReader in = request.body();
-        String groupId = in.string();
+        RequestReader in = request.body();
+        String groupId = in.string("groupId");
         TopicLookup lookup = request.client().topics();
         Map<String, List<String>> names = new HashMap<>();
-        List<CheckedTopic> topics = new ArrayList<>();
-        for (AskedPartitions asked : in.array(() -> AskedPartitions.read(in))) {
-            TopicLookup.Found found = lookup.find(asked.topic(), TopicAccess.CONSUME);
-            topics.add(new CheckedTopic(
-                    asked.topic(),
-                    asked.partitions().stream()
-                            .map(index -> new CheckedPartition(index, check(found, index)))
-                            .toList()));
-            if (found.topic() != null) {
-                names.computeIfAbsent(asked.topic(), topic -> new ArrayList<>()).addAll(asked.entryNames());
-            }
-        }
+        List<CheckedTopic> topics = in.list("topics", () -> readDeletions(in, lookup, names));
         return coordinators
                 .call(request.client(), groupId, group -> group.deleteOffsets(names))
                 .<KafkaAnswer>map(kept -> out -> write(
-                        out.error(KafkaError.NONE).int32(0),
+                        out,
                         topics,
-                        topic -> kept.contains(topic) ? KafkaError.GROUP_SUBSCRIBED_TO_TOPIC : KafkaError.NONE))
-                .recover(GroupRefusal.as(
-                        error -> out -> out.error(error).int32(0).count(0)));
+                        topic -> kept.contains(topic.name()) ? KafkaError.GROUP_SUBSCRIBED_TO_TOPIC : KafkaError.NONE))
+                .recover(GroupRefusal.as(error -> out -> out.put("errorCode", error)));
+    }
+
+    /** @param accepted gets the names of the offsets' entries, by topic */
+    private static CheckedTopic readDeletions(
+            RequestReader in, TopicLookup lookup, Map<String, List<String>> accepted) {
+        TopicName name = TopicName.read(in, lookup);
+        AskedPartitions asked = new AskedPartitions(name, in.list("partitions", () -> in.int32("partitionIndex")));
+        TopicLookup.Found found = find(name, lookup);
+        KafkaTopic topic = found.topic();
+        if (topic != null) {
+            accepted.computeIfAbsent(topic.name(), any -> new ArrayList<>()).addAll(asked.entryNames());
+        }
+        return new CheckedTopic(
+                name,
+                asked.partitions().stream()
+                        .map(index -> new CheckedPartition(index, check(found, index)))
+                        .toList());
     }
 
     /** @param outcome by topic, for the partitions that were passed on */
-    private static void write(KafkaWriter out, List<CheckedTopic> topics, Function<String, KafkaError> outcome) {
-        out.count(topics.size());
-        for (CheckedTopic topic : topics) {
+    private static void write(AnswerWriter out, List<CheckedTopic> topics, Function<TopicName, KafkaError> outcome) {
+        out.list("topics", topics, topic -> {
             KafkaError passedOn = outcome.apply(topic.name);
-            out.string(topic.name)
-                    .array(
+            topic.name
+                    .write(out)
+                    .list(
+                            "partitions",
                             topic.partitions,
-                            each -> out.int32(each.index).error(each.error == KafkaError.NONE ? passedOn : each.error));
-        }
+                            each -> out.put("partitionIndex", each.index)
+                                    .put("errorCode", each.error == KafkaError.NONE ? passedOn : each.error));
+        });
     }
 }

@@ -42,7 +42,11 @@ public final class KafkaTopic {
 
     /** The {@link #id} as Kafka's clients know it. */
     public UUID uuid() {
-        return new UUID(ID_PREFIX, id());
+        return uuid(id());
+    }
+
+    public static UUID uuid(long id) {
+        return new UUID(ID_PREFIX, id);
     }
 
     public int partitions() {

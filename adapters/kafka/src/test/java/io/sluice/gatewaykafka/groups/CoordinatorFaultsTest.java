@@ -262,7 +262,7 @@ class CoordinatorFaultsTest {
         heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
         rig.node.shards.hold();
 
-        a.link.send(a.fetchRequest("").setTopics(null));
+        a.link.send(a.fetchRequest("").setTopics(null), GroupClient.FETCH_OF_ONE);
         assertThat(b.fetchAll().errorCode()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
         assertThat(heap.usedBytes() - before).isGreaterThan(24_000);
 

@@ -2,13 +2,17 @@ package io.sluice.gatewaykafka.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
+import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -34,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 final class GroupClient {
     static final int SESSION_MS = 10_000;
     static final int REBALANCE_MS = 30_000;
+
+    /** The last version of OffsetCommit that names topics, and the last of OffsetFetch for one group. */
+    static final int COMMIT_BY_NAME = 9;
+
+    static final int FETCH_OF_ONE = 7;
 
     /** A consumer's subscription to the topic {@code t}. */
     private static final byte[] SUBSCRIPTION = {0, 0, 0, 0, 0, 1, 0, 1, 't', 0, 0, 0, 0};
@@ -108,6 +117,8 @@ final class GroupClient {
                 .setMemberId(memberId)
                 .setGroupInstanceId(instanceId)
                 .setGenerationId(generation)
+                .setProtocolType("consumer")
+                .setProtocolName("range")
                 .setAssignments(led.stream()
                         .map(each -> new SyncGroupRequestData.SyncGroupRequestAssignment()
                                 .setMemberId(each.memberId())
@@ -165,6 +176,7 @@ final class GroupClient {
                 .setGenerationIdOrMemberEpoch(generation)
                 .setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic()
                         .setName(topic)
+                        .setTopicId(idOf(topic))
                         .setPartitions(IntStream.range(0, partitionCount)
                                 .mapToObj(index -> new OffsetCommitRequestData.OffsetCommitRequestPartition()
                                         .setPartitionIndex(index)
@@ -174,12 +186,25 @@ final class GroupClient {
                                 .toList())));
     }
 
+    /** An unknown one if there is no such topic. */
+    Uuid idOf(String topic) {
+        var queue = rig.node
+                .tenants
+                .tenant(AdapterRig.ACME)
+                .groups()
+                .get("kafka")
+                .queues()
+                .get(topic);
+        UUID id = KafkaTopic.uuid(queue == null ? -1 : queue.lastingId());
+        return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    }
+
     Errors commit(long offset) {
         return commit("t", 1, offset, "");
     }
 
     Errors commit(String topic, int partitionCount, long offset, String note) {
-        link.send(commitRequest(topic, partitionCount, offset, note));
+        link.send(commitRequest(topic, partitionCount, offset, note), COMMIT_BY_NAME);
         return committed();
     }
 
@@ -207,11 +232,11 @@ final class GroupClient {
     }
 
     long offset() {
-        return fetch("t", KafkaApi.OFFSET_FETCH.maxVersion).committedOffset();
+        return fetch("t", FETCH_OF_ONE).committedOffset();
     }
 
     OffsetFetchResponseData fetchAll() {
-        return link.ask(fetchRequest("").setTopics(null), OffsetFetchResponseData.class);
+        return link.ask(fetchRequest("").setTopics(null), FETCH_OF_ONE, OffsetFetchResponseData.class);
     }
 
     DescribeGroupsResponseData.DescribedGroup describe(int version) {

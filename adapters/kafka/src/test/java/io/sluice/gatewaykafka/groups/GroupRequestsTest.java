@@ -8,6 +8,7 @@ import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -16,6 +17,11 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -39,15 +45,15 @@ class GroupRequestsTest {
         KafkaRig.Client client = rig.logIn("acme/fresh", AdapterRig.KEY);
         FindCoordinatorRequestData find = new FindCoordinatorRequestData().setKey("g");
         assertThat(rig.logIn("acme/fresh", "key-of-acme")
-                        .ask(find, FindCoordinatorResponseData.class)
+                        .ask(find, 3, FindCoordinatorResponseData.class)
                         .errorCode())
                 .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
-        for (int version : KafkaRig.versions(KafkaApi.FIND_COORDINATOR)) {
+        for (int version = 0; version <= 3; version++) {
             assertThat(client.ask(find, version, FindCoordinatorResponseData.class)
                             .port())
                     .isEqualTo(FixedCluster.SELF.port());
         }
-        assertThat(client.ask(find.setKeyType((byte) 1), FindCoordinatorResponseData.class)
+        assertThat(client.ask(find.setKeyType((byte) 1), 3, FindCoordinatorResponseData.class)
                         .errorCode())
                 .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
     }
@@ -70,7 +76,7 @@ class GroupRequestsTest {
             assertThat(one.offset()).isEqualTo(-1);
             one.link.send(one.commitRequest("t", 1, 42, "é \0"), near(KafkaApi.OFFSET_COMMIT, version));
             assertThat(one.committed()).isEqualTo(Errors.NONE);
-            assertThat(one.fetch("t", near(KafkaApi.OFFSET_FETCH, version)))
+            assertThat(one.fetch("t", near(KafkaApi.OFFSET_FETCH, Math.min(version, GroupClient.FETCH_OF_ONE))))
                     .extracting("committedOffset", "metadata", "committedLeaderEpoch")
                     .containsExactly(42L, "é \0", version >= 6 ? 7 : -1);
             assertThat(one.describe(near(KafkaApi.DESCRIBE_GROUPS, version))
@@ -92,8 +98,102 @@ class GroupRequestsTest {
             assertThat(one.describe(0).groupState()).isEqualTo("Empty");
             assertThat(one.delete(1)).isEqualTo(Errors.NONE);
             assertThat(one.describe(0).groupState()).isEqualTo("Dead");
-            assertThat(one.delete(1)).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
+            assertThat(one.describe(6).errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
+            assertThat(one.delete(2)).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
+            one.link.send(one.commitRequest("t", 1, 1, ""), near(KafkaApi.OFFSET_COMMIT, version));
+            assertThat(one.committed()).isEqualTo(version < 9 ? Errors.ILLEGAL_GENERATION : Errors.GROUP_ID_NOT_FOUND);
         }
+    }
+
+    @Test
+    void findsTheCoordinatorsOfManyKeys() {
+        FindCoordinatorRequestData find = new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g", "h"));
+        for (int version = 4; version <= KafkaApi.FIND_COORDINATOR.maxVersion; version++) {
+            assertThat(a.link.ask(find, version, FindCoordinatorResponseData.class)
+                            .coordinators())
+                    .allMatch(each -> each.errorCode() == 0 && each.port() == FixedCluster.SELF.port())
+                    .extracting("key")
+                    .containsExactly("g", "h");
+        }
+        assertThat(a.link.ask(find.setKeyType((byte) 1), FindCoordinatorResponseData.class)
+                        .coordinators())
+                .hasSize(2)
+                .allMatch(each -> each.errorCode() == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+    }
+
+    @Test
+    void joinAndSyncNameTheProtocol() {
+        a.beginJoin();
+        assertThat(a.joined())
+                .extracting("protocolType", "protocolName", "skipAssignment")
+                .containsExactly("consumer", "range", false);
+        for (var wrong : List.of(
+                a.syncRequest().setProtocolName("other"), a.syncRequest().setProtocolType(null))) {
+            assertThat(a.link.ask(wrong, SyncGroupResponseData.class).errorCode())
+                    .isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
+        }
+        assertThat(a.link.ask(a.syncRequest(), SyncGroupResponseData.class))
+                .extracting("protocolType", "protocolName")
+                .containsExactly("consumer", "range");
+    }
+
+    @Test
+    void fetchesTheOffsetsOfManyGroupsByNameOrId() {
+        a.commit(5);
+        new GroupClient(rig, "h").commit("u", 1, 6, "");
+        OffsetFetchRequestTopics t = new OffsetFetchRequestTopics()
+                .setName("t")
+                .setTopicId(a.idOf("t"))
+                .setPartitionIndexes(List.of(0));
+        OffsetFetchRequestData request = new OffsetFetchRequestData()
+                .setGroups(List.of(
+                        new OffsetFetchRequestGroup().setGroupId("g").setTopics(List.of(t)),
+                        new OffsetFetchRequestGroup().setGroupId("h").setTopics(null),
+                        new OffsetFetchRequestGroup().setGroupId("none").setTopics(List.of(t))));
+        for (int version = 8; version <= 10; version++) {
+            var groups =
+                    a.link.ask(request, version, OffsetFetchResponseData.class).groups();
+            assertThat(groups)
+                    .map(group -> group.groupId()
+                            + group.topics().get(0).partitions().get(0).committedOffset())
+                    .containsExactly("g5", "h6", "none-1");
+            assertThat(groups.get(1).topics().get(0))
+                    .extracting(version < 10 ? "name" : "topicId")
+                    .isEqualTo(version < 10 ? "u" : a.idOf("u"));
+        }
+
+        var commit = a.commitRequest("t", 1, 7, "");
+        makeTopic("t");
+        a.link.send(commit);
+        assertThat(a.committed()).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+        assertThat(a.link.ask(request, OffsetFetchResponseData.class)
+                        .groups()
+                        .get(0)
+                        .topics()
+                        .get(0)
+                        .partitions()
+                        .get(0))
+                .extracting("committedOffset", "errorCode")
+                .containsExactly(-1L, Errors.UNKNOWN_TOPIC_ID.code());
+    }
+
+    @Test
+    void leavesTheGroupsThatDoNotFitAnAnswerToTheNextRequest() {
+        rig.node.admin.makeQueue("kafka/wide", Map.of("form", "stream", "partitions", 32L));
+        a.commit("wide", 32, 1, "m".repeat(4_000));
+        long before = rig.node.tenants.heap.usedBytes();
+        a.link.send(new OffsetFetchRequestData()
+                .setGroups(IntStream.range(0, 100)
+                        .mapToObj(i ->
+                                new OffsetFetchRequestGroup().setGroupId("g").setTopics(null))
+                        .toList()));
+        rig.node.time.pass(200);
+        List<OffsetFetchResponseGroup> groups =
+                a.link.answer(OffsetFetchResponseData.class).groups();
+        assertThat(groups.subList(0, 40)).allMatch(group -> group.topics().size() == 1);
+        assertThat(groups.subList(50, 100))
+                .allMatch(group -> group.errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+        assertThat(rig.node.tenants.heap.usedBytes()).isEqualTo(before);
     }
 
     private static int near(KafkaApi api, int version) {
@@ -159,7 +259,7 @@ class GroupRequestsTest {
         GroupClient.settle(a.instance("a"), b.instance("b"));
         GroupClient again = new GroupClient(rig, "g").instance("a");
         again.beginJoin();
-        assertThat(again.joined().leader()).isEqualTo(again.memberId);
+        assertThat(again.joined()).extracting("leader", "skipAssignment").containsExactly(again.memberId, true);
         assertThat(again.link
                         .ask(again.syncRequest(), SyncGroupResponseData.class)
                         .assignment())

@@ -67,7 +67,7 @@ public final class CoordinatedGroup {
 
     public Future<Void> commit(MemberIdentity who, int generation, List<CommittedOffset> offsets) {
         KafkaError error =
-                generation >= 0 && !exists() ? KafkaError.ILLEGAL_GENERATION : members.admitCommit(who, generation);
+                generation >= 0 && !exists() ? KafkaError.GROUP_ID_NOT_FOUND : members.admitCommit(who, generation);
         if (error != KafkaError.NONE) {
             return GroupRefusal.of(error);
         }

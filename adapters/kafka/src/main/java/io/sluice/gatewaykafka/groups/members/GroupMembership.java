@@ -148,7 +148,7 @@ public final class GroupMembership {
 
     /**
      * A static member has restarted. A leader is told that it still leads, since only leaders watch for new partitions.
-     * A stable group ignores the assignment that it then sends.
+     * Older clients cannot be told to skip the assignment, so a stable group ignores what they send.
      */
     private Future<JoinOutcome> replace(GroupMember former, GroupMember member) {
         table.remove(former, KafkaError.FENCED_INSTANCE_ID);
@@ -226,8 +226,12 @@ public final class GroupMembership {
     }
 
     /** @param assignments by member id; only the leader's count */
-    public Future<SyncOutcome> sync(MemberIdentity who, int generation, Map<String, ByteBuffer> assignments) {
+    public Future<SyncOutcome> sync(
+            MemberIdentity who, int generation, GroupProtocol protocol, Map<String, ByteBuffer> assignments) {
         KafkaError error = heartbeat(who, generation);
+        if (error == KafkaError.NONE && !protocol.equals(GroupProtocol.UNNAMED) && !protocol.equals(table.agreed())) {
+            error = KafkaError.INCONSISTENT_GROUP_PROTOCOL;
+        }
         boolean assigns = table.phase == GroupPhase.ASSIGNING
                 && !assigned
                 && who.memberId().equals(table.leaderId);
@@ -240,7 +244,7 @@ public final class GroupMembership {
         GroupMember member = table.get(who);
         member.owesSync = false;
         if (table.phase == GroupPhase.STABLE) {
-            return Future.succeededFuture(new SyncOutcome(KafkaError.NONE, member.assignment));
+            return Future.succeededFuture(table.assignmentOf(member));
         }
         Future<SyncOutcome> answer = member.awaitSync();
         if (assigns) {
@@ -249,7 +253,7 @@ public final class GroupMembership {
             table.all().forEach(each -> each.assignment = assignments.getOrDefault(each.id(), ByteBuffer.allocate(0)));
             storeThen(() -> {
                 table.phase = GroupPhase.STABLE;
-                table.all().forEach(each -> each.answer(new SyncOutcome(KafkaError.NONE, each.assignment), nowMs));
+                table.all().forEach(each -> each.answer(table.assignmentOf(each), nowMs));
             });
         }
         return answer;

@@ -3,15 +3,20 @@ package io.sluice.gatewaykafka.groups.members;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import java.util.List;
 
-/** The answer to a JoinGroup. Only the leader gets the members. Immutable. */
+/**
+ * The answer to a JoinGroup. Only the leader gets the members. Immutable.
+ *
+ * @param skipsAssignment the member leads a stable group, whose assignment stays
+ */
 public record JoinOutcome(
         KafkaError error,
         int generation,
-        String protocol,
+        GroupProtocol protocol,
         String leaderId,
+        boolean skipsAssignment,
         String memberId,
         List<MemberSummary> members) {
     public static JoinOutcome refused(KafkaError error, String memberId) {
-        return new JoinOutcome(error, -1, "", "", memberId, List.of());
+        return new JoinOutcome(error, -1, GroupProtocol.UNNAMED, "", false, memberId, List.of());
     }
 }

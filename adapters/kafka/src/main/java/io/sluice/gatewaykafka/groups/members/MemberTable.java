@@ -122,17 +122,27 @@ final class MemberTable {
                 .orElse(0);
     }
 
+    GroupProtocol agreed() {
+        return new GroupProtocol(protocolType, protocol);
+    }
+
     JoinOutcome outcomeFor(GroupMember member) {
+        boolean leads = member.id().equals(leaderId);
         return new JoinOutcome(
                 KafkaError.NONE,
                 generation,
-                protocol,
+                agreed(),
                 leaderId,
+                leads && phase == GroupPhase.STABLE,
                 member.id(),
-                member.id().equals(leaderId)
+                leads
                         ? all().stream()
                                 .map(each -> each.summary(protocol, false))
                                 .toList()
                         : List.of());
+    }
+
+    SyncOutcome assignmentOf(GroupMember member) {
+        return new SyncOutcome(KafkaError.NONE, agreed(), member.assignment);
     }
 }

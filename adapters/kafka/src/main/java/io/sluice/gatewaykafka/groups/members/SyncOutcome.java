@@ -4,8 +4,8 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import java.nio.ByteBuffer;
 
 /** The answer to a SyncGroup. Immutable. */
-public record SyncOutcome(KafkaError error, ByteBuffer assignment) {
+public record SyncOutcome(KafkaError error, GroupProtocol protocol, ByteBuffer assignment) {
     public static SyncOutcome refused(KafkaError error) {
-        return new SyncOutcome(error, ByteBuffer.allocate(0));
+        return new SyncOutcome(error, GroupProtocol.UNNAMED, ByteBuffer.allocate(0));
     }
 }

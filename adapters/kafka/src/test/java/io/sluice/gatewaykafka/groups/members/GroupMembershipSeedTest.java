@@ -162,7 +162,7 @@ class GroupMembershipSeedTest implements GroupMembership.Host {
                     .forEach(member -> shares.put(
                             member.identity().memberId(),
                             ByteBuffer.allocate(8).putInt(0, number).putInt(4, shares.size())));
-            await(group.sync(who, generation, shares), outcome -> {
+            await(group.sync(who, generation, GroupProtocol.UNNAMED, shares), outcome -> {
                 if (passes(outcome.error())) {
                     plan = outcome.assignment().getInt(0);
                     share = outcome.assignment().getInt(4);

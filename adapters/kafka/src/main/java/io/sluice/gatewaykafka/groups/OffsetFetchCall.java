@@ -1,0 +1,165 @@
+package io.sluice.gatewaykafka.groups;
+
+import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
+import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
+import io.sluice.gatewaykafka.groups.coordinator.OffsetValidity;
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.topics.KafkaTopic;
+import io.sluice.gatewaykafka.topics.TopicAccess;
+import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.protocol.KafkaNames;
+import io.sluice.tenantmanager.api.QueueView;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One OffsetFetch. "No offset" makes a client skip or repeat records, so that answer is given only when certain.
+ * <em>Confined to:</em> one event loop.
+ */
+final class OffsetFetchCall {
+    /** Of the offsets that one request collects. The first group that has offsets may exceed it. */
+    private static final int MAX_KEPT_BYTES = 6 << 20;
+
+    private static final int OFFSET_HEAP_BYTES = 320;
+
+    private final GroupCoordinators coordinators;
+    private final KafkaClient client;
+    private final HeapCharge heap;
+    private long keptBytes;
+    private boolean full;
+
+    /** @param topics null for all in which the group has offsets */
+    private record Asked(String groupId, @Nullable List<AskedPartitions> topics) {}
+
+    /** @param offsets by the names of their entries */
+    private record Fetched(
+            String groupId, List<AskedPartitions> topics, Map<String, CommittedOffset> offsets, KafkaError error) {}
+
+    private OffsetFetchCall(GroupCoordinators coordinators, KafkaClient client) {
+        this.coordinators = coordinators;
+        this.client = client;
+        this.heap = client.heap();
+    }
+
+    static Future<KafkaAnswer> handle(GroupCoordinators coordinators, KafkaRequest request) {
+        RequestReader in = request.body();
+        TopicLookup lookup = request.client().topics();
+        List<Asked> groups = in.has("groups") ? in.list("groups", () -> read(in, lookup)) : List.of(read(in, lookup));
+        OffsetFetchCall call = new OffsetFetchCall(coordinators, request.client());
+        return GroupSteps.callEach(request.client(), groups, call::fetch)
+                .andThen(ended -> call.heap.add(-call.keptBytes))
+                .map(fetched -> out -> call.write(out, fetched));
+    }
+
+    private static Asked read(RequestReader in, TopicLookup lookup) {
+        return new Asked(
+                in.string("groupId"),
+                in.nullableList(
+                        "topics",
+                        () -> new AskedPartitions(TopicName.read(in, lookup), in.numbers("partitionIndexes"))));
+    }
+
+    private Future<Fetched> fetch(Asked asked) {
+        List<AskedPartitions> topics = asked.topics;
+        Set<String> names = topics == null
+                ? null
+                : topics.stream().flatMap(topic -> topic.entryNames().stream()).collect(Collectors.toSet());
+        Future<List<CommittedOffset>> stored = full
+                ? GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS)
+                : coordinators.call(client, asked.groupId, group -> group.offsets(names));
+        return stored.compose(offsets -> sift(asked, offsets))
+                .compose(this::keep)
+                .recover(GroupRefusal.as(
+                        error -> new Fetched(asked.groupId, topics == null ? List.of() : topics, Map.of(), error)));
+    }
+
+    /** Leaves out the offsets of deleted topics, and of those that the client may not see. */
+    private Future<Fetched> sift(Asked asked, List<CommittedOffset> stored) {
+        TopicLookup lookup = client.topics();
+        Map<String, CommittedOffset> valid = new HashMap<>();
+        Map<String, AskedPartitions> all = new TreeMap<>();
+        for (CommittedOffset offset : stored) {
+            QueueView queue = lookup.queue(offset.queue());
+            OffsetValidity validity = OffsetValidity.of(offset, queue, client.node());
+            if (validity == OffsetValidity.UNKNOWN) {
+                return GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
+            }
+            if (queue != null && validity == OffsetValidity.VALID && lookup.may(offset.queue(), TopicAccess.DESCRIBE)) {
+                valid.put(offset.name(), offset);
+                all.computeIfAbsent(
+                                KafkaNames.topicOf(offset.queue(), queue.options()),
+                                name -> new AskedPartitions(
+                                        new TopicName(name, KafkaTopic.uuid(offset.topicId())), new ArrayList<>()))
+                        .partitions()
+                        .add(offset.partition());
+            }
+        }
+        List<AskedPartitions> topics = asked.topics == null ? List.copyOf(all.values()) : asked.topics;
+        return Future.succeededFuture(new Fetched(asked.groupId, topics, valid, KafkaError.NONE));
+    }
+
+    /** Clients ask again for the groups that did not fit, so each request makes progress. */
+    private Future<Fetched> keep(Fetched group) {
+        long bytes = group.offsets.values().stream()
+                .mapToLong(offset -> OFFSET_HEAP_BYTES + (long) ByteBufUtil.utf8Bytes(offset.metadata()))
+                .sum();
+        if (keptBytes > 0 && bytes > 0 && (keptBytes + bytes > MAX_KEPT_BYTES || heap.refusal(bytes) != null)) {
+            full = true;
+            return GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
+        }
+        keptBytes += bytes;
+        heap.add(bytes);
+        return Future.succeededFuture(group);
+    }
+
+    private void write(AnswerWriter out, List<Fetched> groups) {
+        TopicLookup lookup = client.topics();
+        if (out.has("groups")) {
+            out.list("groups", groups, group -> write(out.put("groupId", group.groupId), group, lookup));
+        } else {
+            write(out, groups.get(0), lookup);
+        }
+    }
+
+    /** The oldest version has no error of the group, so each partition gets it. */
+    private static void write(AnswerWriter out, Fetched group, TopicLookup lookup) {
+        List<AskedPartitions> topics =
+                group.error != KafkaError.NONE && out.has("errorCode") ? List.of() : group.topics;
+        out.list("topics", topics, asked -> {
+            KafkaError error = errorOf(asked.topic().name(), group, lookup);
+            Iterator<String> names = asked.entryNames().iterator();
+            asked.topic().write(out).list("partitions", asked.partitions(), partition -> {
+                CommittedOffset offset = names.hasNext() ? group.offsets.get(names.next()) : null;
+                out.put("partitionIndex", partition)
+                        .put("committedOffset", offset == null ? -1 : offset.offset())
+                        .put("committedLeaderEpoch", offset == null ? -1 : offset.leaderEpoch())
+                        .put("metadata", offset == null ? "" : offset.metadata())
+                        .put("errorCode", error);
+            });
+        });
+        out.put("errorCode", group.error);
+    }
+
+    private static KafkaError errorOf(@Nullable String topic, Fetched group, TopicLookup lookup) {
+        if (topic == null) {
+            return KafkaError.UNKNOWN_TOPIC_ID;
+        }
+        return lookup.may(topic, TopicAccess.DESCRIBE) ? group.error : KafkaError.TOPIC_AUTHORIZATION_FAILED;
+    }
+}
