@@ -134,6 +134,8 @@ public enum FormatFeature {
     OUTCOMES_ON_ARRIVAL(5),
     /** A redriven message goes to the partition that its key has now. */
     REDRIVE_BY_KEY(5),
+    /** A search for the ends of a stream tells its size. */
+    STREAM_SIZES(5),
     /** A change of limits can take {@code overRate} away. */
     OVER_RATE_RESET(5),
     /** Control entries and shards check again what a change was allowed to do. */

@@ -11,12 +11,14 @@ import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.metrics.Event;
+import io.sluice.tenantmanager.api.QueueView;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -49,6 +51,11 @@ public final class KafkaRig {
     /** All that are served. */
     public static List<Integer> versions(KafkaApi api) {
         return IntStream.rangeClosed(api.minVersion, api.maxVersion).boxed().toList();
+    }
+
+    /** The id of that stream as a topic. */
+    public static Uuid id(QueueView stream) {
+        return new Uuid(0x536c_7569_6365_0000L, stream.lastingId());
     }
 
     /** Replaces a handler. */

@@ -88,7 +88,13 @@ final class OffsetSearch {
             Item item = asked.get(i);
             Part part = parts.get(i);
             if (!part.isAway() && (part.timeMs() != StreamRead.NO_TIME || part.offset() == part.endOffset())) {
-                item.place = new Place(Status.OK, part.firstOffset(), part.endOffset(), part.offset(), part.timeMs());
+                item.place = new Place(
+                        Status.OK,
+                        part.firstOffset(),
+                        part.endOffset(),
+                        part.offset(),
+                        part.timeMs(),
+                        part.unread().bytes());
             } else if (elapsedMs >= (part.isAway() ? AWAY_MS : LONGEST_MS)) {
                 item.place = Place.of(Status.UNAVAILABLE);
             } else if (part.isAway()) {

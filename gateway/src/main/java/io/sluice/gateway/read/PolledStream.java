@@ -91,6 +91,6 @@ final class PolledStream {
             return Place.of(refusal == null ? Status.UNAVAILABLE : refusal);
         }
         Status status = part.contains(from.offset()) ? Status.OK : Status.OUT_OF_RANGE;
-        return new Place(status, part.firstOffset(), part.endOffset(), part.offset(), StreamRead.NO_TIME);
+        return new Place(status, part.firstOffset(), part.endOffset(), part.offset(), StreamRead.NO_TIME, 0);
     }
 }

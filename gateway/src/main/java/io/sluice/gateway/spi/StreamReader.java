@@ -13,7 +13,7 @@ import java.util.List;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface StreamReader {
-    /** As the time of a {@link Search}: only the first and the end offset are wanted. */
+    /** As the time of a {@link Search}: only the first offset, the end offset and the size are wanted. */
     long NO_TIME = StreamRead.NO_TIME;
 
     /**
@@ -42,10 +42,11 @@ public interface StreamReader {
     /**
      * @param offset of the first message from the wanted offset or time on; the end if there is none
      * @param timeMs of the message that a search found, else {@link #NO_TIME}
+     * @param storedBytes of all messages of the stream, after a search without a time, else 0
      */
-    record Place(Status status, long firstOffset, long endOffset, long offset, long timeMs) {
+    record Place(Status status, long firstOffset, long endOffset, long offset, long timeMs, long storedBytes) {
         public static Place of(Status refusal) {
-            return new Place(refusal, 0, 0, 0, NO_TIME);
+            return new Place(refusal, 0, 0, 0, NO_TIME, 0);
         }
     }
 

@@ -16,6 +16,7 @@ public record StreamPage(List<Part> parts) {
      * @param offset of the first message from the cursor on, or the end. For a search, of the message that it found, or
      *     else where it goes on
      * @param timeMs of the message that a search found, else {@link StreamRead#NO_TIME}
+     * @param unread for a search without a time, all that the stream holds
      */
     public record Part(long firstOffset, long endOffset, long offset, long timeMs, Unread unread, List<Piece> pieces) {
         /** The stream moves, is being refilled, or is not in this shard. */

@@ -15,7 +15,7 @@ public record StreamRead(
     /** Well below the timeout of a request on the bus. A reader that waits for longer asks again. */
     public static final int MAX_WAIT_MS = 1_000;
 
-    /** As the time of a search: only the first and the end offset are wanted. */
+    /** As the time of a search: only the first offset, the end offset and the size are wanted. */
     public static final long NO_TIME = Long.MIN_VALUE;
 
     public enum Kind {

@@ -98,7 +98,11 @@ public final class StreamLookup {
 
     private Part look(TopicLine stream, Cursor cursor) {
         Line line = stream.ready;
-        long from = request.kind() == StreamRead.Kind.SEARCH ? candidate(stream, cursor) : cursor.offset();
+        boolean searches = request.kind() == StreamRead.Kind.SEARCH;
+        if (searches && cursor.timeMs() == StreamRead.NO_TIME) {
+            return Part.at(line.front(), line.end(), line.end(), new Unread(line.messages(), line.bytes(), 0));
+        }
+        long from = searches ? candidate(stream, cursor) : cursor.offset();
         if (from < line.front() || from >= line.end()) {
             return Part.at(line.front(), line.end(), line.end(), Unread.NONE);
         }
@@ -119,9 +123,6 @@ public final class StreamLookup {
     }
 
     private long candidate(TopicLine stream, Cursor cursor) {
-        if (cursor.timeMs() == StreamRead.NO_TIME) {
-            return stream.ready.end();
-        }
         work += 8 * SEEK_WORK;
         return stream.candidate(cursor.offset(), cursor.timeMs());
     }

@@ -6,7 +6,7 @@ import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -28,9 +28,10 @@ final class AlterConfigsHandler implements KafkaHandler {
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        KafkaReader in = request.body();
-        List<Altered> asked = in.array(() -> new Altered(ConfigOwner.read(in), ConfigEdit.read(in, incremental)));
-        boolean validateOnly = in.bool();
+        RequestReader in = request.body();
+        List<Altered> asked =
+                in.list("resources", () -> new Altered(ConfigOwner.read(in), ConfigEdit.read(in, incremental)));
+        boolean validateOnly = in.bool("validateOnly");
         return AdminOutcome.ofEach(
                         asked,
                         Altered::owner,
@@ -41,10 +42,10 @@ final class AlterConfigsHandler implements KafkaHandler {
     }
 
     private static KafkaAnswer answer(Map<ConfigOwner, AdminOutcome> outcomes) {
-        return out -> {
-            out.int32(0).count(outcomes.size());
-            outcomes.forEach((owner, outcome) -> owner.write(outcome.write(out)));
-        };
+        return out -> out.list(
+                "responses",
+                outcomes.entrySet(),
+                each -> each.getKey().write(each.getValue().write(out)));
     }
 
     private Future<AdminOutcome> alterTopic(KafkaClient client, Altered asked, boolean validateOnly) {

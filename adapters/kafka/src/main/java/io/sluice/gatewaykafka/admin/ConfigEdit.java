@@ -3,7 +3,7 @@ package io.sluice.gatewaykafka.admin;
 import io.sluice.gatewaykafka.topics.ConfigKind;
 import io.sluice.gatewaykafka.topics.KafkaConfig;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,8 +19,13 @@ record ConfigEdit(String key, int operation, @Nullable String value) {
     private static final int APPEND = 2;
     private static final int SUBTRACT = 3;
 
-    static List<ConfigEdit> read(KafkaReader in, boolean incremental) {
-        return in.array(() -> new ConfigEdit(in.string(), incremental ? in.int8() : SET, in.nullableString()));
+    static List<ConfigEdit> read(RequestReader in, boolean incremental) {
+        return in.list(
+                "configs",
+                () -> new ConfigEdit(
+                        in.string("name"),
+                        incremental ? in.int32("configOperation") : SET,
+                        in.nullableString("value")));
     }
 
     /** Changes the overrides of a topic. After a refusal they are of no use. */

@@ -1,16 +1,16 @@
 package io.sluice.gatewaykafka.admin;
 
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 
 /** The topic or broker whose configs a request means. The broker without a name stands for all. */
 record ConfigOwner(int type, String name) implements Comparable<ConfigOwner> {
     private static final int TOPIC = 2;
     private static final int BROKER = 4;
 
-    static ConfigOwner read(KafkaReader in) {
-        return new ConfigOwner(in.int8(), in.string());
+    static ConfigOwner read(RequestReader in) {
+        return new ConfigOwner(in.int32("resourceType"), in.string("resourceName"));
     }
 
     boolean isTopic() {
@@ -30,8 +30,8 @@ record ConfigOwner(int type, String name) implements Comparable<ConfigOwner> {
                         KafkaError.INVALID_REQUEST, "a broker's id must be a number, is " + AdminOutcome.quote(name));
     }
 
-    KafkaWriter write(KafkaWriter out) {
-        return out.int8(type).string(name);
+    AnswerWriter write(AnswerWriter out) {
+        return out.put("resourceType", type).put("resourceName", name);
     }
 
     /** Keeps a hash table fast where a client's names have equal hashes. */

@@ -8,90 +8,38 @@ import io.sluice.gatewaykafka.topics.KafkaConfig;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Serves DescribeConfigs from this node's directory. */
 final class DescribeConfigsHandler implements KafkaHandler {
-    /** The first version with that field. */
-    private static final int WITH_DOCUMENTATION = 3;
-
-    // Where a value comes from.
-    private static final int SET_FOR_TOPIC = 1;
-    private static final int SET_FOR_ALL_BROKERS = 3;
-    private static final int DEFAULT = 5;
-
-    /** @param keys null or empty for all */
-    private record Described(ConfigOwner owner, @Nullable List<String> keys) {}
-
-    private record Synonym(String key, String value, int source) {}
-
-    /** @param override null if it is not set @param standardKey names the default; empty if nothing does */
-    private record ShownConfig(
-            String key,
-            ConfigKind kind,
-            @Nullable String override,
-            String standardKey,
-            String standard,
-            boolean readOnly) {
-        static ShownConfig fixed(String key, ConfigKind kind, String value) {
-            return new ShownConfig(key, kind, null, key, value, true);
-        }
-
-        List<Synonym> synonyms(int source) {
-            List<Synonym> all = new ArrayList<>();
-            if (override != null) {
-                all.add(new Synonym(key, override, source));
-            }
-            if (!standardKey.isEmpty()) {
-                all.add(new Synonym(standardKey, standard, DEFAULT));
-            }
-            return all;
-        }
-    }
+    /** @param keys empty for all */
+    private record Described(ConfigOwner owner, List<String> keys) {}
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        KafkaReader in = request.body();
-        List<Described> asked = in.array(() -> new Described(ConfigOwner.read(in), in.nullableArray(in::string)));
-        boolean synonyms = in.bool();
-        int version = request.version();
-        if (version >= WITH_DOCUMENTATION) {
-            in.bool(); // whether to include documentation
-        }
+        RequestReader in = request.body();
+        List<Described> asked =
+                in.list("resources", () -> new Described(ConfigOwner.read(in), in.strings("configurationKeys")));
+        boolean synonyms = in.bool("includeSynonyms");
         TopicLookup topics = request.client().topics();
-        return Future.succeededFuture(out -> out.int32(0).array(asked, each -> {
+        return Future.succeededFuture(out -> out.list("results", asked, each -> {
             List<ShownConfig> configs = new ArrayList<>();
             AdminOutcome outcome = each.owner.isTopic()
                     ? ofTopic(topics, each.owner.name(), configs)
                     : ofBroker(topics, each.owner, configs);
-            List<String> keys = each.keys;
-            if (keys != null && !keys.isEmpty()) {
-                configs.removeIf(config -> !keys.contains(config.key));
-            }
-            int source = each.owner.isTopic() ? SET_FOR_TOPIC : SET_FOR_ALL_BROKERS;
-            each.owner
-                    .write(outcome.write(out))
-                    .array(configs, config -> write(out, version, config, source, synonyms));
+            configs.removeIf(config -> !each.keys.isEmpty() && !each.keys.contains(config.key()));
+            int source = each.owner.isTopic() ? ShownConfig.SET_FOR_TOPIC : ShownConfig.SET_FOR_ALL_BROKERS;
+            each.owner.write(outcome.write(out)).list("configs", configs, config -> {
+                config.write(out, source);
+                if (synonyms) {
+                    config.writeSynonyms(out, source);
+                }
+                out.put("configType", config.kind().type()).put("documentation", (String) null);
+            });
         }));
-    }
-
-    private static void write(KafkaWriter out, int version, ShownConfig config, int source, boolean synonyms) {
-        out.string(config.key).string(Objects.requireNonNullElse(config.override, config.standard));
-        out.bool(config.readOnly).int8(config.override == null ? DEFAULT : source);
-        out.bool(false); // sensitive
-        out.array(
-                synonyms ? config.synonyms(source) : List.<Synonym>of(),
-                each -> out.string(each.key).string(each.value).int8(each.source));
-        if (version >= WITH_DOCUMENTATION) {
-            out.int8(config.kind.type()).string(null);
-        }
     }
 
     private static AdminOutcome ofTopic(TopicLookup topics, String name, List<ShownConfig> configs) {
@@ -100,14 +48,7 @@ final class DescribeConfigsHandler implements KafkaHandler {
         if (topic == null) {
             return AdminOutcome.of(found);
         }
-        Map<String, String> overrides = topic.configs().overrides();
-        for (KafkaConfig config : KafkaConfig.values()) {
-            String override = overrides.get(config.key());
-            if (override != null || !config.isObsolete()) {
-                configs.add(new ShownConfig(
-                        config.key(), config.kind(), override, config.brokerKey(), config.standard(), false));
-            }
-        }
+        configs.addAll(ShownConfig.ofTopic(topic.configs().overrides()));
         return AdminOutcome.DONE;
     }
 
@@ -121,7 +62,7 @@ final class DescribeConfigsHandler implements KafkaHandler {
                     config.key(), config.kind(), config.override(topics), config.key(), config.standard(), false));
         }
         if (broker.name().isEmpty()) {
-            configs.removeIf(config -> config.override == null);
+            configs.removeIf(config -> config.override() == null);
             return AdminOutcome.DONE;
         }
         for (KafkaConfig config : KafkaConfig.values()) {

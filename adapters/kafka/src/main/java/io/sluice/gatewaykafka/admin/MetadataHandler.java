@@ -4,11 +4,12 @@ import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicConfigs;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -17,12 +18,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 
 /** Serves Metadata, and makes the missing topics that it names. <em>Confined to:</em> one event loop. */
 final class MetadataHandler implements KafkaHandler {
-    // The first versions with these fields.
-    private static final int WITH_CREATION_FLAG = 4;
-    private static final int WITH_OPERATIONS = 8;
+    /** Earlier versions have a field for the id of a topic, but it means nothing. */
+    private static final int BY_ID = 12;
 
     /** Later requests of the connection wait as long. Then the client is told to ask again. */
     private static final int CREATION_WAIT_MS = 2_000;
@@ -41,37 +42,34 @@ final class MetadataHandler implements KafkaHandler {
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        KafkaReader in = request.body();
+        RequestReader in = request.body();
         int version = request.version();
-        List<String> named = in.nullableArray(() -> readName(in, version));
-        boolean mayCreate = version < WITH_CREATION_FLAG || in.bool();
-        boolean clusterOperations = version >= WITH_OPERATIONS && in.bool();
-        boolean topicOperations = version >= WITH_OPERATIONS && in.bool();
-        in.tags();
-        Set<String> names = named == null || version == 0 && named.isEmpty() ? null : new LinkedHashSet<>(named);
+        List<NamedTopic> asked = in.nullableList("topics", () -> readTopic(in, version));
+        boolean mayCreate = in.bool("allowAutoTopicCreation");
+        boolean clusterOperations = in.bool("includeClusterAuthorizedOperations");
+        boolean topicOperations = in.bool("includeTopicAuthorizedOperations");
+        Set<NamedTopic> named = asked == null || version == 0 && asked.isEmpty() ? null : new LinkedHashSet<>(asked);
         Map<String, KafkaError> missing = new HashMap<>();
-        KafkaAnswer answer =
-                new MetadataAnswer(request.client(), version, names, missing, clusterOperations, topicOperations);
-        return names == null
-                ? Future.succeededFuture(answer)
-                : prepare(request.client(), names, mayCreate, missing).map(answer);
+        KafkaAnswer answer = new MetadataAnswer(request.client(), named, missing, clusterOperations, topicOperations);
+        if (named == null) {
+            return Future.succeededFuture(answer);
+        }
+        List<String> names = named.stream()
+                .filter(each -> !each.hasId())
+                .map(NamedTopic::name)
+                .toList();
+        return prepare(request.client(), names, mayCreate, missing).map(answer);
     }
 
-    /** A topic without a name gets the empty one, which is answered as invalid. */
-    private static String readName(KafkaReader in, int version) {
-        if (version >= MetadataAnswer.WITH_TOPIC_IDS) {
-            // The topic's id, by which clients may ask only from version 12 on.
-            in.int64();
-            in.int64();
-        }
-        String name = in.nullableString();
-        in.tags();
-        return name == null ? "" : name;
+    /** An id counts before a name. A topic with neither is answered as invalid. */
+    private static NamedTopic readTopic(RequestReader in, int version) {
+        UUID id = in.uuid("topicId");
+        return NamedTopic.of(in.nullableString("name"), version >= BY_ID ? id : KafkaTopic.NO_ID);
     }
 
     /** @param missing gets the error for each topic that was to be made, in case it is still missing afterwards */
     private Future<Void> prepare(
-            KafkaClient client, Set<String> names, boolean mayCreate, Map<String, KafkaError> missing) {
+            KafkaClient client, List<String> names, boolean mayCreate, Map<String, KafkaError> missing) {
         TopicLookup topics = client.topics();
         boolean creates = mayCreate && Boolean.parseBoolean(BrokerConfig.AUTO_CREATE.value(topics));
         List<Future<AdminOutcome>> made = new ArrayList<>();

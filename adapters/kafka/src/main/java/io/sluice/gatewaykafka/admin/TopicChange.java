@@ -100,6 +100,14 @@ final class TopicChange {
                 : new AdminOutcome(KafkaError.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
     }
 
+    /** Spares a topic that has taken the name while the call waited. */
+    Future<AdminOutcome> delete(long topicId) {
+        KafkaTopic now = find().topic();
+        return triedId == null && (now == null || now.id() != topicId)
+                ? new AdminOutcome(KafkaError.UNKNOWN_TOPIC_ID, "the topic with that id is deleted already").now()
+                : delete();
+    }
+
     Future<AdminOutcome> delete() {
         KafkaTopic now = find().topic();
         if (triedId != null && (now == null || now.id() != triedId)) {

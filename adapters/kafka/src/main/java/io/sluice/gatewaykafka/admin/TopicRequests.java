@@ -1,18 +1,24 @@
 package io.sluice.gatewaykafka.admin;
 
+import io.sluice.gatewaykafka.brokers.Brokers;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.topics.KafkaTopic;
+import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicConfigs;
+import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.Partitions;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves CreateTopics, CreatePartitions and DeleteTopics. An answer waits until the change is in force, whatever
@@ -27,26 +33,54 @@ final class TopicRequests {
     private record WantedTopic(
             String name, int partitions, int replicas, List<Integer> assigned, List<ConfigEdit> configs) {}
 
-    private record WantedGrowth(
-            String name, int count, @Nullable List<List<Integer>> assigned) {}
+    private record Shape(int partitions, Map<String, String> overrides) {}
+
+    private record WantedGrowth(String name, int count, List<List<Integer>> assigned) {}
 
     TopicRequests(ControlCalls calls) {
         this.calls = calls;
     }
 
     Future<KafkaAnswer> create(KafkaRequest request) {
-        KafkaReader in = request.body();
-        List<WantedTopic> asked = in.array(() -> new WantedTopic(
-                in.string(),
-                in.int32(),
-                in.int16(),
-                in.array(() -> assignedPartition(in)),
-                ConfigEdit.read(in, false)));
-        in.int32(); // timeout
-        boolean validateOnly = in.bool();
+        RequestReader in = request.body();
+        List<WantedTopic> asked = in.list(
+                "topics",
+                () -> new WantedTopic(
+                        in.string("name"),
+                        in.int32("numPartitions"),
+                        in.int32("replicationFactor"),
+                        in.list("assignments", () -> in.int32("partitionIndex")),
+                        ConfigEdit.read(in, false)));
+        boolean validateOnly = in.bool("validateOnly");
+        KafkaClient client = request.client();
         String mark = newMark();
-        return AdminOutcome.ofEach(asked, WantedTopic::name, each -> create(request.client(), each, validateOnly, mark))
-                .map(TopicRequests::answer);
+        Map<String, Shape> shapes = new HashMap<>();
+        return AdminOutcome.ofEach(asked, WantedTopic::name, each -> create(client, each, validateOnly, mark, shapes))
+                .map(outcomes -> out -> out.list("topics", outcomes.keySet(), name -> {
+                    AdminOutcome outcome = Objects.requireNonNull(outcomes.get(name));
+                    out.put("name", name);
+                    if (outcome.isDone()) {
+                        writeMade(out, client, name, Objects.requireNonNull(shapes.get(name)));
+                    } else {
+                        outcome.write(out);
+                    }
+                }));
+    }
+
+    /** After a validation, there is no topic and so no id. */
+    private static void writeMade(AnswerWriter out, KafkaClient client, String name, Shape shape) {
+        KafkaTopic topic = client.topics().find(name, TopicAccess.MANAGE).topic();
+        Brokers brokers = client.node().cluster().brokers(client.peer().hasTls());
+        AdminOutcome.DONE.write(out.put("topicId", topic == null ? KafkaTopic.NO_ID : topic.uuid()));
+        out.put("numPartitions", shape.partitions)
+                .put(
+                        "replicationFactor",
+                        brokers.replicaIds(topic == null ? 0 : topic.group(0).shard())
+                                .size())
+                .list(
+                        "configs",
+                        ShownConfig.ofTopic(shape.overrides),
+                        config -> config.write(out, ShownConfig.SET_FOR_TOPIC));
     }
 
     /** See {@link TopicConfigs#ofNew}. */
@@ -54,18 +88,15 @@ final class TopicRequests {
         return "made-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
     }
 
-    private static int assignedPartition(KafkaReader in) {
-        int partition = in.int32();
-        in.array(in::int32);
-        return partition;
-    }
-
-    private Future<AdminOutcome> create(KafkaClient client, WantedTopic wanted, boolean validateOnly, String mark) {
+    /** @param shapes gets what the topic is made with */
+    private Future<AdminOutcome> create(
+            KafkaClient client, WantedTopic wanted, boolean validateOnly, String mark, Map<String, Shape> shapes) {
         TopicChange change = new TopicChange(client, wanted.name, validateOnly);
         return change.run(calls, () -> {
             int named = wanted.assigned.isEmpty() ? wanted.partitions : wanted.assigned.size();
             int count = named == UNSET ? BrokerConfig.partitions(client.topics()) : named;
             Map<String, String> overrides = new HashMap<>();
+            shapes.put(wanted.name, new Shape(count, overrides));
             AdminOutcome checked = check(wanted, count);
             checked = checked.isDone() ? ConfigEdit.applyToTopic(wanted.configs, overrides) : checked;
             return checked.isDone()
@@ -104,46 +135,53 @@ final class TopicRequests {
     }
 
     Future<KafkaAnswer> grow(KafkaRequest request) {
-        KafkaReader in = request.body();
-        List<WantedGrowth> asked =
-                in.array(() -> new WantedGrowth(in.string(), in.int32(), in.nullableArray(() -> in.array(in::int32))));
-        in.int32(); // timeout
-        boolean validateOnly = in.bool();
+        RequestReader in = request.body();
+        List<WantedGrowth> asked = in.list(
+                "topics",
+                () -> new WantedGrowth(
+                        in.string("name"), in.int32("count"), in.list("assignments", () -> in.numbers("brokerIds"))));
+        boolean validateOnly = in.bool("validateOnly");
         return AdminOutcome.ofEach(asked, WantedGrowth::name, each -> grow(request.client(), each, validateOnly))
-                .map(TopicRequests::answer);
+                .map(outcomes -> out -> out.list(
+                        "results", outcomes.entrySet(), each -> each.getValue().write(out.put("name", each.getKey()))));
     }
 
     private Future<AdminOutcome> grow(KafkaClient client, WantedGrowth wanted, boolean validateOnly) {
         TopicChange change = new TopicChange(client, wanted.name, validateOnly);
-        int assignedCount = wanted.assigned == null || wanted.assigned.isEmpty() ? UNSET : wanted.assigned.size();
+        int assignedCount = wanted.assigned.isEmpty() ? UNSET : wanted.assigned.size();
         AdminOutcome checked = checkCount(wanted.count);
         return checked.isDone() ? change.run(calls, () -> change.grow(wanted.count, assignedCount)) : checked.now();
     }
 
     Future<KafkaAnswer> delete(KafkaRequest request) {
-        KafkaReader in = request.body();
-        List<String> names = in.array(in::string);
-        in.int32(); // timeout
-        return AdminOutcome.ofEach(names, name -> name, name -> delete(request.client(), name))
-                .map(TopicRequests::answerWithoutMessages);
+        RequestReader in = request.body();
+        List<NamedTopic> asked =
+                new ArrayList<>(in.list("topics", () -> NamedTopic.of(in.nullableString("name"), in.uuid("topicId"))));
+        in.strings("topicNames").forEach(name -> asked.add(new NamedTopic(name, KafkaTopic.NO_ID)));
+        TopicLookup before = request.client().topics();
+        return AdminOutcome.ofEach(asked, each -> each, each -> delete(request.client(), each, before))
+                .map(outcomes -> out -> out.list("responses", outcomes.entrySet(), each -> {
+                    NamedTopic named = each.getKey();
+                    TopicLookup.Found found = named.find(before, TopicAccess.DESCRIBE);
+                    KafkaTopic topic = found.topic();
+                    out.put("name", named.shownName(found)).put("topicId", topic == null ? named.id() : topic.uuid());
+                    each.getValue().write(out);
+                }));
     }
 
-    private Future<AdminOutcome> delete(KafkaClient client, String name) {
-        TopicChange change = new TopicChange(client, name, false);
-        return change.run(calls, change::delete);
-    }
-
-    private static KafkaAnswer answer(Map<String, AdminOutcome> outcomes) {
-        return out -> {
-            out.int32(0).count(outcomes.size());
-            outcomes.forEach((name, outcome) -> outcome.write(out.string(name)));
-        };
-    }
-
-    private static KafkaAnswer answerWithoutMessages(Map<String, AdminOutcome> outcomes) {
-        return out -> {
-            out.int32(0).count(outcomes.size());
-            outcomes.forEach((name, outcome) -> out.string(name).error(outcome.error()));
-        };
+    private Future<AdminOutcome> delete(KafkaClient client, NamedTopic named, TopicLookup topics) {
+        if (!named.hasId()) {
+            TopicChange change = new TopicChange(client, named.name(), false);
+            return change.run(calls, change::delete);
+        } else if (!named.name().isEmpty()) {
+            return new AdminOutcome(KafkaError.INVALID_REQUEST, "the topic has a name and an id: give only one").now();
+        }
+        TopicLookup.Found found = topics.find(named.id(), TopicAccess.MANAGE);
+        KafkaTopic topic = found.topic();
+        if (topic == null) {
+            return AdminOutcome.of(found).now();
+        }
+        TopicChange change = new TopicChange(client, topic.name(), false);
+        return change.run(calls, () -> change.delete(topic.id()));
     }
 }

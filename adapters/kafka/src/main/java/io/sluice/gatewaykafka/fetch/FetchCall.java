@@ -10,58 +10,50 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.QueueAddress;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /**
  * One Fetch. It opens no fetch session, so each request names all its partitions. <em>Confined to:</em> one event loop.
  */
 public final class FetchCall {
-    private static final int WITH_SESSIONS = 7;
-    private static final int WITH_RACKS = 11;
-
     private final KafkaClient client;
     private final FetchHistory history;
-    private final int version;
-    private final Map<String, Map<Integer, FetchedPartition>> topics = new LinkedHashMap<>();
+    /** Each version fills only one of the two. */
+    private final Map<String, Map<Integer, FetchedPartition>> byName = new LinkedHashMap<>();
+
+    private final Map<UUID, Map<Integer, FetchedPartition>> byId = new LinkedHashMap<>();
     private final List<FetchedPartition> polled = new ArrayList<>();
     private final List<StreamReader.From> streams = new ArrayList<>();
     private boolean anyRefused;
+    private int unwrittenBytes;
 
     private FetchCall(KafkaRequest request) {
         this.client = request.client();
         this.history = FetchHistory.of(client);
-        this.version = request.version();
     }
 
     public static Future<KafkaAnswer> handle(KafkaRequest request) {
         return new FetchCall(request).run(request.body());
     }
 
-    private Future<KafkaAnswer> run(KafkaReader in) {
-        in.int32(); // The replica that asks.
-        int maxWaitMs = in.int32();
-        int minBytes = in.int32();
-        int maxBytes = in.int32();
-        in.int8(); // The isolation level.
-        if (version >= WITH_SESSIONS && continuesSession(in)) {
-            return Future.succeededFuture(out -> out.int32(0)
-                    .error(KafkaError.FETCH_SESSION_ID_NOT_FOUND)
-                    .int32(0)
-                    .count(0));
+    private Future<KafkaAnswer> run(RequestReader in) {
+        int maxWaitMs = in.int32("maxWaitMs");
+        int minBytes = in.int32("minBytes");
+        int maxBytes = in.int32("maxBytes");
+        if (in.int32("sessionEpoch") > 0) {
+            return Future.succeededFuture(out -> out.put("errorCode", KafkaError.FETCH_SESSION_ID_NOT_FOUND));
         }
-        readTopics(in);
+        in.list("topics", () -> readTopic(in));
         TopicLookup lookup = client.topics();
-        topics.forEach((name, partitions) -> {
-            TopicLookup.Found found = lookup.find(name, TopicAccess.CONSUME);
-            partitions.values().forEach(partition -> resolve(found, partition));
-        });
+        byName.forEach((name, partitions) -> resolve(lookup.find(name, TopicAccess.CONSUME), partitions));
+        byId.forEach((id, partitions) -> resolve(history.find(lookup, id), partitions));
         int waitMs = minBytes > 1 ? maxWaitMs : history.waitMs(maxWaitMs);
         FetchedRecords records = new FetchedRecords(client.peer(), polled, maxBytes);
         return client.gateway()
@@ -72,26 +64,17 @@ public final class FetchCall {
                 .onFailure(cause -> records.release(false));
     }
 
-    private static boolean continuesSession(KafkaReader in) {
-        in.int32(); // The session's id.
-        return in.int32() > 0;
+    /** Of a partition that is named twice, the last mention counts. */
+    private Map<Integer, FetchedPartition> readTopic(RequestReader in) {
+        Map<Integer, FetchedPartition> partitions = in.has("topic")
+                ? byName.computeIfAbsent(in.string("topic"), name -> new LinkedHashMap<>())
+                : byId.computeIfAbsent(in.uuid("topicId"), id -> new LinkedHashMap<>());
+        in.list("partitions", () -> new FetchedPartition(in)).forEach(each -> partitions.put(each.index, each));
+        return partitions;
     }
 
-    /** Of a partition that is named twice, the last mention counts. */
-    private void readTopics(KafkaReader in) {
-        for (int topicsLeft = in.count(); topicsLeft > 0; topicsLeft--) {
-            Map<Integer, FetchedPartition> partitions =
-                    topics.computeIfAbsent(in.string(), name -> new LinkedHashMap<>());
-            in.array(() -> new FetchedPartition(in, version))
-                    .forEach(partition -> partitions.put(partition.index, partition));
-        }
-        for (int forgotten = version >= WITH_SESSIONS ? in.count() : 0; forgotten > 0; forgotten--) {
-            in.string();
-            in.array(in::int32);
-        }
-        if (version >= WITH_RACKS) {
-            in.nullableString(); // The client's rack.
-        }
+    private void resolve(TopicLookup.Found found, Map<Integer, FetchedPartition> partitions) {
+        partitions.values().forEach(partition -> resolve(found, partition));
     }
 
     private void resolve(TopicLookup.Found found, FetchedPartition partition) {
@@ -146,14 +129,31 @@ public final class FetchCall {
         };
     }
 
-    private void write(KafkaWriter out, int throttleMs, ByteBuf records) {
-        out.buffer().ensureWritable(records.readableBytes());
-        out.int32(throttleMs);
-        if (version >= WITH_SESSIONS) {
-            out.error(KafkaError.NONE).int32(0);
+    private void write(AnswerWriter out, int throttleMs, ByteBuf records) {
+        unwrittenBytes = records.readableBytes();
+        out.put("throttleTimeMs", throttleMs);
+        if (byId.isEmpty()) {
+            out.list(
+                    "responses",
+                    byName.entrySet(),
+                    each -> write(out.put("topic", each.getKey()), each.getValue(), records));
+        } else {
+            out.list(
+                    "responses",
+                    byId.entrySet(),
+                    each -> write(out.put("topicId", each.getKey()), each.getValue(), records));
         }
-        out.count(topics.size());
-        topics.forEach((name, partitions) ->
-                out.string(name).array(partitions.values(), partition -> partition.write(out, version, records)));
+    }
+
+    private void write(AnswerWriter out, Map<Integer, FetchedPartition> partitions, ByteBuf records) {
+        out.list(
+                "partitions",
+                partitions.values(),
+                partition -> partition.write(out).records("records", buffer -> {
+                    // The buffer grows once for all partitions.
+                    buffer.ensureWritable(unwrittenBytes)
+                            .writeBytes(records, partition.recordsAt, partition.recordsBytes);
+                    unwrittenBytes -= partition.recordsBytes;
+                }));
     }
 }

@@ -2,19 +2,27 @@ package io.sluice.gatewaykafka.fetch;
 
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.topics.KafkaTopic;
+import io.sluice.gatewaykafka.topics.TopicAccess;
+import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.protocol.QueueAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.UUID;
 
 /** What a connection has fetched of late. <em>Confined to:</em> its event loop. */
 final class FetchHistory {
     private static final int MOST_PARTITIONS = 4_096;
     private static final int PARTITION_HEAP_BYTES = 250;
+    private static final int NAME_HEAP_BYTES = 400;
     private static final int SHORTEST_WAIT_MS = 10;
 
     private final KafkaClient client;
     /** The oldest first. */
     private final Map<QueueAddress, Position> positions = new LinkedHashMap<>();
+
+    /** The oldest first. They spare each Fetch a walk over all queues of the group. */
+    private final Map<UUID, String> names = new LinkedHashMap<>();
 
     private boolean wasBehind;
     private long behindNs;
@@ -27,6 +35,34 @@ final class FetchHistory {
 
     static FetchHistory of(KafkaClient client) {
         return client.state(FetchHistory.class, FetchHistory::new);
+    }
+
+    /** The topic with that id, for a consumer. */
+    TopicLookup.Found find(TopicLookup topics, UUID id) {
+        String name = names.get(id);
+        if (name != null) {
+            TopicLookup.Found known = topics.find(name, TopicAccess.CONSUME);
+            KafkaTopic topic = known.topic();
+            if (topic != null && topic.uuid().equals(id)) {
+                return known;
+            }
+            forgetName(id);
+        }
+        TopicLookup.Found found = topics.find(id, TopicAccess.CONSUME);
+        KafkaTopic topic = found.topic();
+        if (topic != null) {
+            names.put(id, topic.name());
+            client.heap().add(NAME_HEAP_BYTES);
+            if (names.size() > MOST_PARTITIONS) {
+                forgetName(names.keySet().iterator().next());
+            }
+        }
+        return found;
+    }
+
+    private void forgetName(UUID id) {
+        names.remove(id);
+        client.heap().add(-NAME_HEAP_BYTES);
     }
 
     /**

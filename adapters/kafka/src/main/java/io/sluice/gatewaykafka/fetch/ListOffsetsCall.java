@@ -7,9 +7,9 @@ import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.QueueAddress;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -19,11 +19,16 @@ import java.util.Map;
 
 /** One ListOffsets. <em>Confined to:</em> one event loop. */
 public final class ListOffsetsCall {
-    private static final int WITH_ISOLATION_AND_THROTTLE = 2;
-    private static final int WITH_LEADER_EPOCHS = 4;
-
+    // The times with a meaning of their own. All records are local, and none is in a remote tier.
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
+    private static final long EARLIEST_LOCAL = -4;
+    private static final long LATEST_TIERED = -5;
+    private static final long EARLIEST_PENDING_UPLOAD = -6;
+
+    /** The first version with each. The record with the greatest timestamp, -3, is not served. */
+    private static final Map<Long, Integer> SINCE =
+            Map.of(LATEST, 1, EARLIEST, 1, EARLIEST_LOCAL, 8, LATEST_TIERED, 9, EARLIEST_PENDING_UPLOAD, 11);
 
     private final KafkaClient client;
     private final int version;
@@ -38,12 +43,9 @@ public final class ListOffsetsCall {
         long offset = -1;
         long timestampMs = -1;
 
-        Listed(KafkaReader in, int version) {
-            index = in.int32();
-            if (version >= WITH_LEADER_EPOCHS) {
-                in.int32(); // The leader's epoch.
-            }
-            wantedMs = in.int64();
+        Listed(RequestReader in) {
+            index = in.int32("partitionIndex");
+            wantedMs = in.int64("timestamp");
         }
 
         void found(StreamReader.Place place) {
@@ -56,11 +58,11 @@ public final class ListOffsetsCall {
             }
         }
 
-        void write(KafkaWriter out, int version) {
-            out.int32(index).error(error).int64(timestampMs).int64(offset);
-            if (version >= WITH_LEADER_EPOCHS) {
-                out.int32(-1); // No leader's epoch.
-            }
+        void write(AnswerWriter out) {
+            out.put("partitionIndex", index)
+                    .put("errorCode", error)
+                    .put("timestamp", timestampMs)
+                    .put("offset", offset);
         }
     }
 
@@ -73,19 +75,8 @@ public final class ListOffsetsCall {
         return new ListOffsetsCall(request).run(request.body());
     }
 
-    private Future<KafkaAnswer> run(KafkaReader in) {
-        in.int32(); // The replica that asks.
-        if (version >= WITH_ISOLATION_AND_THROTTLE) {
-            in.int8(); // The isolation level.
-        }
-        for (int left = in.count(); left > 0; left--) {
-            Map<Integer, Listed> partitions = topics.computeIfAbsent(in.string(), name -> new LinkedHashMap<>());
-            for (Listed partition : in.array(() -> new Listed(in, version))) {
-                if (partitions.put(partition.index, partition) != null) {
-                    partition.error = KafkaError.INVALID_REQUEST;
-                }
-            }
-        }
+    private Future<KafkaAnswer> run(RequestReader in) {
+        in.list("topics", () -> readTopic(in));
         TopicLookup lookup = client.topics();
         topics.forEach((name, partitions) -> partitions
                 .values()
@@ -93,13 +84,23 @@ public final class ListOffsetsCall {
         return client.gateway().core.streams().find(searches).map(this::answer);
     }
 
+    private Map<Integer, Listed> readTopic(RequestReader in) {
+        Map<Integer, Listed> partitions = topics.computeIfAbsent(in.string("name"), name -> new LinkedHashMap<>());
+        for (Listed partition : in.list("partitions", () -> new Listed(in))) {
+            if (partitions.put(partition.index, partition) != null) {
+                partition.error = KafkaError.INVALID_REQUEST;
+            }
+        }
+        return partitions;
+    }
+
     private void resolve(TopicLookup.Found found, Listed partition) {
         KafkaTopic topic = found.topic();
         if (topic == null) {
             partition.error = ReadErrors.of(found);
-        } else if (partition.wantedMs < EARLIEST) {
+        } else if (partition.wantedMs < 0 && version < SINCE.getOrDefault(partition.wantedMs, Integer.MAX_VALUE)) {
             partition.error = KafkaError.UNSUPPORTED_VERSION;
-        } else if (partition.error == KafkaError.NONE) {
+        } else if (partition.error == KafkaError.NONE && partition.wantedMs > LATEST_TIERED) {
             QueueAddress address = topic.address(partition.index);
             // The client may go on at the offset that it learns here.
             FetchHistory.of(client).forget(address);
@@ -116,12 +117,11 @@ public final class ListOffsetsCall {
         return this::write;
     }
 
-    private void write(KafkaWriter out) {
-        if (version >= WITH_ISOLATION_AND_THROTTLE) {
-            out.int32(0);
-        }
-        out.count(topics.size());
-        topics.forEach((name, partitions) ->
-                out.string(name).array(partitions.values(), partition -> partition.write(out, version)));
+    private void write(AnswerWriter out) {
+        out.list(
+                "topics",
+                topics.entrySet(),
+                topic -> out.put("name", topic.getKey())
+                        .list("partitions", topic.getValue().values(), partition -> partition.write(out)));
     }
 }

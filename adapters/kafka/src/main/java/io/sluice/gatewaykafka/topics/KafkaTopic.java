@@ -11,6 +11,9 @@ import java.util.UUID;
 
 /** A stream as a topic, at one moment. Methods take only partitions below {@link #partitions}. Immutable. */
 public final class KafkaTopic {
+    /** In place of a {@link #uuid}. */
+    public static final UUID NO_ID = new UUID(0, 0);
+
     /** The upper half of each topic's UUID, "Sluice" in ASCII. Kafka reserves some that begin with 0. */
     static final long ID_PREFIX = 0x536c_7569_6365_0000L;
 

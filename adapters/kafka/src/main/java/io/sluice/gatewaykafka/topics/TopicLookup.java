@@ -50,13 +50,10 @@ public final class TopicLookup {
         }
         String queue = MappedNames.queue(name);
         if (!allows(queue, access)) {
-            String verb = (access == TopicAccess.DESCRIBE ? TopicAccess.CONSUME : access)
-                    .name()
-                    .toLowerCase(Locale.ROOT);
             return new Found(
                     null,
                     KafkaError.TOPIC_AUTHORIZATION_FAILED,
-                    "the key needs the permission " + verb + ":" + group + "/" + queue);
+                    "the key needs the permission " + verb(access) + ":" + group + "/" + queue);
         }
         QueueView first = queue(queue);
         if (tenant == null || home == null || first == null) {
@@ -70,6 +67,20 @@ public final class TopicLookup {
         return topic.name().equals(name)
                 ? new Found(topic, KafkaError.NONE, "")
                 : invalid("queue " + group + "/" + queue + " is the topic '" + topic.name() + "': use that name");
+    }
+
+    /** The refusal does not name the topic. */
+    public Found find(UUID id, TopicAccess access) {
+        String name = nameOf(id);
+        if (name == null) {
+            return new Found(null, KafkaError.UNKNOWN_TOPIC_ID, "group '" + group + "' has no topic with that id");
+        }
+        return may(name, access)
+                ? find(name, access)
+                : new Found(
+                        null,
+                        KafkaError.TOPIC_AUTHORIZATION_FAILED,
+                        "the key needs the permission " + verb(access) + " for the topic with that id");
     }
 
     public Found find(String name, int partition, TopicAccess access) {
@@ -133,6 +144,12 @@ public final class TopicLookup {
                         || permissions.mayConsume(group, queue)
                         || permissions.mayManage(group, queue);
         };
+    }
+
+    private static String verb(TopicAccess access) {
+        return (access == TopicAccess.DESCRIBE ? TopicAccess.CONSUME : access)
+                .name()
+                .toLowerCase(Locale.ROOT);
     }
 
     private static boolean isStream(QueueView queue) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** The requests that are served, each with its key and its versions. */
 public enum KafkaApi {
     PRODUCE(0, 3, 8),
-    FETCH(1, 4, 11),
-    LIST_OFFSETS(2, 1, 5),
-    METADATA(3, 0, 10),
+    FETCH(1, 4, 18),
+    LIST_OFFSETS(2, 1, 11),
+    METADATA(3, 0, 13),
     OFFSET_COMMIT(8, 2, 10),
     OFFSET_FETCH(9, 1, 10),
     FIND_COORDINATOR(10, 0, 6),
@@ -23,18 +23,21 @@ public enum KafkaApi {
     LIST_GROUPS(16, 0, 5),
     SASL_HANDSHAKE(17, 0, 1),
     API_VERSIONS(18, 0, 3),
-    CREATE_TOPICS(19, 2, 4),
-    DELETE_TOPICS(20, 1, 3),
+    CREATE_TOPICS(19, 2, 7),
+    DELETE_TOPICS(20, 1, 6),
     DELETE_RECORDS(21, 0, 1),
     INIT_PRODUCER_ID(22, 0, 1),
-    DESCRIBE_ACLS(29, 1, 1),
-    DESCRIBE_CONFIGS(32, 1, 3),
-    ALTER_CONFIGS(33, 0, 1),
+    DESCRIBE_ACLS(29, 1, 3),
+    DESCRIBE_CONFIGS(32, 1, 4),
+    ALTER_CONFIGS(33, 0, 2),
+    DESCRIBE_LOG_DIRS(35, 1, 4),
     SASL_AUTHENTICATE(36, 0, 1),
-    CREATE_PARTITIONS(37, 0, 1),
+    CREATE_PARTITIONS(37, 0, 3),
     DELETE_GROUPS(42, 0, 2),
-    INCREMENTAL_ALTER_CONFIGS(44, 0, 0),
-    OFFSET_DELETE(47, 0, 0);
+    INCREMENTAL_ALTER_CONFIGS(44, 0, 1),
+    LIST_PARTITION_REASSIGNMENTS(46, 0, 0),
+    OFFSET_DELETE(47, 0, 0),
+    DESCRIBE_CLUSTER(60, 0, 2);
 
     private static final Map<Integer, KafkaApi> BY_KEY =
             Stream.of(values()).collect(Collectors.toUnmodifiableMap(api -> api.key, api -> api));

@@ -55,7 +55,7 @@ class TopicHandlersTest {
         rig.cluster.set(new Brokers(List.of(FixedCluster.SELF, second), List.of(second), List.of(List.of(1, 2, 3))));
         List<String> names = new ArrayList<>();
         for (int version : KafkaRig.versions(KafkaApi.METADATA)) {
-            String name = List.of("__Mixed", ".dot", "x".repeat(248)).get(version % 3) + version;
+            String name = List.of("__Mixed", ".dot", "x".repeat(248)).get(version % 3) + Integer.toHexString(version);
             names.add(name);
             var partition = client.ask(naming(name), version, MetadataResponseData.class)
                     .topics()
@@ -86,6 +86,52 @@ class TopicHandlersTest {
         assertThat(idOf("a b")).isEqualTo(Uuid.ZERO_UUID);
     }
 
+    @Test
+    void aNewTopicIsAnsweredWithItsIdPartitionsAndConfigs() {
+        for (boolean validateOnly : List.of(true, false)) {
+            var request =
+                    making(topic("t", "retention.ms=5").setNumPartitions(3)).setValidateOnly(validateOnly);
+            var made =
+                    client.ask(request, CreateTopicsResponseData.class).topics().find("t");
+            assertThat(made.topicId()).isEqualTo(validateOnly ? Uuid.ZERO_UUID : idOf("t"));
+            assertThat(made.numPartitions()).isEqualTo(3);
+            assertThat(made.replicationFactor()).isOne();
+            assertThat(made.configs())
+                    .extracting(config -> config.name() + "=" + config.value() + " " + config.configSource())
+                    .contains("retention.ms=5 1", "cleanup.policy=delete 5");
+        }
+    }
+
+    @Test
+    void aTopicIsDescribedAndDeletedByItsId() {
+        Uuid id = idOf("t");
+        admin.makeQueue("kafka/secret", Map.of("form", "stream"));
+        Uuid secret = KafkaRig.id(
+                rig.node.tenants.tenant("acme").group("kafka").queues().get("secret"));
+        assertThat(describe(id)).isEqualTo("t NONE");
+        assertThat(delete("t", id)).isEqualTo("t INVALID_REQUEST");
+
+        client = rig.logIn("acme", "key-of-acme");
+        assertThat(delete(null, id)).isEqualTo("t TOPIC_AUTHORIZATION_FAILED");
+        assertThat(List.of(describe(secret), delete(null, secret))).containsOnly("null TOPIC_AUTHORIZATION_FAILED");
+
+        client = rig.logIn();
+        assertThat(delete(null, id)).isEqualTo("t NONE");
+        Uuid second = idOf("t");
+        assertThat(List.of(describe(id), delete(null, id))).containsOnly("null UNKNOWN_TOPIC_ID");
+        assertThat(describe(second)).isEqualTo("t NONE");
+    }
+
+    @Test
+    void aDeletionByIdThatWaitsSparesTheNextTopicOfThatName() {
+        Uuid id = idOf("t");
+        fail(ErrorCode.THROTTLED);
+        client.send(deleting(null, id));
+        admin.makeQueue("kafka/t", Map.of("form", "stream"));
+        assertThat(deleted(id)).isEqualTo("t UNKNOWN_TOPIC_ID");
+        assertThat(delete("t", 6)).isEqualTo(Errors.NONE);
+    }
+
     private Uuid idOf(String name) {
         return client.ask(naming(name), 10, MetadataResponseData.class)
                 .topics()
@@ -114,11 +160,11 @@ class TopicHandlersTest {
 
     @Test
     void aTopicIsMadeChangedAndDeletedInEachVersion() {
-        for (int step = 0; step < 3; step++) {
+        for (int step = 0; step < 6; step++) {
             client.ask(making(topic("t", "retention.ms=5")), 2 + step, CreateTopicsResponseData.class);
-            assertThat(overrides("t", 1 + step)).isEqualTo(Map.of("retention.ms", "5"));
-            assertThat(grow("t", 5, step % 2)).isEqualTo(Errors.NONE);
-            assertThat(grow("t", 5, step % 2)).isEqualTo(Errors.INVALID_PARTITIONS);
+            assertThat(overrides("t", 1 + step % 4)).isEqualTo(Map.of("retention.ms", "5"));
+            assertThat(grow("t", 5, step % 4)).isEqualTo(Errors.NONE);
+            assertThat(grow("t", 5, step % 4)).isEqualTo(Errors.INVALID_PARTITIONS);
 
             var resource = new AlterConfigsRequestData.AlterConfigsResource()
                     .setResourceType(TOPIC)
@@ -129,8 +175,8 @@ class TopicHandlersTest {
                             .setValue("7"));
             var replace = new AlterConfigsRequestData();
             replace.resources().add(resource);
-            client.ask(replace, step % 2, AlterConfigsResponseData.class);
-            assertThat(overrides("t", 1 + step)).isEqualTo(Map.of("flush.ms", "7"));
+            client.ask(replace, step % 3, AlterConfigsResponseData.class);
+            assertThat(overrides("t", 1 + step % 4)).isEqualTo(Map.of("flush.ms", "7"));
             assertThat(option("t", QueueOption.MAX_AGE_MS)).isEqualTo(604_800_000);
 
             assertThat(delete("t", 1 + step)).isEqualTo(Errors.NONE);
@@ -290,9 +336,44 @@ class TopicHandlersTest {
     }
 
     private Errors delete(String name, int version) {
-        client.send(new DeleteTopicsRequestData().setTopicNames(List.of(name)), version);
+        client.send(
+                version < 6
+                        ? new DeleteTopicsRequestData().setTopicNames(List.of(name))
+                        : deleting(name, Uuid.ZERO_UUID),
+                version);
         return Errors.forCode(
                 await(DeleteTopicsResponseData.class).responses().find(name).errorCode());
+    }
+
+    private static DeleteTopicsRequestData deleting(String name, Uuid id) {
+        return new DeleteTopicsRequestData()
+                .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState()
+                        .setName(name)
+                        .setTopicId(id)));
+    }
+
+    /** The name and the error in the answer. */
+    private String deleted(Uuid id) {
+        var result =
+                await(DeleteTopicsResponseData.class).responses().iterator().next();
+        assertThat(result.topicId()).isEqualTo(id);
+        return result.name() + " " + Errors.forCode(result.errorCode());
+    }
+
+    private String delete(String name, Uuid id) {
+        client.send(deleting(name, id));
+        return deleted(id);
+    }
+
+    private String describe(Uuid id) {
+        var request = naming(null);
+        request.topics().get(0).setTopicId(id);
+        var topic = client.ask(request, MetadataResponseData.class)
+                .topics()
+                .iterator()
+                .next();
+        assertThat(topic.topicId()).isEqualTo(id);
+        return topic.name() + " " + Errors.forCode(topic.errorCode());
     }
 
     private Errors grow(String name, int count, int version) {

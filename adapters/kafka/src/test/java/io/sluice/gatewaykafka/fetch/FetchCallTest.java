@@ -2,7 +2,6 @@ package io.sluice.gatewaykafka.fetch;
 
 import static io.sluice.gatewaykafka.fetch.FetchRig.error;
 import static io.sluice.gatewaykafka.fetch.FetchRig.first;
-import static io.sluice.gatewaykafka.fetch.FetchRig.from;
 import static io.sluice.gatewaykafka.fetch.FetchRig.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +27,7 @@ class FetchCallTest {
         rig.produce(0, 3, 10);
         rig.produce(0, 2, 10);
         for (int version : KafkaRig.versions(KafkaApi.FETCH)) {
-            rig.consumer.send(from(2).setIsolationLevel((byte) (version % 2)), version);
+            rig.consumer.send(rig.from(2).setIsolationLevel((byte) (version % 2)), version);
             FetchResponseData answer = rig.answer();
             assertThat(offsets(answer, 0)).containsExactly(2L, 3L, 4L);
             assertThat(List.of(first(answer).highWatermark(), first(answer).lastStableOffset()))
@@ -41,7 +40,7 @@ class FetchCallTest {
     void waitsUntilAllShardsTogetherHaveTheMinimum() {
         FetchRig rig = new FetchRig(Map.of("partitions", 2L));
         rig.place(1, 1);
-        rig.consumer.send(from(0, 0).setMinBytes(10_000).setMaxWaitMs(60_000));
+        rig.consumer.send(rig.from(0, 0).setMinBytes(10_000).setMaxWaitMs(60_000));
         rig.node.time.pass(2_300);
         rig.produce(0, 1, 6_000);
         rig.node.time.pass(100);
@@ -55,7 +54,7 @@ class FetchCallTest {
     @Test
     void givesLessThanTheMinimumWhenTheWaitIsOver() {
         FetchRig rig = new FetchRig(Map.of());
-        rig.consumer.send(from(0).setMinBytes(10_000));
+        rig.consumer.send(rig.from(0).setMinBytes(10_000));
         rig.produce(0, 1, 10);
         rig.node.time.pass(450);
         assertThat(rig.consumer.hasAnswer()).isFalse();
@@ -71,7 +70,7 @@ class FetchCallTest {
         rig.produce(2, 100, 100);
         long[] next = new long[3];
         for (int round = 0; round < 6; round++) {
-            FetchRequestData request = from(next).setMaxBytes(1_500);
+            FetchRequestData request = rig.from(next).setMaxBytes(1_500);
             request.topics().get(0).partitions().forEach(each -> each.setPartitionMaxBytes(1_000));
             FetchResponseData answer = rig.fetch(request);
             long before = Arrays.stream(next).sum();
@@ -89,7 +88,7 @@ class FetchCallTest {
             }
         }
         assertThat(Arrays.stream(next)).allMatch(count -> count >= 2);
-        assertThat(offsets(rig.fetch(from(0).setMaxBytes(0)), 0)).containsExactly(0L);
+        assertThat(offsets(rig.fetch(rig.from(0).setMaxBytes(0)), 0)).containsExactly(0L);
     }
 
     @Test
@@ -98,16 +97,19 @@ class FetchCallTest {
         rig.produce(0, 2, 10);
         rig.produce(0, 2, 10);
         for (long offset : new long[] {Long.MIN_VALUE, -1, 1, 5, Long.MAX_VALUE}) {
-            rig.consumer.send(from(offset));
+            rig.consumer.send(rig.from(offset));
             assertThat(error(rig.answer(), 0)).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
         }
-        rig.consumer.send(from(4, 0));
+        rig.consumer.send(rig.from(4, 0));
         assertThat(error(rig.answer(), 1)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        FetchRequestData secret = from(0);
-        secret.topics().get(0).setTopic("secret");
-        assertThat(error(rig.kafka.logIn("acme/orders", "key-of-acme").ask(secret, FetchResponseData.class), 0))
-                .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
-        assertThat(rig.fetch(from(4).setSessionId(7).setSessionEpoch(1)).errorCode())
+        FetchRequestData secret = rig.from(0);
+        rig.node.admin.makeQueue("kafka/secret", Map.of("form", "stream"));
+        secret.topics().get(0).setTopic("secret").setTopicId(rig.idOf("secret"));
+        for (int version : List.of(12, 13)) {
+            assertThat(error(rig.kafka.logIn("acme", "key-of-acme").ask(secret, version, FetchResponseData.class), 0))
+                    .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+        }
+        assertThat(rig.fetch(rig.from(4).setSessionId(7).setSessionEpoch(1)).errorCode())
                 .isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND.code());
     }
 
@@ -116,7 +118,7 @@ class FetchCallTest {
         FetchRig rig = new FetchRig(Map.of());
         rig.produce(0, 1, 10);
         rig.node.reads.deposed = true;
-        assertThat(error(rig.fetch(from(2)), 0)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(error(rig.fetch(rig.from(2)), 0)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         assertThat(rig.list(-1, 5).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
         rig.node.time.after(2_000, () -> rig.node.reads.deposed = false);
         assertThat(rig.list(-1, 5).offset()).isEqualTo(1);
@@ -128,7 +130,7 @@ class FetchCallTest {
         rig.produce(0, 1, 10);
         rig.place(1, 1);
         rig.node.reads.silentShards.add(1);
-        rig.consumer.send(from(0, 0));
+        rig.consumer.send(rig.from(0, 0));
         rig.node.time.pass(300);
         FetchResponseData answer = rig.answer();
         assertThat(offsets(answer, 0)).containsExactly(0L);
@@ -142,10 +144,10 @@ class FetchCallTest {
         rig.produce(0, 1, 10);
         rig.node.reads.released.add(rig.lastPublishIndex);
         rig.produce(0, 1, 10);
-        assertThat(offsets(rig.fetch(from(0)), 0)).containsExactly(0L);
-        assertThat(first(rig.fetch(from(1))).records().sizeInBytes()).isZero();
+        assertThat(offsets(rig.fetch(rig.from(0)), 0)).containsExactly(0L);
+        assertThat(first(rig.fetch(rig.from(1))).records().sizeInBytes()).isZero();
         rig.node.reads.released.clear();
-        assertThat(offsets(rig.fetch(from(1)), 0)).containsExactly(1L, 2L);
+        assertThat(offsets(rig.fetch(rig.from(1)), 0)).containsExactly(1L, 2L);
     }
 
     @Test
@@ -157,7 +159,7 @@ class FetchCallTest {
                 rig.apply(new TruncateCommand(rig.queueId(), 3));
             }
         };
-        assertThat(error(rig.fetch(from(0)), 0)).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+        assertThat(error(rig.fetch(rig.from(0)), 0)).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
     }
 
     @Test
@@ -167,8 +169,8 @@ class FetchCallTest {
         rig.drop(0, 2);
         rig.drop(3, 5);
         rig.drop(6, 9);
-        assertThat(offsets(rig.fetch(from(0)), 0)).containsExactly(2L, 5L);
-        rig.consumer.send(from(6));
+        assertThat(offsets(rig.fetch(rig.from(0)), 0)).containsExactly(2L, 5L);
+        rig.consumer.send(rig.from(6));
         assertThat(((MemoryRecords) first(rig.answer()).records()).firstBatch().nextOffset())
                 .isEqualTo(9);
     }
@@ -177,20 +179,22 @@ class FetchCallTest {
     void anOffsetOfAnEarlierTopicOfThatNameIsOutOfRange() {
         FetchRig rig = new FetchRig(Map.of());
         rig.produce(0, 2, 10);
-        rig.fetch(from(0));
+        FetchRequestData withOldId = rig.from(0);
+        assertThat(rig.fetch(withOldId).responses().get(0).topicId()).isEqualTo(rig.id());
         rig.apply(new DeleteQueueCommand(rig.queueId() + 1, rig.queueId()));
         rig.make(Map.of());
         rig.produce(0, 3, 10);
-        assertThat(error(rig.fetch(from(2)), 0)).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
-        assertThat(offsets(rig.fetch(from(0)), 0)).hasSize(3);
+        assertThat(error(rig.fetch(withOldId), 0)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+        assertThat(error(rig.fetch(rig.from(2)), 0)).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+        assertThat(offsets(rig.fetch(rig.from(0)), 0)).hasSize(3);
     }
 
     @Test
     void aWaitForIdlePartitionsDoesNotHoldUpABacklog() {
         FetchRig rig = new FetchRig(Map.of("partitions", 2L));
         rig.produce(1, 100, 100);
-        rig.fetch(from(0, 0).setMaxBytes(1_000));
-        rig.consumer.send(from(0));
+        rig.fetch(rig.from(0, 0).setMaxBytes(1_000));
+        rig.consumer.send(rig.from(0));
         rig.node.time.pass(20);
         assertThat(offsets(rig.answer(), 0)).isEmpty();
     }

@@ -1,6 +1,5 @@
 package io.sluice.gatewaykafka.fetch;
 
-import static io.sluice.gatewaykafka.fetch.FetchRig.from;
 import static io.sluice.gatewaykafka.fetch.FetchRig.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,7 +31,7 @@ class FetchCostsTest {
                 gate.charged(), gate.operations, rig.node.reads.machine().appliedIndex());
         List<Number> before = costs.get();
         for (int round = 0; round < 3; round++) {
-            consumers.forEach(each -> each.send(from(new long[32])));
+            consumers.forEach(each -> each.send(rig.from(new long[32])));
             assertThat(consumers).allMatch(each -> each.socket.unsentBytes() == 0);
             rig.node.time.pass(510);
             consumers.forEach(each -> assertThat(offsets(each.answer(FetchResponseData.class), 31))
@@ -46,7 +45,7 @@ class FetchCostsTest {
     void emptyFetchesThatDoNotWaitArePaced() {
         FetchRig rig = new FetchRig(Map.of());
         rig.node.tenants.gate(AdapterRig.ACME).operationWaitNs = 100_000_000;
-        rig.consumer.send(from(0).setMaxWaitMs(0));
+        rig.consumer.send(rig.from(0).setMaxWaitMs(0));
         assertThat(rig.consumer.hasAnswer()).isFalse();
         rig.node.time.pass(100);
         assertThat(offsets(rig.answer(), 0)).isEmpty();
@@ -75,14 +74,14 @@ class FetchCostsTest {
                 IntStream.range(0, 30).mapToObj(i -> rig.kafka.logIn()).toList();
         int[] counts = new int[consumers.size()];
         long endMs = rig.node.reads.nowMs() + 29_000;
-        consumers.forEach(each -> each.send(from(0)));
+        consumers.forEach(each -> each.send(rig.from(0)));
         while (rig.node.reads.nowMs() < endMs) {
             rig.node.time.pass(5);
             for (int i = 0; i < counts.length; i++) {
                 if (consumers.get(i).hasAnswer()) {
                     counts[i] += offsets(consumers.get(i).answer(FetchResponseData.class), 0)
                             .size();
-                    consumers.get(i).send(from(0));
+                    consumers.get(i).send(rig.from(0));
                 }
             }
         }
@@ -98,10 +97,10 @@ class FetchCostsTest {
         }
         rig.consumer.socket.stopReading();
         for (int i = 0; i < 10; i++) {
-            rig.consumer.send(from(0));
+            rig.consumer.send(rig.from(0));
         }
         assertThat(rig.consumer.socket.unsentBytes()).isBetween(1_000_000L, 1_100_000L);
-        assertThat(offsets(rig.kafka.logIn().ask(from(299), FetchResponseData.class), 0))
+        assertThat(offsets(rig.kafka.logIn().ask(rig.from(299), FetchResponseData.class), 0))
                 .containsExactly(299L);
     }
 
@@ -110,9 +109,9 @@ class FetchCostsTest {
         FetchRig rig = new FetchRig(Map.of());
         rig.publish(0, 1, Reservations.compressed(16_000_000, 'x'));
         rig.consumer.socket.stopReading();
-        rig.consumer.send(from(0));
+        rig.consumer.send(rig.from(0));
         KafkaRig.Client second = rig.kafka.logIn();
-        second.send(from(0));
+        second.send(rig.from(0));
         assertThat(rig.consumer.socket.unsentBytes()).isGreaterThan(16_000_000);
         assertThat(second.socket.unsentBytes()).isLessThan(200_000);
         assertThat(second.hasAnswer()).isFalse();
@@ -121,7 +120,7 @@ class FetchCostsTest {
         assertThat(offsets(second.answer(FetchResponseData.class), 0)).isEmpty();
         assertThat(second.socket.unsentBytes()).isZero();
 
-        second.send(from(0));
+        second.send(rig.from(0));
         rig.consumer.socket.read(true);
         assertThat(offsets(rig.await(second, FetchResponseData.class), 0)).containsExactly(0L);
         assertThat(second.socket.unsentBytes()).isZero();
@@ -130,7 +129,7 @@ class FetchCostsTest {
     @Test
     void aClientThatHangsUpLeavesNothing() {
         FetchRig rig = new FetchRig(Map.of());
-        rig.consumer.send(from(0).setMaxWaitMs(Integer.MAX_VALUE));
+        rig.consumer.send(rig.from(0).setMaxWaitMs(Integer.MAX_VALUE));
         assertThat(rig.node.reads.chargedBytes).isPositive();
         rig.consumer.socket.close();
         rig.node.time.pass(1_100);
@@ -141,8 +140,8 @@ class FetchCostsTest {
     void usageRecordsCountWhatClientsWereSent() {
         FetchRig rig = new FetchRig(Map.of());
         rig.produce(0, 50, 100);
-        int count = offsets(rig.fetch(from(0).setMaxBytes(1_000)), 0).size()
-                + offsets(rig.fetch(from(0)), 0).size();
+        int count = offsets(rig.fetch(rig.from(0).setMaxBytes(1_000)), 0).size()
+                + offsets(rig.fetch(rig.from(0)), 0).size();
         rig.node.time.pass(5_000);
         UsagePage.Counts counts = rig.node
                 .reads

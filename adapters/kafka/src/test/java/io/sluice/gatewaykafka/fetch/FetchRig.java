@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -59,6 +60,15 @@ final class FetchRig {
 
     GroupView group(int partition) {
         return node.tenants.tenant(AdapterRig.ACME).group("kafka~" + partition);
+    }
+
+    /** Of the topic as it is now. */
+    Uuid id() {
+        return idOf("t");
+    }
+
+    Uuid idOf(String name) {
+        return KafkaRig.id(group(0).queues().get(name));
     }
 
     long queueId() {
@@ -127,8 +137,9 @@ final class FetchRig {
     }
 
     /** With the clients' defaults. @param offsets by partition */
-    static FetchRequestData from(long... offsets) {
-        FetchRequestData.FetchTopic topic = new FetchRequestData.FetchTopic().setTopic("t");
+    FetchRequestData from(long... offsets) {
+        FetchRequestData.FetchTopic topic =
+                new FetchRequestData.FetchTopic().setTopic("t").setTopicId(id());
         for (int i = 0; i < offsets.length; i++) {
             topic.partitions()
                     .add(new FetchRequestData.FetchPartition()

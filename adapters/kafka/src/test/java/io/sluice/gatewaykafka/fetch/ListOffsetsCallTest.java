@@ -31,7 +31,10 @@ class ListOffsetsCallTest {
             assertThat(LongStream.of(-2, -1, 0, 30, 70, 71).mapToObj(ms -> text(rig.list(ms, version))))
                     .containsExactly("1@-1", "5@-1", "1@10", "2@50", "4@70", "-1@-1");
         }
-        assertThat(rig.list(-3, 5).errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        assertThat(List.of(text(rig.list(-4, 8)), text(rig.list(-5, 9)), text(rig.list(-6, 11))))
+                .containsExactly("1@-1", "-1@-1", "-1@-1");
+        assertThat(List.of(rig.list(-3, 11), rig.list(-4, 7), rig.list(-5, 8), rig.list(-6, 10), rig.list(-7, 11)))
+                .allMatch(found -> found.errorCode() == Errors.UNSUPPORTED_VERSION.code());
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 
 /** What the protocols of other brokers can declare, change and delete. */
@@ -142,6 +143,13 @@ final class AdapterRows {
                         kafka,
                         dice -> JsonObject.of("retentionMs", dice.any(200, -1)),
                         AdapterRows::configure),
+                row(
+                        "kafkaDescribeLogDirs",
+                        1,
+                        kafka,
+                        NONE,
+                        (KafkaClient client, Stage stage, Operation operation) ->
+                                client.call(new DescribeLogDirsRequestData().setTopics(null), 4)),
                 row("kafkaDeleteRecords", 2, kafka, NONE, AdapterRows::deleteRecords),
                 row(
                         "kafkaDeleteTopic",
