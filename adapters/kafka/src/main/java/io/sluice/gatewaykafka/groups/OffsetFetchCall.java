@@ -18,6 +18,7 @@ import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.KafkaNames;
 import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -25,12 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One OffsetFetch. "No offset" makes a client skip or repeat records, so that answer is given only when certain.
- * <em>Confined to:</em> one event loop.
+ * Clients cope badly with an error here, so the call waits for a passing cause to end, and words a refusal so that each
+ * of them asks again (ADR 0209). <em>Confined to:</em> one event loop.
  */
 final class OffsetFetchCall {
     /** Of the offsets that one request collects. The first group that has offsets may exceed it. */
@@ -38,9 +41,24 @@ final class OffsetFetchCall {
 
     private static final int OFFSET_HEAP_BYTES = 320;
 
+    /** No attempt begins later. kafka-go waits 5 s for the answer. */
+    private static final int PATIENCE_MS = 3_000;
+
+    private static final int RETRY_MS = 250;
+
+    /** Clients that speak an older version may look only at the errors of partitions. */
+    private static final int HEEDS_GROUP_ERROR = 7;
+
     private final GroupCoordinators coordinators;
     private final KafkaClient client;
     private final HeapCharge heap;
+    private final int version;
+    private final boolean requiresStable;
+    private final long deadlineNs;
+
+    /** Whether the client may repeat the request at this node. If that is wrong by then, it hears so. */
+    private final boolean rightNode;
+
     private long keptBytes;
     private boolean full;
 
@@ -51,17 +69,21 @@ final class OffsetFetchCall {
     private record Fetched(
             String groupId, List<AskedPartitions> topics, Map<String, CommittedOffset> offsets, KafkaError error) {}
 
-    private OffsetFetchCall(GroupCoordinators coordinators, KafkaClient client) {
+    private OffsetFetchCall(GroupCoordinators coordinators, KafkaRequest request, boolean requiresStable) {
         this.coordinators = coordinators;
-        this.client = client;
+        this.client = request.client();
         this.heap = client.heap();
+        this.version = request.version();
+        this.requiresStable = requiresStable;
+        this.deadlineNs = client.services().timers().nowNs() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+        this.rightNode = coordinates();
     }
 
     static Future<KafkaAnswer> handle(GroupCoordinators coordinators, KafkaRequest request) {
         RequestReader in = request.body();
         TopicLookup lookup = request.client().topics();
         List<Asked> groups = in.has("groups") ? in.list("groups", () -> read(in, lookup)) : List.of(read(in, lookup));
-        OffsetFetchCall call = new OffsetFetchCall(coordinators, request.client());
+        OffsetFetchCall call = new OffsetFetchCall(coordinators, request, in.bool("requireStable"));
         return GroupSteps.callEach(request.client(), groups, call::fetch)
                 .andThen(ended -> call.heap.add(-call.keptBytes))
                 .map(fetched -> out -> call.write(out, fetched));
@@ -80,13 +102,42 @@ final class OffsetFetchCall {
         Set<String> names = topics == null
                 ? null
                 : topics.stream().flatMap(topic -> topic.entryNames().stream()).collect(Collectors.toSet());
-        Future<List<CommittedOffset>> stored = full
-                ? GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS)
-                : coordinators.call(client, asked.groupId, group -> group.offsets(names));
-        return stored.compose(offsets -> sift(asked, offsets))
-                .compose(this::keep)
-                .recover(GroupRefusal.as(
-                        error -> new Fetched(asked.groupId, topics == null ? List.of() : topics, Map.of(), error)));
+        Future<Fetched> sifted =
+                full ? GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS) : attempt(asked, names);
+        return sifted.compose(this::keep)
+                .recover(GroupRefusal.as(error -> new Fetched(
+                        asked.groupId,
+                        topics == null ? List.of() : topics,
+                        Map.of(),
+                        rightNode && passes(error) ? KafkaError.COORDINATOR_LOAD_IN_PROGRESS : error)));
+    }
+
+    private Future<Fetched> attempt(Asked asked, @Nullable Set<String> names) {
+        return coordinators
+                .call(client, asked.groupId, group -> group.offsets(names))
+                .compose(offsets -> sift(asked, offsets))
+                .recover(cause -> {
+                    if (!(cause instanceof GroupRefusal refusal && passes(refusal.error()) && mayWait())) {
+                        return Future.failedFuture(cause);
+                    }
+                    Promise<Fetched> next = Promise.promise();
+                    client.gateway().after(RETRY_MS, () -> attempt(asked, names).onComplete(next));
+                    return next.future();
+                });
+    }
+
+    private boolean mayWait() {
+        return coordinates() && client.services().timers().nowNs() - deadlineNs < 0;
+    }
+
+    private boolean coordinates() {
+        return coordinators.home(client) != null;
+    }
+
+    private static boolean passes(KafkaError error) {
+        return error == KafkaError.NOT_COORDINATOR
+                || error == KafkaError.COORDINATOR_NOT_AVAILABLE
+                || error == KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
     /** Leaves out the offsets of deleted topics, and of those that the client may not see. */
@@ -137,12 +188,14 @@ final class OffsetFetchCall {
         }
     }
 
-    /** The oldest version has no error of the group, so each partition gets it. */
-    private static void write(AnswerWriter out, Fetched group, TopicLookup lookup) {
-        List<AskedPartitions> topics =
-                group.error != KafkaError.NONE && out.has("errorCode") ? List.of() : group.topics;
-        out.list("topics", topics, asked -> {
-            KafkaError error = errorOf(asked.topic().name(), group, lookup);
+    private void write(AnswerWriter out, Fetched group, TopicLookup lookup) {
+        // Only this error of a partition makes librdkafka ask again whatever else happens. Other clients that require
+        // stable offsets look at the group's error first.
+        boolean unstable = requiresStable && passes(group.error);
+        KafkaError shared = unstable ? KafkaError.UNSTABLE_OFFSET_COMMIT : group.error;
+        boolean listsPartitions = group.error == KafkaError.NONE || unstable || version < HEEDS_GROUP_ERROR;
+        out.list("topics", listsPartitions ? group.topics : List.<AskedPartitions>of(), asked -> {
+            KafkaError error = errorOf(asked.topic().name(), shared, lookup);
             Iterator<String> names = asked.entryNames().iterator();
             asked.topic().write(out).list("partitions", asked.partitions(), partition -> {
                 CommittedOffset offset = names.hasNext() ? group.offsets.get(names.next()) : null;
@@ -156,10 +209,10 @@ final class OffsetFetchCall {
         out.put("errorCode", group.error);
     }
 
-    private static KafkaError errorOf(@Nullable String topic, Fetched group, TopicLookup lookup) {
+    private static KafkaError errorOf(@Nullable String topic, KafkaError shared, TopicLookup lookup) {
         if (topic == null) {
             return KafkaError.UNKNOWN_TOPIC_ID;
         }
-        return lookup.may(topic, TopicAccess.DESCRIBE) ? group.error : KafkaError.TOPIC_AUTHORIZATION_FAILED;
+        return lookup.may(topic, TopicAccess.DESCRIBE) ? shared : KafkaError.TOPIC_AUTHORIZATION_FAILED;
     }
 }

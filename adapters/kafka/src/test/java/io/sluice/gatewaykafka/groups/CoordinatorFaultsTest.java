@@ -35,6 +35,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,8 +84,7 @@ class CoordinatorFaultsTest {
 
     @Test
     void aCoordinatorThatMissedItsDeposalNeitherTellsNorChangesOffsets() {
-        for (Supplier<Errors> request : List.<Supplier<Errors>>of(
-                () -> Errors.forCode(a.fetchAll().errorCode()), () -> a.commit(3), () -> a.delete(1))) {
+        for (Supplier<Errors> request : List.<Supplier<Errors>>of(() -> a.commit(3), () -> a.delete(1))) {
             Map<KafkaApi, KafkaHandler> former = changeCoordinator();
             a.commit(1);
             changeCoordinator();
@@ -94,6 +94,67 @@ class CoordinatorFaultsTest {
             assertThat(request.get()).isEqualTo(Errors.NOT_COORDINATOR);
             assertThat(a.offset()).isEqualTo(9);
         }
+        Map<KafkaApi, KafkaHandler> former = changeCoordinator();
+        a.commit(1);
+        changeCoordinator();
+        rig.node.shards.drop(ShardEvent.ConsumerClosed.class, 1);
+        b.commit(9);
+        former.forEach(rig::handle);
+        assertThat(offsetAfterAWait()).isEqualTo(9);
+    }
+
+    /** The first attempt must fail. */
+    private long offsetAfterAWait() {
+        a.link.send(a.fetchRequest("t"), 1);
+        assertThat(a.link.hasAnswer()).isFalse();
+        rig.node.time.pass(300);
+        return fetched().committedOffset();
+    }
+
+    private OffsetFetchResponseData.OffsetFetchResponsePartition fetched() {
+        return a.link.answer(OffsetFetchResponseData.class)
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0);
+    }
+
+    @Test
+    void anOffsetFetchWaitsOutAShortHeap() {
+        a.commit(5);
+        rig.node.time.pass(11_000);
+        rig.node.tenants.heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
+        a.link.send(a.fetchRequest("t"), 1);
+        rig.node.time.pass(2_000);
+        rig.node.tenants.heap.fullElsewhere(Map.of());
+        rig.node.time.pass(300);
+        assertThat(fetched().committedOffset()).isEqualTo(5);
+    }
+
+    /** aiokafka takes a partition that is not listed for one without an offset. ADR 0209 has the other clients. */
+    @Test
+    void aRefusedOffsetFetchIsWordedSoThatEachClientAsksAgain() {
+        Errors loading = Errors.COORDINATOR_LOAD_IN_PROGRESS;
+        rig.node.tenants.heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
+        assertThat(a.fetchErrors(3, false)).containsExactly(loading, loading);
+        assertThat(a.fetchErrors(7, false)).containsExactly(loading);
+        assertThat(a.fetchErrors(7, true)).containsExactly(loading, Errors.UNSTABLE_OFFSET_COMMIT);
+
+        Broker other = new Broker(2, "127.0.0.1", 9093, null);
+        rig.cluster.set(new Brokers(List.of(FixedCluster.SELF, other), List.of(other)));
+        assertThat(a.fetchErrors(3, false)).containsExactly(Errors.NOT_COORDINATOR, Errors.NOT_COORDINATOR);
+        assertThat(a.fetchErrors(7, true)).containsExactly(Errors.NOT_COORDINATOR, Errors.UNSTABLE_OFFSET_COMMIT);
+    }
+
+    /** Sarama gives up at {@code COORDINATOR_NOT_AVAILABLE}, and aiokafka at {@code COORDINATOR_LOAD_IN_PROGRESS}. */
+    @Test
+    void assignmentsWithoutRoomGetACodeThatAllClientsRetry() {
+        a.beginJoin();
+        a.joined();
+        rig.node.tenants.heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
+        var sync = a.syncRequest();
+        sync.assignments().get(0).setAssignment(new byte[3_000]);
+        assertThat(a.link.ask(sync, SyncGroupResponseData.class).errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
     }
 
     @Test
@@ -124,13 +185,7 @@ class CoordinatorFaultsTest {
             a.link.send(a.fetchRequest("t"), 1);
             b.link.send(b.commitRequest("t", 1, 5, ""));
             rig.node.time.pass(11_000);
-            assertThat(a.link.answer(OffsetFetchResponseData.class)
-                            .topics()
-                            .get(0)
-                            .partitions()
-                            .get(0)
-                            .errorCode())
-                    .isEqualTo(Errors.NOT_COORDINATOR.code());
+            assertThat(fetched().errorCode()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
             assertThat(b.committed()).isEqualTo(Errors.NOT_COORDINATOR);
         }
         rig.node.release();
@@ -140,7 +195,9 @@ class CoordinatorFaultsTest {
     @Test
     void aFreshOffsetOfATopicThatThisNodeDoesNotKnowIsNotDenied() {
         storeAsOtherBroker(AdapterRig.NOW_MS - 1_000);
-        assertThat(a.fetch("new", 1).errorCode()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+        a.link.send(a.fetchRequest("new"), 1);
+        rig.node.time.pass(3_500);
+        assertThat(fetched().errorCode()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
         storeAsOtherBroker(AdapterRig.NOW_MS - 60_000);
         assertThat(a.fetch("new", 5).committedOffset()).isEqualTo(-1);
     }
@@ -240,7 +297,7 @@ class CoordinatorFaultsTest {
         assertThat(heap.usedBytes() - before).isBetween(100_000L, 120_000L);
         heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
         assertThat(b.link.ask(b.joinRequest(), JoinGroupResponseData.class).errorCode())
-                .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+                .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
         assertThat(b.link.ask(b.joinRequest().setGroupId("more"), JoinGroupResponseData.class)
                         .errorCode())
                 .isEqualTo(Errors.NOT_COORDINATOR.code());
@@ -263,7 +320,10 @@ class CoordinatorFaultsTest {
         rig.node.shards.hold();
 
         a.link.send(a.fetchRequest("").setTopics(null), GroupClient.FETCH_OF_ONE);
-        assertThat(b.fetchAll().errorCode()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+        b.link.send(b.fetchRequest("").setTopics(null), GroupClient.FETCH_OF_ONE);
+        rig.node.time.pass(3_500);
+        assertThat(b.link.answer(OffsetFetchResponseData.class).errorCode())
+                .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
         assertThat(heap.usedBytes() - before).isGreaterThan(24_000);
 
         rig.node.release();
@@ -285,7 +345,7 @@ class CoordinatorFaultsTest {
         rig.node.shards.submit(claim);
         former.forEach(rig::handle);
         if (asked) {
-            assertThat(a.fetchAll().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
+            assertThat(offsetAfterAWait()).isEqualTo(9);
         }
         rig.node.time.pass(1_000);
         assertThat(a.offset()).isEqualTo(9);

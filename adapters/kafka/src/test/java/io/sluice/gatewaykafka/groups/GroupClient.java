@@ -231,6 +231,21 @@ final class GroupClient {
                 .get(0);
     }
 
+    /** For partition 0 of {@code t}. Returns the errors of the group and of each listed partition, after any wait. */
+    List<Errors> fetchErrors(int version, boolean requireStable) {
+        link.send(fetchRequest("t").setRequireStable(requireStable), version);
+        for (int left = 120; left > 0 && !link.hasAnswer(); left--) {
+            rig.node.time.pass(100);
+        }
+        OffsetFetchResponseData answer = link.answer(OffsetFetchResponseData.class);
+        return Stream.concat(
+                        Stream.of(answer.errorCode()),
+                        answer.topics().stream()
+                                .map(topic -> topic.partitions().get(0).errorCode()))
+                .map(Errors::forCode)
+                .toList();
+    }
+
     long offset() {
         return fetch("t", FETCH_OF_ONE).committedOffset();
     }

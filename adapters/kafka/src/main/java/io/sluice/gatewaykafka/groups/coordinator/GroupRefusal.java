@@ -15,6 +15,10 @@ public final class GroupRefusal extends RuntimeException {
         this.error = error;
     }
 
+    public KafkaError error() {
+        return error;
+    }
+
     public static <T> Future<T> of(KafkaError error) {
         return Future.failedFuture(new GroupRefusal(error));
     }

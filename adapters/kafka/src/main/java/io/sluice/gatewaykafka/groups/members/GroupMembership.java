@@ -118,7 +118,7 @@ public final class GroupMembership {
             return KafkaError.GROUP_MAX_SIZE_REACHED;
         }
         boolean assured = moreBytes <= 0 || known != null && joiner.heapBytes() <= SMALL_MEMBER_BYTES;
-        return assured || host.reserve(moreBytes) ? KafkaError.NONE : KafkaError.COORDINATOR_NOT_AVAILABLE;
+        return assured || host.reserve(moreBytes) ? KafkaError.NONE : KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
     private String newId(String name) {
@@ -236,7 +236,8 @@ public final class GroupMembership {
                 && !assigned
                 && who.memberId().equals(table.leaderId);
         if (error == KafkaError.NONE && assigns && !hasRoomFor(assignments)) {
-            error = KafkaError.COORDINATOR_NOT_AVAILABLE;
+            // The only code after which all clients repeat a SyncGroup, with a pause.
+            error = KafkaError.NOT_COORDINATOR;
         }
         if (error != KafkaError.NONE) {
             return Future.succeededFuture(SyncOutcome.refused(error));
