@@ -3,8 +3,10 @@ package io.sluice.queuegroups;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.OfflineLog;
+import io.sluice.queuegroups.api.DefinedStream;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.SurvivingGroup;
+import io.sluice.queuegroups.machine.OfflineConsumerGroups;
 import io.sluice.queuegroups.machine.OfflineExpiry;
 import io.sluice.queuegroups.machine.ShardAlignment;
 import io.sluice.queuegroups.machine.ShardMachine;
@@ -52,8 +54,21 @@ public final class OfflineShards {
 
     /** For logs that end at different moments: ends all moves, and returns the groups that are left. */
     public List<SurvivingGroup> align() {
-        return ShardAlignment.align(
-                machines.stream().map(each -> each.read(machine -> machine)).toList());
+        return ShardAlignment.align(all());
+    }
+
+    /** After {@link #align}. See {@link OfflineConsumerGroups#clampOffsets}. */
+    public List<String> clampCommittedOffsets(List<DefinedStream> streams) {
+        return new OfflineConsumerGroups(all()).clampOffsets(streams);
+    }
+
+    /** See {@link OfflineConsumerGroups#dismissMembers}. */
+    public void dismissGroupMembers() {
+        new OfflineConsumerGroups(all()).dismissMembers();
+    }
+
+    private List<ShardMachine> all() {
+        return machines.stream().map(each -> each.read(machine -> machine)).toList();
     }
 
     public boolean isAnyGroupMoving() {

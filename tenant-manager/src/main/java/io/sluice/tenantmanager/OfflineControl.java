@@ -4,6 +4,7 @@ import io.sluice.archive.BackupIds;
 import io.sluice.archive.BackupManifest;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.DefinedStream;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.ClusterMap;
@@ -11,6 +12,7 @@ import io.sluice.tenantmanager.control.ControlMachine;
 import io.sluice.tenantmanager.control.MembershipReset;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.RecordBackup;
+import io.sluice.tenantmanager.control.rules.DefinedStreams;
 import io.sluice.tenantmanager.control.rules.DefinitionAlignment;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.directory.SigningSecrets;
@@ -89,6 +91,11 @@ public final class OfflineControl {
     /** After {@link #resetMembership}, for logs that end at different moments. Returns what is lost, for people. */
     public List<String> align(List<SurvivingGroup> found) {
         return DefinitionAlignment.align(state, found);
+    }
+
+    /** With those that can be undeleted. */
+    public List<DefinedStream> streams() {
+        return DefinedStreams.of(state);
     }
 
     /** Records the last backup under a new branch, which later ids inherit. @param source null for survivors */

@@ -117,6 +117,7 @@ final class ClusterRebuild implements Closeable {
         }
         List<SurvivingGroup> groups = shards.align();
         losses.addAll(control.align(groups));
+        losses.addAll(shards.clampCommittedOffsets(control.streams()));
         Map<Long, String> keyless = control.tenantsWithoutStorageKey();
         for (SurvivingGroup group : groups) {
             String tenant = keyless.get(group.tenantId());
@@ -156,6 +157,7 @@ final class ClusterRebuild implements Closeable {
 
     /** Returns how to start the new nodes. */
     String write(String formerCluster) throws IOException, StartRefused {
+        shards.dismissGroupMembers();
         ClusterMap map = control.cluster();
         String cluster = options.cluster(formerCluster);
         StoredSecret.provide(options.to().resolve(TOKEN), "sla_");

@@ -100,6 +100,14 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
         return change;
     }
 
+    /** Removes all members, and keeps the generation. Empty if there are none. */
+    public Map<String, String> withoutMembers(String groupId) {
+        Head head = head();
+        return head == null || head.memberCount() == 0
+                ? Map.of()
+                : rebalance(groupId, new Head(head.generation(), 0, head.protocolType()), Map.of(), Stream.of());
+    }
+
     /** Removes the offsets and then the head, so that a retry finds the group. */
     public Map<String, String> deletion(Stream<String> pending) {
         Map<String, String> change = removal(ConsumerGroupEntries.OFFSET_PREFIX, pending);

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -121,6 +123,16 @@ public final class Presences {
     @Nullable
     Presence findConsumerGroup(String clientId) {
         return find(consumerGroups.getOrDefault(clientId, 0L));
+    }
+
+    /** Only while no node runs. @param change gets each group's id and entries, and returns the entries to set */
+    public void changeConsumerGroups(BiFunction<String, StoredConsumerGroup, Map<String, String>> change) {
+        for (long id : consumerGroups.values()) {
+            Presence presence = presences.get(id);
+            StoredConsumerGroup stored = presence.asConsumerGroup();
+            set(presence, change.apply(ConsumerGroupEntries.groupId(presence.clientId, stored.entries()), stored));
+            due.set(id, presence.dueMs());
+        }
     }
 
     /** A connection must be attached next. */

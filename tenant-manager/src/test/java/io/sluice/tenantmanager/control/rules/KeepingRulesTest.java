@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.sluice.protocol.FormatVersion;
+import io.sluice.queuegroups.api.DefinedStream;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.tenantmanager.control.Commands;
 import io.sluice.tenantmanager.control.ControlMachine;
@@ -236,6 +237,21 @@ class KeepingRulesTest {
         assertThat(DefinitionAlignment.align(state, List.of()))
                 .hasSize(2)
                 .allMatch(loss -> loss.contains("cannot be undeleted"));
+    }
+
+    @Test
+    void aRecoveryKnowsThePartitionsOfStreamsThatCanBeUndeleted() throws IOException {
+        apply(Commands.tenant(
+                "acme",
+                Commands.group(
+                        "a", new ControlCommand.QueueSpec("s", Map.of("form", "stream", "partitions", 2L), Map.of()))));
+        var home = tenant().groups().get("a");
+        QueueRecord first = home.queues().get("s");
+        long secondId = tenant().groups().get("a~1").queues().get("s").id();
+        var stream = new DefinedStream(home.id(), first.lastingId(tenant().id()), Map.of(0, first.id(), 1, secondId));
+        assertThat(DefinedStreams.of(state)).containsExactly(stream);
+        delete("s");
+        assertThat(DefinedStreams.of(state)).containsExactly(stream);
     }
 
     /** Else a replica that replays such an entry would differ from one that has it in its snapshot. */

@@ -1,0 +1,108 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.queuegroups.api.DefinedStream;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.TopicQueue;
+import io.sluice.queuegroups.machine.queue.topic.TopicLine;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
+
+/**
+ * Keeps Kafka's consumer groups from skipping the records that will take the offsets of lost ones. It changes the
+ * machines without entries, so new snapshots must follow. <em>Confined to:</em> one thread, while no node runs.
+ */
+public record OfflineConsumerGroups(List<ShardMachine> shards) {
+    private record StreamKey(long homeGroupId, long lastingId) {}
+
+    /** A member that still runs must then join again, and reads the committed offsets in place of its own. */
+    public void dismissMembers() {
+        forEachGroup((shard, group) -> {
+            // A group must not change while its image is on the way to another shard.
+            if (!group.held()) {
+                group.presences().changeConsumerGroups((id, stored) -> stored.withoutMembers(id));
+                shard.groupState().changed(group);
+            }
+        });
+    }
+
+    /** Moves each offset beyond its partition's end to that end. No group may be moving. Returns lines for people. */
+    public List<String> clampOffsets(List<DefinedStream> streams) {
+        Map<StreamKey, DefinedStream> byKey = new HashMap<>();
+        streams.forEach(stream -> byKey.put(new StreamKey(stream.homeGroupId(), stream.lastingId()), stream));
+        Map<Long, Long> ends = endsByQueueId();
+        List<String> lines = new ArrayList<>();
+        forEachGroup((shard, group) -> {
+            ToLongFunction<CommittedOffset> endOf = offset -> {
+                DefinedStream stream = byKey.get(new StreamKey(group.groupId(), offset.topicId()));
+                // The offset of an erased stream is void. A partition that is lost or undefined will start empty.
+                return stream == null
+                        ? Long.MAX_VALUE
+                        : ends.getOrDefault(stream.queueIds().get(offset.partition()), 0L);
+            };
+            group.presences().changeConsumerGroups((id, stored) -> {
+                Map<String, String> change = clamp(stored, endOf);
+                if (!change.isEmpty()) {
+                    lines.add("consumer group " + id + " of " + group.name() + " is beyond the end in " + change.size()
+                            + " of its partitions: it goes on at their ends");
+                }
+                return change;
+            });
+            shard.groupState().changed(group);
+        });
+        return lines;
+    }
+
+    private static Map<String, String> clamp(StoredConsumerGroup stored, ToLongFunction<CommittedOffset> endOf) {
+        Map<String, String> change = new HashMap<>();
+        for (CommittedOffset old : stored.offsets()) {
+            long end = endOf.applyAsLong(old);
+            if (old.offset() > end) {
+                CommittedOffset moved = new CommittedOffset(
+                        old.queue(),
+                        old.partition(),
+                        old.topicId(),
+                        end,
+                        old.leaderEpoch(),
+                        old.committedMs(),
+                        old.brokerId(),
+                        old.metadata());
+                change.put(moved.name(), moved.value());
+            }
+        }
+        return change;
+    }
+
+    /** As Kafka counts, from 0. */
+    private Map<Long, Long> endsByQueueId() {
+        Map<Long, Long> ends = new HashMap<>();
+        forEachGroup((shard, group) -> {
+            for (Queue queue : group.queues().all()) {
+                TopicLine line =
+                        queue instanceof TopicQueue topic && topic.definition().isStream()
+                                ? topic.all().wholeLine()
+                                : null;
+                if (line != null) {
+                    ends.put(queue.definition().queueId(), line.ready.end() - 1);
+                }
+            }
+        });
+        return ends;
+    }
+
+    private void forEachGroup(BiConsumer<ShardMachine, GroupMachine> visitor) {
+        for (ShardMachine shard : shards) {
+            for (GroupMachine group : List.copyOf(shard.groupState().all())) {
+                if (!group.deleted()) {
+                    visitor.accept(shard, group);
+                }
+            }
+        }
+    }
+}
