@@ -91,7 +91,10 @@ final class Node {
 
     private void drain() {
         try {
-            gateway.drain(DRAIN_MS).toCompletionStage().toCompletableFuture().get(2 * DRAIN_MS, TimeUnit.MILLISECONDS);
+            gateway.drain(DRAIN_MS)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get(2 * DRAIN_MS + Gateway.STORE_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("clients were not all gone in time: {}", e.toString());
         } catch (InterruptedException e) {

@@ -51,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class Gateway {
+    /** A stop waits so much longer for messages that have arrived, and that their clients will not send again. */
+    public static final long STORE_MS = 20_000;
+
     private static final int POLL_MS = 20;
     private static final int CLOSE_MS = 2000;
 
@@ -234,22 +237,23 @@ public final class Gateway {
      * Takes no new clients and asks the present ones to leave. Waits for that, then closes the rest. HTTP requests
      * under way are answered.
      *
-     * @param waitMs most time for clients to go by themselves
+     * @param waitMs most time for clients to go by themselves. {@link #STORE_MS} may follow
      */
     public Future<Void> drain(long waitMs) {
         Dismissal reason = new Dismissal(ErrorCode.UNAVAILABLE, "the node shuts down", parts.endpoints.all());
-        return onAllLoops(loop -> loop.drain(reason, waitMs + CLOSE_MS))
-                .compose(all -> untilEmpty(waitMs))
+        return onAllLoops(loop -> loop.drain(reason, waitMs + STORE_MS + CLOSE_MS))
+                .compose(all -> untilNone(GatewayLoop::connectionCount, waitMs))
+                .compose(nothing -> untilNone(GatewayLoop::storingCount, STORE_MS))
                 .compose(nothing -> onAllLoops(loop -> loop.dismiss(reason)))
-                .compose(all -> untilEmpty(CLOSE_MS));
+                .compose(all -> untilNone(GatewayLoop::connectionCount, CLOSE_MS));
     }
 
-    private Future<Void> untilEmpty(long waitMs) {
-        return onAllLoops(GatewayLoop::connectionCount).compose(all -> {
+    private Future<Void> untilNone(Function<GatewayLoop, Future<?>> count, long waitMs) {
+        return onAllLoops(count).compose(all -> {
             int left = all.<Integer>list().stream().mapToInt(Integer::intValue).sum();
             return left == 0 || waitMs <= 0
                     ? Future.succeededFuture()
-                    : parts.vertx.timer(POLL_MS).compose(fired -> untilEmpty(waitMs - POLL_MS));
+                    : parts.vertx.timer(POLL_MS).compose(fired -> untilNone(count, waitMs - POLL_MS));
         });
     }
 

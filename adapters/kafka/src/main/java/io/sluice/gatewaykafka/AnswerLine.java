@@ -5,6 +5,7 @@ import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.Layout;
 import io.vertx.core.AsyncResult;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -107,29 +108,40 @@ final class AnswerLine {
     }
 
     private void write(Place place, KafkaAnswer answer) {
-        boolean delivery = place.api == KafkaApi.FETCH;
+        int bytes;
+        try {
+            bytes = write(place.api.layout, place.version, place.correlationId, answer);
+        } catch (RuntimeException e) {
+            listener.failed(place.api, e);
+            return;
+        }
+        answer.written();
+        listener.answered(place, bytes);
+    }
+
+    /** For a request without a place, only while none is open. Returns the size. If it throws, nothing is sent. */
+    int write(Layout layout, int version, int correlationId, KafkaAnswer answer) {
+        boolean delivery = layout.key == KafkaApi.FETCH.key;
         ByteBuf buffer = output.begin();
         int start = buffer.writerIndex();
         try {
-            buffer.writeInt(0).writeInt(place.correlationId);
+            buffer.writeInt(0).writeInt(correlationId);
             // A client reads this header before it knows the broker's versions, so it never has tags.
-            if (place.api != KafkaApi.API_VERSIONS && place.api.layout.isFlexible(place.version)) {
+            if (layout.key != KafkaApi.API_VERSIONS.key && layout.isFlexible(version)) {
                 buffer.writeByte(0);
             }
-            AnswerWriter out = new AnswerWriter(
-                    buffer, place.api.layout, place.version, delivery ? Integer.MAX_VALUE : MAX_ANSWER_BYTES);
+            AnswerWriter out =
+                    new AnswerWriter(buffer, layout, version, delivery ? Integer.MAX_VALUE : MAX_ANSWER_BYTES);
             answer.write(out);
             out.finish();
         } catch (RuntimeException e) {
             buffer.writerIndex(start).capacity(start);
-            listener.failed(place.api, e);
-            return;
+            throw e;
         }
         int bytes = buffer.writerIndex() - start;
         buffer.setInt(start, bytes - Integer.BYTES);
         output.end(delivery);
-        answer.written();
-        listener.answered(place, bytes);
+        return bytes;
     }
 
     /** Nothing more is written. */

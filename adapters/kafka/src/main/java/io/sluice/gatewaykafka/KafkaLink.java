@@ -13,12 +13,18 @@ import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gatewaykafka.link.BodyPieces;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.link.RecordSender;
+import io.sluice.gatewaykafka.wire.CallRefusal;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.Layout;
+import io.sluice.gatewaykafka.wire.Layouts;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
 import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.ErrorCode;
@@ -31,8 +37,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +49,12 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     /** What {@code gateway.maxFrameBytes} has beyond the largest publish. */
     private static final int ENVELOPE_BYTES = 1024;
 
+    /** As Kafka's {@code socket.request.max.bytes}. */
+    private static final int MOST_PRODUCE_BYTES = 100 << 20;
+
+    private static final int VERSION_AT = 6;
+    private static final int CLIENT_ID_AT = 12;
+    private static final int MOST_SOFTWARE_CHARS = 32;
     private static final int TLS_HANDSHAKE = 0x1603;
     private static final int MOST_REQUESTS_BEFORE_LOGIN = 8;
     private static final int MOST_CLIENT_ID_CHARS = 512;
@@ -78,7 +90,10 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private final KafkaLogin login = new KafkaLogin(this);
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(2);
     private final List<Runnable> closeTasks = new ArrayList<>(0);
-    private Consumer<Boolean> heldUpListener = heldUp -> {};
+    private final RequestBody body = new RequestBody(input::stop);
+    private RecordSender sender = RecordSender.NONE;
+    private @Nullable Departure departure;
+    private @Nullable String software;
     private long progressNs;
     private long openBytes;
     private int requestsBeforeLogin;
@@ -105,15 +120,23 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
 
     @Override
     public int frameBytes(ByteBuf bytes) {
-        if (bytes.readableBytes() < Integer.BYTES + Short.BYTES) {
+        if (body.isArriving()) {
+            return body.pieceBytes(bytes);
+        } else if (bytes.readableBytes() < Integer.BYTES + Short.BYTES) {
             return 0;
         }
         int size = bytes.getInt(bytes.readerIndex());
-        int most = gateway.isLoggedIn() ? gateway.maxPublishBytes() + ENVELOPE_BYTES : Wire.MAX_BYTES_BEFORE_LOGIN;
+        int most = gateway.isLoggedIn() ? mostFrameBytes() : Wire.MAX_BYTES_BEFORE_LOGIN;
         if (size >= 0 && size <= most) {
             return Integer.BYTES + size;
         }
-        if (gateway.isLoggedIn()) {
+        if (gateway.isLoggedIn() && bytes.getShort(bytes.readerIndex() + Integer.BYTES) == KafkaApi.PRODUCE.key) {
+            if (size > 0 && size <= MOST_PRODUCE_BYTES) {
+                return produceHeaderBytes(bytes);
+            }
+            disconnect("a Produce request has more than " + Math.max(most, MOST_PRODUCE_BYTES)
+                    + " bytes: send less at once");
+        } else if (gateway.isLoggedIn()) {
             disconnect("a request has more than " + most + " bytes: send less at once, or raise gateway.maxFrameBytes");
         } else if (size >>> Short.SIZE == TLS_HANDSHAKE) {
             // A TLS library fails at once on text, whereas its client would retry a closed connection for ever.
@@ -126,14 +149,32 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         return 0;
     }
 
+    /** The body of a large Produce follows in pieces. No client sends tagged fields in its header. */
+    private static int produceHeaderBytes(ByteBuf bytes) {
+        int at = bytes.readerIndex();
+        if (bytes.readableBytes() < CLIENT_ID_AT + Short.BYTES) {
+            return 0;
+        }
+        int tagBytes = KafkaApi.PRODUCE.layout.isFlexible(bytes.getShort(at + VERSION_AT)) ? 1 : 0;
+        return CLIENT_ID_AT + Short.BYTES + Math.max(0, bytes.getShort(at + CLIENT_ID_AT)) + tagBytes;
+    }
+
+    @Override
+    public int mostFrameBytes() {
+        return gateway.maxPublishBytes() + ENVELOPE_BYTES;
+    }
+
     @Override
     public boolean isDue(ByteBuf bytes) {
+        if (body.isArriving()) {
+            return true;
+        }
         boolean hasRoom = openBytes <= FREE_BYTES || heap().hasRoomFor(0);
         if (!blocked
                 && !(hasRoom && line.admits(bytes.getShort(bytes.readerIndex() + Integer.BYTES)) && wire.writable())) {
             blocked = true;
-            heldUpListener.accept(line.awaited() == KafkaApi.PRODUCE);
-            input.pause(true);
+            sender.heldUp(line.awaited() == KafkaApi.PRODUCE);
+            pause(true);
         }
         return !blocked;
     }
@@ -141,22 +182,27 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private void unblock() {
         if (blocked) {
             blocked = false;
-            heldUpListener.accept(false);
+            sender.heldUp(false);
             input.pause(false);
         }
     }
 
     @Override
     public void frame(ByteBuf frame) {
-        frame.skipBytes(Integer.BYTES);
-        if (login.awaitsBareToken()) {
-            login.check(ByteBufUtil.getBytes(frame)).onSuccess(this::answerBareToken);
-            return;
+        int bytes = frame.readableBytes();
+        if (body.isArriving()) {
+            body.read(frame);
+        } else if (login.awaitsBareToken()) {
+            login.check(ByteBufUtil.getBytes(frame.skipBytes(Integer.BYTES))).onSuccess(this::answerBareToken);
+        } else {
+            try {
+                begin(frame);
+            } catch (MalformedRequest e) {
+                disconnect("a request was refused: " + e.getMessage());
+            }
         }
-        try {
-            begin(frame);
-        } catch (MalformedRequest e) {
-            disconnect("the header of a request was refused: " + e.getMessage());
+        if (departure != null) {
+            departure.served(bytes);
         }
     }
 
@@ -169,21 +215,43 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     }
 
     private void begin(ByteBuf frame) {
+        int laterBytes = frame.readInt() - frame.readableBytes();
         KafkaReader header = new KafkaReader(frame);
         int key = header.int16();
         int version = header.int16();
         int correlationId = header.int32();
         rename(Objects.requireNonNullElse(header.nullableString(), ""));
         KafkaApi api = KafkaApi.find(key);
-        if (api == null || !loop.serves(api) || !api.has(version) && api != KafkaApi.API_VERSIONS) {
-            throw new MalformedRequest("version " + version + " of request " + (api == null ? key : api)
-                    + " is not served: let the client ask for the versions");
+        Layout layout = Layouts.find(key);
+        if (layout == null || !layout.versions.has(version) && api != KafkaApi.API_VERSIONS) {
+            throw new MalformedRequest("version " + version + " of request " + (layout == null ? key : layout.name)
+                    + " is not served: let the client ask for the versions, or set them to those of Kafka 2.1 to 4.2");
         }
+        boolean served = api != null && loop.serves(api) && (api.has(version) || api == KafkaApi.API_VERSIONS);
         if (!gateway.isLoggedIn() && ++requestsBeforeLogin > MOST_REQUESTS_BEFORE_LOGIN) {
             disconnect("it sent more than " + MOST_REQUESTS_BEFORE_LOGIN + " requests without a login");
-        } else if (gateway.isLoggedIn() || !loop.handlers.containsKey(api) || login.withoutSasl()) {
-            serve(line.add(api, version, correlationId), version, frame);
+        } else if (gateway.isLoggedIn() || served && !loop.handlers.containsKey(api) || login.withoutSasl()) {
+            if (api != null && served) {
+                serve(line.add(api, version, correlationId), version, frame, laterBytes);
+            } else {
+                refuseCall(layout, version, correlationId, frame);
+            }
         }
+    }
+
+    private void refuseCall(Layout layout, int version, int correlationId, ByteBuf frame) {
+        String text = "the request " + layout.name + " is not served";
+        report(text);
+        long startNs = loop.services.timers().nowNs();
+        new KafkaReader(frame, layout.isFlexible(version)).tags();
+        RequestReader request = new RequestReader(frame, layout, version);
+        CallRefusal refusal = new CallRefusal(layout, request, KafkaError.UNSUPPORTED_VERSION, text + " by Sluice");
+        worked(line.write(layout, version, correlationId, refusal::write));
+        workedSince(startNs);
+    }
+
+    private void workedSince(long startNs) {
+        worked((int) Math.min(MOST_TIMED_BYTES, (loop.services.timers().nowNs() - startNs) / NS_PER_BYTE));
     }
 
     private void rename(String name) {
@@ -194,13 +262,14 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         clientId = id;
     }
 
-    private void serve(AnswerLine.Place place, int version, ByteBuf frame) {
+    private void serve(AnswerLine.Place place, int version, ByteBuf frame, int laterBytes) {
         // Records are charged as input, until they have their outcome.
         int keptBytes = place.api == KafkaApi.PRODUCE ? 0 : frame.readableBytes();
         long startNs = loop.services.timers().nowNs();
-        Future<KafkaAnswer> answer = handle(place, version, frame);
+        Future<KafkaAnswer> answer = handle(place, version, frame, laterBytes);
+        body.begun();
         if (!place.hasRecords()) {
-            worked((int) Math.min(MOST_TIMED_BYTES, (loop.services.timers().nowNs() - startNs) / NS_PER_BYTE));
+            workedSince(startNs);
         }
         if (answer.failed()) {
             input.stop();
@@ -220,21 +289,31 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         }
     }
 
-    private Future<KafkaAnswer> handle(AnswerLine.Place place, int version, ByteBuf frame) {
+    private Future<KafkaAnswer> handle(AnswerLine.Place place, int version, ByteBuf frame, int laterBytes) {
         KafkaApi api = place.api;
         try {
             new KafkaReader(frame, api.layout.isFlexible(place.version)).tags();
-            place.entryCount = RequestReader.check(frame, api.layout, place.version);
-            RequestReader body = new RequestReader(frame, api.layout, place.version);
+            int entryCount = laterBytes > 0 ? 0 : RequestReader.check(frame, api.layout, place.version);
+            // A Produce charges its batches itself.
+            place.entryCount = api == KafkaApi.PRODUCE ? 0 : entryCount;
+            body.begin(frame, laterBytes);
+            RequestReader fields = new RequestReader(frame, api.layout, place.version);
             return switch (api) {
-                case API_VERSIONS -> Future.succeededFuture(loop.versions(version));
-                case SASL_HANDSHAKE -> Future.succeededFuture(login.handshake(version, body));
-                case SASL_AUTHENTICATE -> login.authenticate(version, body);
-                default -> Objects.requireNonNull(loop.handlers.get(api)).handle(new KafkaRequest(this, version, body));
+                case API_VERSIONS -> Future.succeededFuture(versions(version, fields));
+                case SASL_HANDSHAKE -> Future.succeededFuture(login.handshake(version, fields));
+                case SASL_AUTHENTICATE -> login.authenticate(version, fields);
+                default ->
+                    Objects.requireNonNull(loop.handlers.get(api)).handle(new KafkaRequest(this, version, fields));
             };
         } catch (RuntimeException e) {
             return Future.failedFuture(e);
         }
+    }
+
+    private KafkaAnswer versions(int version, RequestReader request) {
+        String name = request.string("clientSoftwareName");
+        software = name.substring(0, Math.min(name.length(), MOST_SOFTWARE_CHARS));
+        return loop.versions(version);
     }
 
     @Override
@@ -283,11 +362,29 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
 
     @Override
     public void sentAway(ErrorCode code, String reason) {
-        if (gateway.isLoggedIn()) {
-            finish();
-        } else {
+        if (!gateway.isLoggedIn()) {
             login.refused(code, reason);
+        } else if (code != ErrorCode.UNAVAILABLE) {
+            finish();
+        } else if (departure == null) {
+            departure = new Departure(this);
+            sender.hurry();
+            departure.served(0);
         }
+    }
+
+    @Override
+    public boolean isStoring() {
+        return departure != null
+                && (body.isArriving() || sender.neverRepeats() && (!finishing || line.awaited() != null));
+    }
+
+    boolean isInRequest() {
+        return body.isArriving();
+    }
+
+    RecordSender sender() {
+        return sender;
     }
 
     /** A client that waits for a rebalance or a rate is not idle. The wait of a Fetch is its own choice. */
@@ -308,12 +405,16 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
 
     /** Begins no further request, and closes after the answers that a client cannot simply ask for again. */
     void finish() {
+        if (finishing && line.awaited() != null) {
+            return;
+        }
         finishing = true;
         input.stop();
+        body.cutOff();
         KafkaApi awaited = line.awaited();
         if (awaited == null || awaited == KafkaApi.FETCH || awaited == KafkaApi.JOIN_GROUP) {
             gateway.atEndOfTurn(this::closeSoon);
-        } else {
+        } else if (!isStoring()) {
             gateway.atLatest(this::closeSoon);
         }
     }
@@ -364,6 +465,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     @Override
     public void ended() {
         gone = true;
+        body.cutOff();
         drain();
     }
 
@@ -436,12 +538,25 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
 
     @Override
     public void pause(boolean on) {
+        if (on && departure != null) {
+            departure.paused();
+        }
         input.pause(on);
     }
 
     @Override
-    public void onHeldUp(Consumer<Boolean> listener) {
-        heldUpListener = listener;
+    public void sendsRecords(RecordSender records) {
+        sender = records;
+    }
+
+    @Override
+    public void readBody(BodyPieces pieces) {
+        body.readWith(pieces);
+    }
+
+    @Override
+    public @Nullable String software() {
+        return software;
     }
 
     @Override

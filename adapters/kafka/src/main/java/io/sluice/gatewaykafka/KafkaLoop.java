@@ -57,17 +57,12 @@ final class KafkaLoop implements LoopProtocol {
         boolean known = KafkaApi.API_VERSIONS.has(version);
         List<KafkaApi> served =
                 Stream.of(KafkaApi.values()).filter(this::serves).toList();
-        return out -> {
-            out.error(known ? KafkaError.NONE : KafkaError.UNSUPPORTED_VERSION);
-            out.array(
-                    served,
-                    api -> out.int16(api.key)
-                            .int16(api.advertisedMinVersion())
-                            .int16(api.maxVersion)
-                            .tags());
-            if (known && version >= 1) {
-                out.int32(0).tags();
-            }
-        };
+        return out -> out.put("errorCode", known ? KafkaError.NONE : KafkaError.UNSUPPORTED_VERSION)
+                .list(
+                        "apiKeys",
+                        served,
+                        api -> out.put("apiKey", api.key)
+                                .put("minVersion", api.advertisedMinVersion())
+                                .put("maxVersion", api.maxVersion));
     }
 }

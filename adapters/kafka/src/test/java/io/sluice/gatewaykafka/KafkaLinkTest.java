@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -39,7 +40,7 @@ final class KafkaLinkTest {
     private static final DeleteGroupsRequestData OTHER = new DeleteGroupsRequestData();
 
     /** Fits both requests. */
-    private static final KafkaAnswer EMPTY = out -> out.int64(0);
+    private static final KafkaAnswer EMPTY = out -> out.put("throttleTimeMs", 0);
 
     private final KafkaRig rig = new KafkaRig();
     private final HeapAccount heap = new HeapAccount(2 << 20);
@@ -49,10 +50,7 @@ final class KafkaLinkTest {
     KafkaLinkTest() {
         rig.node.tenants.heap = heap;
         rig.handle(KafkaApi.PRODUCE, request -> later());
-        rig.handle(KafkaApi.DELETE_GROUPS, request -> {
-            request.body().array(request.body()::string);
-            return later();
-        });
+        rig.handle(KafkaApi.DELETE_GROUPS, request -> later());
         client = rig.logIn();
     }
 
@@ -65,6 +63,11 @@ final class KafkaLinkTest {
     private void answer(int index, KafkaAnswer answer) {
         begun.get(index).complete(answer);
         rig.node.time.pass(5);
+    }
+
+    /** An answer to DeleteGroups. */
+    private static KafkaAnswer named(int count, int chars) {
+        return out -> out.list("results", Collections.nCopies(count, "x".repeat(chars)), id -> out.put("groupId", id));
     }
 
     private static DeleteGroupsRequestData withEntries(int count) {
@@ -132,7 +135,7 @@ final class KafkaLinkTest {
     void aClientThatDoesNotReadIsNotServed() {
         client.socket.read(false);
         List.of(OTHER, OTHER).forEach(client::send);
-        answer(0, out -> out.bytes(new byte[300_000]));
+        answer(0, named(10, 30_000));
         assertThat(begun).hasSize(1);
         client.socket.read(true);
         assertThat(begun).hasSize(2);
@@ -177,9 +180,9 @@ final class KafkaLinkTest {
     void aBadRequestCostsOnlyItsConnection() {
         assertRefused(
                 other ->
-                        Unpooled.buffer().writeInt(TestSettings.FRAME_BYTES + 1).writeInt(0),
+                        Unpooled.buffer().writeInt(TestSettings.FRAME_BYTES + 1).writeInt(3 << 16),
                 "gateway.maxFrameBytes");
-        assertRefused(other -> other.encode(OTHER, 2), "version 2 of request DELETE_GROUPS");
+        assertRefused(other -> other.encode(OTHER, 1).setShort(6, 3), "version 3 of request DeleteGroups");
         assertRefused(other -> other.encode(withEntries(KafkaReader.MAX_ENTRIES + 1), 1), "name fewer");
         assertRefused(other -> other.encode(OTHER, 1).setInt(18, Integer.MAX_VALUE), "does not fit");
         assertThat(client.isClosed()).isFalse();
@@ -196,7 +199,7 @@ final class KafkaLinkTest {
     @Test
     void noPartOfAnOversizedAnswerIsSent() {
         List.of(PRODUCE, PRODUCE).forEach(client::send);
-        answer(1, out -> out.array(Collections.nCopies(1_000, new byte[1 << 20]), out::bytes));
+        answer(1, out -> out.list("responses", Collections.nCopies(1_000_000, Uuid.ZERO_UUID), id -> {}));
         answer(0, EMPTY);
         client.answer(ProduceResponseData.class);
         assertThat(client.hasAnswer()).isFalse();
@@ -215,7 +218,7 @@ final class KafkaLinkTest {
                         method.getName().equals("backlog") ? backlog : method.invoke(rig.node.loop, values));
         KafkaHandler costly = request -> {
             rig.node.time.take(2_000_000);
-            return Future.succeededFuture(out -> out.bytes(new byte[50_000]));
+            return Future.succeededFuture(named(2, 25_000));
         };
         KafkaNode node = new KafkaNode(rig.node.tenants, rig.node.admin, rig.cluster, () -> 0);
         AdapterRig.Socket socket =
@@ -224,7 +227,7 @@ final class KafkaLinkTest {
         socket.send(client.encode(
                 new SaslAuthenticateRequestData().setAuthBytes(("\0acme\0" + AdapterRig.KEY).getBytes(UTF_8)), 1));
         socket.send(client.encode(OTHER, 1));
-        assertThat(counted).endsWith(20_000, 50_012);
+        assertThat(counted).endsWith(20_000, 50_024);
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler calls) {

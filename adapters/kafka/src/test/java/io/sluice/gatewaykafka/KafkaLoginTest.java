@@ -33,7 +33,7 @@ final class KafkaLoginTest {
     KafkaLoginTest() {
         rig.handle(KafkaApi.HEARTBEAT, request -> {
             served.add(request.client().group());
-            return Future.succeededFuture(out -> out.int32(0).error(KafkaError.NONE));
+            return Future.succeededFuture(out -> out.put("errorCode", KafkaError.NONE));
         });
     }
 
@@ -53,11 +53,11 @@ final class KafkaLoginTest {
     @Test
     void aNewerClientGetsTheListInVersionZero() {
         KafkaRig.Client client = rig.connect();
-        client.send(new ApiVersionsRequestData(), 4);
+        client.socket.send(client.encode(new ApiVersionsRequestData(), 4).setShort(6, 5));
         ApiVersionsResponseData answer = new ApiVersionsResponseData(
                 new ByteBufferAccessor(client.socket.in.skipBytes(8).nioBuffer()), (short) 0);
         assertThat(answer.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
-        assertThat(answer.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion()).isEqualTo((short) 3);
+        assertThat(answer.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion()).isEqualTo((short) 4);
         assertThat(client.isClosed()).isFalse();
     }
 

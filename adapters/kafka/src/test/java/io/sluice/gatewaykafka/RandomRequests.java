@@ -49,7 +49,10 @@ final class RandomRequests {
     }
 
     ApiMessage next(KafkaApi api, int version) {
-        ApiMessageType type = ApiMessageType.fromApiKey((short) api.key);
+        return next(ApiMessageType.fromApiKey((short) api.key), version);
+    }
+
+    ApiMessage next(ApiMessageType type, int version) {
         Struct fields = struct(type.requestSchemas()[version], "");
         ByteBuffer bytes = ByteBuffer.allocate(fields.sizeOf());
         fields.writeTo(bytes);
@@ -91,6 +94,8 @@ final class RandomRequests {
             case "INT16" -> (short) number;
             case "INT32" -> (int) number;
             case "INT64" -> number;
+            case "FLOAT64" -> (double) number;
+            case "UINT16" -> 1;
             case "STRING" -> oneOf(odd ? ODD_TEXTS : texts(name));
             case "BYTES" -> ByteBuffer.wrap(bytes());
             case "RECORDS" -> records();

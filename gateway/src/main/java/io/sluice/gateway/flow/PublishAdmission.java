@@ -3,7 +3,6 @@ package io.sluice.gateway.flow;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Verdict;
 import org.jspecify.annotations.Nullable;
@@ -107,24 +106,12 @@ public final class PublishAdmission {
         return null;
     }
 
-    /** The same for a batch that cannot be divided. It may leave any debt, but none must be owed before it. */
-    public @Nullable Refusal takeBatch(int count, long bytes, int largestBytes, boolean deletes) {
+    /** Why a quota refuses a batch, or null. Its tokens are a matter of {@link BatchCredit}. */
+    public @Nullable Refusal checkBatch(int count, long bytes, int largestBytes, boolean deletes) {
         long storedBytes = deletes && gate.hasRoomForTombstones(bytes) ? 0 : bytes;
-        if (gate.checkPublish(count, storedBytes, largestBytes) instanceof Verdict.Refused refused) {
-            return Refusal.of(refused);
-        }
-        if (gate.reservePublish(count, bytes) instanceof Verdict.Paced paced) {
-            pace.pause(paced);
-            return new Refusal(ErrorCode.THROTTLED, "the tenant is over its limit " + paced.limit(), 1);
-        }
-        pauseForDebt(gate, pace);
-        return null;
-    }
-
-    static void pauseForDebt(TenantGate gate, Pace pace) {
-        if (!pace.paused() && gate.reservePublish(0, 0) instanceof Verdict.Paced paced) {
-            pace.pause(paced);
-        }
+        return gate.checkPublish(count, storedBytes, largestBytes) instanceof Verdict.Refused refused
+                ? Refusal.of(refused)
+                : null;
     }
 
     private Verdict takeTokens(int count, long bytes, boolean rejectThis) {

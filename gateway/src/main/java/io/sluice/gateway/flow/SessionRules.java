@@ -1,7 +1,6 @@
 package io.sluice.gateway.flow;
 
 import io.sluice.gateway.spi.Batch;
-import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.HeldPublish;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> one event loop.
  */
-public final class SessionRules implements PublishRules, BatchPace {
+public final class SessionRules implements PublishRules {
     private final TenantFlow flow;
     private final String key;
     private final Consumer<Throttling> client;
@@ -69,25 +68,14 @@ public final class SessionRules implements PublishRules, BatchPace {
         return await(pauseOf(gates), retry);
     }
 
-    @Override
-    public boolean holdsBatch(QueueAddress queue, Runnable retry) {
-        return await(batchPause(queue), retry);
+    /** The pace of the first rule that holds back publishes to that queue, or null. */
+    @Nullable
+    Pace publishPause(QueueAddress queue) {
+        return pauseOf(gatesOf(flow.gate.publishRules(), queue.group(), queue.queue()));
     }
 
-    @Override
-    public long batchWaitMs(QueueAddress queue) {
-        Pace pace = batchPause(queue);
-        return pace == null ? 0 : pace.waitMs();
-    }
-
-    private @Nullable Pace batchPause(QueueAddress queue) {
-        PublishAdmission.pauseForDebt(flow.gate, flow.publishPace);
-        return flow.publishPace.paused()
-                ? flow.publishPace
-                : pauseOf(gatesOf(flow.gate.publishRules(), queue.group(), queue.queue()));
-    }
-
-    private boolean await(@Nullable Pace pace, Runnable retry) {
+    /** Returns whether there is a pace. If so, {@code retry} is called in its turn, unless the session has ended. */
+    boolean await(@Nullable Pace pace, Runnable retry) {
         if (pace != null) {
             waiters.add(retry);
             pace.await(retry);

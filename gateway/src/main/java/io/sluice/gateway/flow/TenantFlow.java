@@ -14,6 +14,8 @@ import java.util.Map;
  * <p>Nothing in it can hold back another tenant. <em>Confined to:</em> one event loop.
  */
 public final class TenantFlow {
+    private static final int REPAY_MS = 20;
+
     public final TenantGate gate;
     public final TenantFigures figures;
     public final Pace publishPace;
@@ -24,6 +26,7 @@ public final class TenantFlow {
     public final UnackedWaiters unackedWaiters;
     private final Timers timers;
     private final Map<RuleGate, Pace> rulePaces = new LinkedHashMap<>();
+    private boolean repaying;
 
     public TenantFlow(TenantGate gate, TenantFigures figures, CreditBudget windows, Timers timers) {
         this.gate = gate;
@@ -44,6 +47,17 @@ public final class TenantFlow {
         List<Pace> former = List.copyOf(rulePaces.values());
         rulePaces.clear();
         former.forEach(Pace::reset);
+    }
+
+    /** Repays the tenant's debt from now on, also after its last session here has ended. */
+    void repay() {
+        if (!repaying && gate.publishDebt().repay()) {
+            repaying = true;
+            timers.after(REPAY_MS, () -> {
+                repaying = false;
+                repay();
+            });
+        }
     }
 
     Pace paceOf(RuleGate rule) {

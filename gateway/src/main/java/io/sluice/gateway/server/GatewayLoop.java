@@ -221,6 +221,11 @@ public final class GatewayLoop extends VerticleBase {
         return ask(Loop::connectionCount);
     }
 
+    /** See {@link Loop#storingCount}; any thread. */
+    public Future<Integer> storingCount() {
+        return ask(Loop::storingCount);
+    }
+
     /** Ends all sessions; any thread. */
     public Future<?> dismiss(Dismissal reason) {
         return run(own -> own.stop(reason));

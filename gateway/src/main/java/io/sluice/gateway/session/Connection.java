@@ -281,6 +281,10 @@ final class Connection implements ClientConnection {
         }
     }
 
+    boolean isStoring() {
+        return state == State.OPEN && link.isStoring();
+    }
+
     /** The node serves again, so a client that has stayed leaves by its own will. */
     void withdrawAdvice() {
         // The others are closing already.
@@ -351,7 +355,7 @@ final class Connection implements ClientConnection {
 
     @Override
     public @Nullable BatchPace batchPace() {
-        return session != null && state == State.OPEN ? session.rules() : null;
+        return session != null && state == State.OPEN ? session.batches() : null;
     }
 
     @Override

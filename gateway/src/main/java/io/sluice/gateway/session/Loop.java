@@ -242,6 +242,11 @@ public final class Loop implements LoopServices {
         return connections.size();
     }
 
+    /** Of the connections whose last messages are still being stored. */
+    public int storingCount() {
+        return (int) connections.stream().filter(Connection::isStoring).count();
+    }
+
     void forget(Connection connection) {
         connections.remove(connection);
     }

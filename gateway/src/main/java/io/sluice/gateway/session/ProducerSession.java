@@ -328,7 +328,10 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         boolean stamped = publish.stamp() != null;
         Refusal refusal = demand != null && reject && !stamped ? demand.refusal() : null;
         if (stamped) {
-            refusal = admission.takeBatch(publish.count(), bytes, largestBytes, target.onlyTombstones(publish));
+            refusal = admission.checkBatch(publish.count(), bytes, largestBytes, target.onlyTombstones(publish));
+            if (refusal == null) {
+                scope.batches().pay(publish.count(), bytes);
+            }
         } else if (refusal == null) {
             refusal = admission.take(publish.count(), bytes, largestBytes, reject, target.onlyDeletes(publish));
         }

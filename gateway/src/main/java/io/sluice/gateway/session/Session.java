@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.flow.BatchCredit;
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.flow.SessionRules;
@@ -97,6 +98,10 @@ final class Session implements Operations {
         this.durabilities = new DurabilityNotices(scope);
         this.partitions = new PartitionNotices(scope);
         this.hints = scope.wants(Features.LEADER_HINTS) ? new LeaderHints(scope, producers, consumers) : null;
+    }
+
+    BatchCredit batches() {
+        return scope.batches();
     }
 
     SessionRules rules() {
@@ -480,6 +485,9 @@ final class Session implements Operations {
             reasons.add(NodeClients.ACKS);
         }
         heldBy(scope.flow.publishPace, producers.size() > 0, reasons);
+        if (scope.batches != null && scope.batches.heldBy() != null) {
+            reasons.add(scope.batches.heldBy());
+        }
         heldBy(scope.flow.deliverPace, consumers.size() > 0, reasons);
         scope.rules.paces().forEach(pace -> heldBy(pace, true, reasons));
         return reasons.stream().distinct().toList();

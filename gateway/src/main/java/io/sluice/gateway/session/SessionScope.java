@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.flow.BatchCredit;
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.flow.TenantFlow;
@@ -52,6 +53,10 @@ final class SessionScope {
     /** Whether the node has asked the client to go, or ends the connection for a reason of its own. */
     boolean sentAway;
 
+    /** Made at its first use. */
+    @Nullable
+    BatchCredit batches;
+
     private final long features;
     private int toldPublishEpisode;
     private int toldDeliverEpisode;
@@ -75,6 +80,11 @@ final class SessionScope {
         this.connection = connection;
         this.tellUnackedNs = nowNs;
         this.features = opened.welcome().features();
+    }
+
+    BatchCredit batches() {
+        batches = batches == null ? new BatchCredit(flow, rules, loop.timers()) : batches;
+        return batches;
     }
 
     boolean has(Trait trait) {

@@ -82,6 +82,11 @@ public interface ClientLink extends ConsumerListener {
         return false;
     }
 
+    /** Whether a client that was sent away has sent messages that are not stored yet, and that it will not repeat. */
+    default boolean isStoring() {
+        return false;
+    }
+
     /** Writes what gathered, then closes. */
     void close();
 

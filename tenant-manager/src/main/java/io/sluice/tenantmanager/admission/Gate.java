@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.admission;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Limits;
+import io.sluice.tenantmanager.api.PublishDebt;
 import io.sluice.tenantmanager.api.RuleGates;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.limits.LimitName;
@@ -28,6 +29,7 @@ final class Gate implements TenantGate {
     private final OperationRate operations;
     private final Quotas quotas;
     private final RulesInForce rules;
+    private final DebtLedger debt;
     private volatile Buckets buckets;
     private volatile PublishRates publishRates;
     private volatile boolean gone;
@@ -41,6 +43,7 @@ final class Gate implements TenantGate {
         this.operations = new OperationRate(tenant, source);
         this.quotas = new Quotas(tenant, meters, rules, source::nowNs);
         this.rules = rules;
+        this.debt = new DebtLedger(publishRates, source, meters);
     }
 
     Buckets buckets() {
@@ -50,16 +53,23 @@ final class Gate implements TenantGate {
     void replace(Buckets replaced) {
         buckets = replaced;
         publishRates = PublishRates.of(tenant, replaced);
+        debt.follow(publishRates);
     }
 
     void close() {
         gone = true;
+        debt.follow(new PublishRates(tenant, null, null));
         buckets.close();
         rules.close();
     }
 
     RulesInForce rules() {
         return rules;
+    }
+
+    @Override
+    public PublishDebt publishDebt() {
+        return debt;
     }
 
     @Override

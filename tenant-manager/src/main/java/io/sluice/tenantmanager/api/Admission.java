@@ -92,6 +92,11 @@ public interface Admission {
             return false;
         }
 
+        /** Always the same object. */
+        default PublishDebt publishDebt() {
+            return PublishDebt.NONE;
+        }
+
         /** Publish rates that the caller must apply beside the tenant's own. */
         default RuleGates publishRules() {
             return RuleGates.NONE;

@@ -96,8 +96,8 @@ public final class LeasedTokenSource implements TokenSource {
         return 2 * grid.gridNodes() > grid.allNodes();
     }
 
-    /** Among how many nodes a limit is shared out. */
-    int sharers() {
+    @Override
+    public int sharers() {
         int live = grid.liveNodes();
         return Math.max(1, 2 * live > grid.allNodes() ? live : grid.allNodes());
     }

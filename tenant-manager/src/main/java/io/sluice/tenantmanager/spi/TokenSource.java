@@ -14,6 +14,11 @@ public interface TokenSource extends AutoCloseable {
     /** The clock that waits are measured by, in ns from an arbitrary origin. */
     long nowNs();
 
+    /** Among how many nodes each limit is shared out now. */
+    default int sharers() {
+        return 1;
+    }
+
     @Override
     default void close() {}
 

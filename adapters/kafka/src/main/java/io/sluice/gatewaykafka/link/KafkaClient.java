@@ -7,8 +7,8 @@ import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** One connection whose client has logged in. <em>Confined to:</em> its event loop. */
 public interface KafkaClient {
@@ -38,6 +38,10 @@ public interface KafkaClient {
     /** The {@code client.id} of the latest request; may be empty. */
     String clientId();
 
+    /** The name that its library gave in ApiVersions; empty if it gave none, and null if it has not asked. */
+    @Nullable
+    String software();
+
     /** For what is kept beyond a request. It is given back when the connection ends. */
     default HeapCharge heap() {
         return gateway().core.heap();
@@ -52,8 +56,14 @@ public interface KafkaClient {
     /** Begins no further request. Each pause needs its own {@code pause(false)}. */
     void pause(boolean on);
 
-    /** The one listener hears whether the socket is unread because a request waits behind a Produce. */
-    void onHeldUp(Consumer<Boolean> listener);
+    /** There is one for each connection. */
+    void sendsRecords(RecordSender sender);
+
+    /** Only the handler of Produce calls it, and must, in place of reading the body by its fields. */
+    void readBody(BodyPieces pieces);
+
+    /** The size of the largest request that is read as a whole, and so of the largest batch. */
+    int mostFrameBytes();
 
     /** Counts work in the tenant's turn that the size of a request does not show, such as inflated bytes. */
     void worked(int bytes);

@@ -6,7 +6,7 @@ import io.vertx.core.Future;
  * Serves one kind of request for the clients of one event loop.
  *
  * <ol>
- *   <li>It reads what it needs of the body before it returns.
+ *   <li>It reads what it needs of the body before it returns. Produce uses {@link KafkaClient#readBody}.
  *   <li>Its future completes in bounded time, on the client's event loop.
  *   <li>A refusal is an answer with an error code. An exception or a failed future closes the connection.
  * </ol>

@@ -19,6 +19,18 @@ record BatchRefusal(KafkaError error, String message) {
         return new BatchRefusal(KafkaError.NOT_ENOUGH_REPLICAS, "not stored, send it again: " + cause);
     }
 
+    boolean lacksTopic() {
+        return error == KafkaError.UNKNOWN_TOPIC_OR_PARTITION || error == KafkaError.UNKNOWN_TOPIC_ID;
+    }
+
+    /** Whether clients give the batch up, or split it, rather than send it again as it is. */
+    boolean isFinal() {
+        return switch (error) {
+            case NOT_ENOUGH_REPLICAS, REQUEST_TIMED_OUT, NOT_LEADER_OR_FOLLOWER, CORRUPT_MESSAGE -> false;
+            default -> !lacksTopic();
+        };
+    }
+
     static BatchRefusal of(Refusal refusal) {
         KafkaError error = switch (refusal.code) {
             case CONFLICT -> KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER;

@@ -76,7 +76,11 @@ final class PendingBatch {
     /** Whether it has turned out larger than {@link RecordDecoder#likelyBytes}. */
     private boolean outgrown;
 
-    PendingBatch(ProduceCall call, ProduceLane.Key key, ByteBuffer records) {
+    private final int sentBytes;
+
+    /** @param records only their beginning if no topic could take {@code sentBytes} */
+    PendingBatch(ProduceCall call, ProduceLane.Key key, ByteBuffer records, int sentBytes) {
+        this.sentBytes = sentBytes;
         this.call = call;
         this.key = key;
         this.content = records;
@@ -96,6 +100,15 @@ final class PendingBatch {
         return count;
     }
 
+    /** Before it is decoded, as its header says. */
+    int likelyCount() {
+        return isDecoded() ? count : isCut() ? 0 : RecordDecoder.statedCount(content);
+    }
+
+    private boolean isCut() {
+        return !isDecoded() && bytes() < sentBytes;
+    }
+
     ByteBuffer messages() {
         return content;
     }
@@ -111,7 +124,7 @@ final class PendingBatch {
 
     /** Returns false without memory for {@link #decode}. {@code retry} runs when there is some. */
     boolean reserve(KafkaClient client, int maxBytes, Runnable retry) {
-        roomBytes = outgrown ? maxBytes : (int) Math.min(maxBytes, RecordDecoder.likelyBytes(content));
+        roomBytes = isCut() ? 0 : outgrown ? maxBytes : (int) Math.min(maxBytes, RecordDecoder.likelyBytes(content));
         Reservation granted = Reservation.forInput(client.peer(), Math.max(0, roomBytes), retry);
         if (granted != null) {
             room = granted;
@@ -126,11 +139,16 @@ final class PendingBatch {
      */
     @Nullable
     BatchRefusal decode(RecordDecoder decoder, TopicConfigs configs, int maxBytes, long nowMs) {
-        if (bytes() > configs.maxMessageBytes()) {
+        if (sentBytes > configs.maxMessageBytes()) {
             return new BatchRefusal(
                     KafkaError.MESSAGE_TOO_LARGE,
-                    "the batch has " + bytes() + " bytes: raise the topic's max.message.bytes of "
+                    "the batch has " + sentBytes + " bytes: raise the topic's max.message.bytes of "
                             + configs.maxMessageBytes());
+        }
+        if (isCut()) {
+            return new BatchRefusal(
+                    KafkaError.MESSAGE_TOO_LARGE,
+                    "the batch has " + sentBytes + " bytes: send less at once, or raise gateway.maxFrameBytes");
         }
         if (call.version < WITH_ZSTD && RecordDecoder.isZstd(content)) {
             return new BatchRefusal(KafkaError.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs version 7 of Produce");

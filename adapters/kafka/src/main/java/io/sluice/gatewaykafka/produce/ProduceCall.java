@@ -1,82 +1,72 @@
 package io.sluice.gatewaykafka.produce;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.spi.BatchClaim;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
-import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One Produce request, from its bytes to its answer. */
+/** One Produce request, from its first batch to its answer. */
 final class ProduceCall {
-    private static final int WITH_LOG_START = 5;
-    private static final int WITH_MESSAGES = 8;
-
-    /** Beyond what the connection charges for each entry of a request. */
-    private static final int BATCH_BYTES = 120;
-
-    private static final int LEAST_PATIENCE_MS = 1_000;
-
-    /** librdkafka waits for a minute, whatever its request says. */
-    private static final int MOST_PATIENCE_MS = 48_000;
+    /** The heap of a batch without its records, and with its part of the answer. */
+    private static final int BATCH_BYTES = 220;
 
     /** Clients ask again after this time, and so notice a raised limit. */
     private static final int MOST_THROTTLE_MS = 10_000;
 
     final int version;
-    final List<PendingBatch> batches = new ArrayList<>();
+    final BatchClaim claim = new BatchClaim();
+
+    /** Whether it was overdue while it was still arriving. The rest of its batches are refused then. */
+    boolean givenBack;
 
     private final KafkaClient client;
-    private final boolean transactional;
-    private final int acks;
-    private final int timeoutMs;
-    private final List<TopicBatches> topics;
+    private final List<List<PendingBatch>> topics = new ArrayList<>(1);
     private final Promise<Void> done = Promise.promise();
+    private Patience patience = Patience.USUAL;
+    private boolean transactional;
+    private int acks;
+    private int timeoutMs;
     private int openCount;
+    private long heapBytes;
     private long sentNs;
+    private boolean arriving = true;
+    private boolean cutOff;
 
-    private record TopicBatches(String name, List<PendingBatch> batches) {}
-
-    ProduceCall(KafkaRequest request) {
-        KafkaReader in = request.body();
-        client = request.client();
-        version = request.version();
-        transactional = in.nullableString() != null;
-        acks = in.int16();
-        timeoutMs = in.int32();
-        topics = in.array(() -> readTopic(in));
-        topics.forEach(topic -> batches.addAll(topic.batches));
-        openCount = batches.size();
-        if (openCount == 0) {
-            done.complete();
-        }
+    ProduceCall(KafkaClient client, int version) {
+        this.client = client;
+        this.version = version;
     }
 
-    private TopicBatches readTopic(KafkaReader in) {
-        String name = in.string();
-        return new TopicBatches(name, in.array(() -> {
-            int partition = in.int32();
-            ByteBuf records = in.nullableSlice();
-            return new PendingBatch(
-                    this,
-                    new ProduceLane.Key(name, partition),
-                    ByteBuffer.wrap(records == null ? new byte[0] : ByteBufUtil.getBytes(records)));
-        }));
+    void begin(boolean inTransaction, int askedAcks, int askedTimeoutMs) {
+        transactional = inTransaction;
+        acks = askedAcks;
+        timeoutMs = askedTimeoutMs;
+        patience = Patience.of(client, timeoutMs);
+    }
+
+    /** Returns by how much {@link #heapBytes} has grown. */
+    long add(PendingBatch batch) {
+        long bytes = BATCH_BYTES;
+        if (topics.isEmpty() || !topics.get(topics.size() - 1).get(0).key.sameTopic(batch.key)) {
+            topics.add(new ArrayList<>(1));
+            bytes += 2L * batch.key.topic().length();
+        }
+        topics.get(topics.size() - 1).add(batch);
+        openCount++;
+        heapBytes += bytes;
+        return bytes;
     }
 
     /** Without its records. */
     long heapBytes() {
-        return (long) BATCH_BYTES * batches.size()
-                + topics.stream().mapToLong(topic -> 2L * topic.name.length()).sum();
+        return heapBytes;
     }
 
     /** What refuses all its batches, or null. */
@@ -102,71 +92,122 @@ final class ProduceCall {
         return sentNs;
     }
 
-    /** Whether the client may soon stop waiting for the answer. */
-    boolean isOverdue(long nowNs) {
-        long patienceMs = Math.max(LEAST_PATIENCE_MS, Math.min(MOST_PATIENCE_MS, timeoutMs * 4L / 5));
-        return wantsAnswer() && nowNs - sentNs >= TimeUnit.MILLISECONDS.toNanos(patienceMs);
+    /** Whether a refusal that other clients retry may cost this one its records. */
+    boolean fearsRefusal() {
+        return patience == Patience.SARAMA;
+    }
+
+    /**
+     * Whether the client may soon stop waiting.
+     *
+     * @param answeredNs when the connection's latest request had its answer
+     * @param paused whether the socket is unread
+     */
+    boolean isOverdue(long nowNs, long answeredNs, boolean paused) {
+        long sinceNs = patience == Patience.SARAMA && !arriving && answeredNs - sentNs > 0 ? answeredNs : sentNs;
+        return wantsAnswer()
+                && nowNs - sinceNs >= TimeUnit.MILLISECONDS.toNanos(patience.waitMs(timeoutMs, paused || arriving));
+    }
+
+    boolean isArriving() {
+        return arriving;
+    }
+
+    /** No further batch comes. */
+    void arrived() {
+        arriving = false;
+        completeIfDone();
+    }
+
+    void cutOff() {
+        cutOff = true;
+    }
+
+    void fail(RuntimeException cause) {
+        done.tryFail(cause);
     }
 
     void batchEnded() {
-        if (--openCount == 0) {
-            done.complete();
+        openCount--;
+        completeIfDone();
+    }
+
+    private void completeIfDone() {
+        if (isDone()) {
+            done.tryComplete();
         }
     }
 
     boolean isDone() {
-        return openCount == 0;
+        return openCount == 0 && !arriving;
     }
 
     Future<KafkaAnswer> answer() {
-        return done.future().map(all -> wantsAnswer() ? this::write : unanswered());
+        return done.future().map(all -> cutOff ? KafkaAnswer.NONE : wantsAnswer() ? this::write : unanswered());
     }
 
     private KafkaAnswer unanswered() {
-        for (PendingBatch batch : batches) {
-            if (batch.refusal != null) {
-                String text =
-                        "records with acks=0 were dropped as " + batch.refusal.error() + ": use acks=all to see why";
-                if (batch.refusal.error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
-                    // Only this makes the client ask for its topics again.
-                    client.disconnect(text);
-                } else {
-                    client.report(text);
+        for (List<PendingBatch> batches : topics) {
+            for (PendingBatch batch : batches) {
+                if (batch.refusal != null) {
+                    reportDropped(batch.refusal);
+                    return KafkaAnswer.NONE;
                 }
-                break;
             }
         }
         return KafkaAnswer.NONE;
     }
 
-    private void write(KafkaWriter out) {
-        out.array(topics, topic -> out.string(topic.name).array(topic.batches, batch -> write(batch, out)));
-        long waitMs = 0;
-        for (PendingBatch batch : batches) {
-            if (batch.lane != null) {
-                batch.lane.answered(batch);
-                waitMs = Math.max(waitMs, batch.lane.rateWaitMs());
-            }
+    private void reportDropped(BatchRefusal refusal) {
+        String text = "records with acks=0 were dropped as " + refusal.error() + ": use acks=all to see why";
+        if (refusal.lacksTopic()) {
+            // Only this makes the client ask for its topics again.
+            client.disconnect(text);
+        } else {
+            client.report(text);
         }
-        out.int32((int) Math.min(MOST_THROTTLE_MS, waitMs));
     }
 
-    private void write(PendingBatch batch, KafkaWriter out) {
-        BatchRefusal refusal = batch.refusal;
-        out.int32(batch.key.partition()).error(refusal == null ? KafkaError.NONE : refusal.error());
-        out.int64(batch.firstOffset - 1).int64(refusal == null ? batch.appendTimeMs : -1);
-        if (version >= WITH_LOG_START) {
-            // Clients use the log's start only with UNKNOWN_PRODUCER_ID, which is never answered.
-            out.int64(-1);
-        }
-        if (version >= WITH_MESSAGES) {
-            if (refusal == null || batch.blamed == null) {
-                out.count(0);
-            } else {
-                out.count(batch.blamed.cardinality());
-                batch.blamed.stream().forEach(index -> out.int32(index).string(refusal.message()));
+    private void write(AnswerWriter out) {
+        out.list("responses", topics, batches -> {
+            ProduceLane.Key key = batches.get(0).key;
+            out.put("name", key.topic());
+            if (key.topicId() != null) {
+                out.put("topicId", key.topicId());
             }
-            out.string(refusal == null ? null : refusal.message());
+            out.list("partitionResponses", batches, batch -> write(batch, out));
+        });
+        long waitMs = 0;
+        for (List<PendingBatch> batches : topics) {
+            for (PendingBatch batch : batches) {
+                if (batch.lane != null) {
+                    batch.lane.answered(batch);
+                    waitMs = Math.max(waitMs, batch.lane.rateWaitMs(claim));
+                }
+            }
+        }
+        // Time that sarama waits by itself does not count for its timeouts.
+        out.put(
+                "throttleTimeMs",
+                Math.min(fearsRefusal() ? BatchClaim.Urgency.OVERDUE.mostDebtMs : MOST_THROTTLE_MS, waitMs));
+    }
+
+    /** Clients use the log's start only with {@code UNKNOWN_PRODUCER_ID}, which is never answered. */
+    private static void write(PendingBatch batch, AnswerWriter out) {
+        BatchRefusal refusal = batch.refusal;
+        out.put("index", batch.key.partition())
+                .put("errorCode", refusal == null ? KafkaError.NONE : refusal.error())
+                .put("baseOffset", batch.firstOffset - 1)
+                .put("logAppendTimeMs", refusal == null ? batch.appendTimeMs : -1);
+        if (refusal != null) {
+            List<Integer> blamed = batch.blamed == null
+                    ? List.of()
+                    : batch.blamed.stream().boxed().toList();
+            out.list(
+                    "recordErrors",
+                    blamed,
+                    index -> out.put("batchIndex", index).put("batchIndexErrorMessage", refusal.message()));
+            out.put("errorMessage", refusal.message());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka.produce;
 
 import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.records.RecordDecoder;
@@ -17,11 +18,12 @@ public final class ProduceHandler implements KafkaHandler {
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        ProduceCall call = new ProduceCall(request);
+        KafkaClient client = request.client();
         // Clients have no negative ids.
-        request.client()
-                .state(ProducingClient.class, client -> new ProducingClient(client, decoder, ~ids.next()))
-                .take(call);
+        ProducingClient owner =
+                client.state(ProducingClient.class, same -> new ProducingClient(same, decoder, ~ids.next()));
+        ProduceCall call = new ProduceCall(client, request.version());
+        client.readBody(new ProduceBody(owner, call, client.mostFrameBytes()));
         return call.answer();
     }
 }

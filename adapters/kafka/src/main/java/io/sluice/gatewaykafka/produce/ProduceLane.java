@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.produce;
 
+import io.sluice.gateway.spi.BatchClaim;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterAppender;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
@@ -11,7 +12,10 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +45,7 @@ final class ProduceLane {
     private @Nullable RetryBarrier barrier;
     private @Nullable RefusedRecords refused;
 
-    /** The earliest batch of an idempotent client that was refused, and has not been stored since. */
+    /** The earliest batch of an idempotent client that was told to come again, and has not been stored since. */
     private @Nullable Stamp missing;
 
     private @Nullable Stamp lastStored;
@@ -52,12 +56,22 @@ final class ProduceLane {
     private int nextSequence;
     private long usedNs;
 
-    record Key(String topic, int partition) implements Comparable<Key> {
+    /** The name of a topic that the client knows by its id, once that is found. */
+    private @Nullable String name;
+
+    /** @param topic empty if the client names it by {@code topicId} */
+    record Key(String topic, @Nullable UUID topicId, int partition) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER = Comparator.comparingInt(Key::partition)
+                .thenComparing(Key::topic)
+                .thenComparing(Key::topicId, Comparator.nullsFirst(Comparator.naturalOrder()));
+
+        boolean sameTopic(Key other) {
+            return topic.equals(other.topic) && Objects.equals(topicId, other.topicId);
+        }
+
         @Override
         public int compareTo(Key other) {
-            return partition == other.partition
-                    ? topic.compareTo(other.topic)
-                    : Integer.compare(partition, other.partition);
+            return ORDER.compare(this, other);
         }
     }
 
@@ -78,7 +92,7 @@ final class ProduceLane {
             barrier = null;
             owner.retried(batch.call);
         }
-        if (barrier == null && owner.refusesBacklog() && batch.call.wantsAnswer()) {
+        if (barrier == null && (owner.refusesBacklog() || batch.call.givenBack) && batch.call.wantsAnswer()) {
             barrier = new RetryBarrier(batch, BatchRefusal.BEHIND);
             if (refused == null) {
                 expectAgain(List.of(batch));
@@ -105,8 +119,8 @@ final class ProduceLane {
         }
     }
 
-    long rateWaitMs() {
-        return address == null ? 0 : owner.appender.rateWaitMs(address);
+    long rateWaitMs(BatchClaim claim) {
+        return address == null ? 0 : owner.appender.rateWaitMs(address, claim);
     }
 
     boolean isIdle() {
@@ -117,8 +131,10 @@ final class ProduceLane {
         return isIdle() && usedNs - ns <= 0;
     }
 
-    boolean isOverdue(long nowNs) {
-        return !waiting.isEmpty() && waiting.element().call.isOverdue(nowNs);
+    /** The request of the oldest batch that waits, or null. */
+    @Nullable
+    ProduceCall awaited() {
+        return waiting.isEmpty() ? null : next().call;
     }
 
     /** Whether only credit or rates could hold back its {@link #next} batch. */
@@ -135,14 +151,14 @@ final class ProduceLane {
 
     /** Sends or refuses the next batch. Returns false if that must wait. */
     boolean advance(TopicLookup topics) {
-        TopicLookup.Found found = topics.find(key.topic, key.partition, TopicAccess.PUBLISH);
+        TopicLookup.Found found = find(topics);
         KafkaTopic topic = found.topic();
         if (topic == null) {
             return lacksTopic(new BatchRefusal(found.error(), found.message()));
         }
         QueueAddress to = address == null ? topic.address(key.partition) : address;
         address = to;
-        if (!owner.appender.isReady(to) || !next().isDecoded() && !owner.reserve(next(), retry)) {
+        if (!owner.isReady(to, next()) || !next().isDecoded() && !owner.reserve(next(), retry)) {
             return false;
         }
         PendingBatch batch = take();
@@ -158,11 +174,23 @@ final class ProduceLane {
         return true;
     }
 
+    private TopicLookup.Found find(TopicLookup topics) {
+        UUID id = key.topicId;
+        if (id == null) {
+            return topics.find(key.topic, key.partition, TopicAccess.PUBLISH);
+        }
+        name = name == null ? topics.nameOf(id) : name;
+        TopicLookup.Found found = name == null ? null : topics.find(name, key.partition, TopicAccess.PUBLISH);
+        return found == null || found.topic() != null && !found.topic().uuid().equals(id)
+                ? new TopicLookup.Found(null, KafkaError.UNKNOWN_TOPIC_ID, "no topic has the id " + id)
+                : found;
+    }
+
     private boolean lacksTopic(BatchRefusal refusal) {
         if (sentCount > 0) {
             return false;
         }
-        if (refusal.error() != KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
+        if (!refusal.lacksTopic()) {
             refuseWaiting(refusal);
         } else if (failureCount < TOPIC_ATTEMPTS) {
             backOff(refusal.message());
@@ -344,7 +372,9 @@ final class ProduceLane {
 
     private void refuse(PendingBatch batch, BatchRefusal reason) {
         if (batch.isIdempotent()) {
-            missing = followsMissing(batch) ? missing : batch.stamp;
+            // Nothing waits for a batch that is refused for good: the stream then judges the gap behind it.
+            boolean comesAgain = batch.inDoubt || !reason.isFinal();
+            missing = followsMissing(batch) ? missing : comesAgain ? batch.stamp : null;
         } else if (batch.stamp != null) {
             epoch = 0;
         }

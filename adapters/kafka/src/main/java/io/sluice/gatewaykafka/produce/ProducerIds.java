@@ -3,7 +3,6 @@ package io.sluice.gatewaykafka.produce;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
-import io.sluice.gatewaykafka.wire.KafkaError;
 import io.vertx.core.Future;
 import java.security.SecureRandom;
 
@@ -17,17 +16,13 @@ public final class ProducerIds implements KafkaHandler {
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        boolean transactional = request.body().nullableString() != null;
-        request.body().int32(); // transaction_timeout_ms
-        if (transactional) {
+        // As in Kafka, a producer without transactions gets a new id also if it names its present one.
+        if (request.body().nullableString("transactionalId") != null) {
             request.client().report(BatchRefusal.TRANSACTION.message());
-            return Future.succeededFuture(out -> out.int32(0)
-                    .error(BatchRefusal.TRANSACTION.error())
-                    .int64(-1)
-                    .int16(-1));
+            return Future.succeededFuture(out ->
+                    out.put("errorCode", BatchRefusal.TRANSACTION.error()).put("producerEpoch", -1));
         }
         long id = next();
-        return Future.succeededFuture(
-                out -> out.int32(0).error(KafkaError.NONE).int64(id).int16(0));
+        return Future.succeededFuture(out -> out.put("producerId", id));
     }
 }

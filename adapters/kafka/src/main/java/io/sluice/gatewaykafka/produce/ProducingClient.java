@@ -1,16 +1,19 @@
 package io.sluice.gatewaykafka.produce;
 
 import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.BatchClaim;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterAppender;
 import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.link.RecordSender;
 import io.sluice.gatewaykafka.records.RecordDecoder;
 import io.sluice.gatewaykafka.topics.TopicConfigs;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.KafkaNames;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * shortly before that, all that waits here and in the socket is refused with an error that clients retry.
  * <em>Confined to:</em> the connection's event loop.
  */
-final class ProducingClient implements AdapterAppender.Listener {
+final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private static final int CLIENT_BYTES = 1_200;
     private static final int LANE_BYTES = 500;
     private static final int HASH_BYTES = 36;
@@ -44,8 +47,13 @@ final class ProducingClient implements AdapterAppender.Listener {
     private static final int MOST_CALLS = 200;
 
     private static final int MOST_UNDER_WAY_BYTES = 4 << 20;
+    private static final int MOST_WAITING_BYTES = 24 << 20;
     private static final int WATCH_MS = 200;
     private static final int IDLE_WATCH_MS = 5_000;
+
+    /** So long before its refusal, a request may get more credit. */
+    private static final long RESCUE_NS = TimeUnit.SECONDS.toNanos(4);
+
     private static final long LANE_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
     final AdapterAppender appender;
@@ -72,6 +80,9 @@ final class ProducingClient implements AdapterAppender.Listener {
     private long underWayBytes;
     private int inflatedBytes;
     private long refuseUntilNs;
+    private long answeredNs;
+    private boolean neverRepeats;
+    private boolean hurries;
     private boolean paused;
     private boolean heldUp;
     private boolean sendScheduled;
@@ -86,43 +97,70 @@ final class ProducingClient implements AdapterAppender.Listener {
         this.heap = client.heap().part(CLIENT_BYTES);
         this.refuseUntilNs = client.services().timers().nowNs();
         this.ages = new RequestAges(refuseUntilNs);
+        this.answeredNs = refuseUntilNs;
         client.onClose(this::close);
-        client.onHeldUp(this::heldUp);
+        client.sendsRecords(this);
     }
 
-    private void heldUp(boolean now) {
+    @Override
+    public void heldUp(boolean now) {
         if (heldUp && !now) {
             ages.resumed(nowNs());
         }
         heldUp = now;
     }
 
-    void take(ProduceCall call) {
-        call.sentAt(ages.arrived(
-                call.batches.stream().mapToLong(PendingBatch::bytes).sum(), nowNs()));
-        calls.add(call);
-        hold(call.heapBytes());
-        BatchRefusal problem = call.problem();
-        for (PendingBatch batch : call.batches) {
-            batch.number = ++lastNumber;
-            if (problem != null) {
-                batch.refuse(problem);
-            } else {
-                ProduceLane lane = lane(batch.key);
-                busy.add(lane);
-                lane.add(batch);
-            }
-        }
-        pauseIfFull();
+    @Override
+    public void hurry() {
+        hurries = true;
         sendSoon();
+    }
+
+    @Override
+    public boolean neverRepeats() {
+        return neverRepeats;
+    }
+
+    /** The first fields of a request have arrived. */
+    void begin(ProduceCall call) {
+        call.sentAt(ages.arrived(0, nowNs()));
+        neverRepeats = !call.wantsAnswer();
+        calls.add(call);
         watch();
+    }
+
+    void take(PendingBatch batch) {
+        BatchRefusal problem = batch.call.problem();
+        ProduceLane lane = problem == null ? lane(batch.key) : null;
+        batch.number = ++lastNumber;
+        hold(batch.call.add(batch));
+        if (lane != null) {
+            busy.add(lane);
+            lane.add(batch);
+        } else if (problem != null) {
+            batch.refuse(problem);
+        }
+        sendSoon();
+    }
+
+    /** A piece of a request has been taken. */
+    void arrived(int bytes) {
+        ages.arrived(bytes, nowNs());
+        pauseIfFull();
+    }
+
+    /** No further batch of that request comes. */
+    void ended(ProduceCall call) {
+        call.arrived();
+        pauseIfFull();
     }
 
     private ProduceLane lane(ProduceLane.Key key) {
         ProduceLane lane = lanes.get(key);
         if (lane == null) {
-            String refusal =
-                    lanes.size() < ASSURED_LANES && KafkaNames.isTopic(key.topic()) ? null : heap.refusal(bytesOf(key));
+            String refusal = lanes.size() < ASSURED_LANES && (key.topicId() != null || KafkaNames.isTopic(key.topic()))
+                    ? null
+                    : heap.refusal(bytesOf(key));
             if (refusal != null) {
                 throw new Refusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0);
             }
@@ -159,9 +197,14 @@ final class ProducingClient implements AdapterAppender.Listener {
     private void pauseIfFull() {
         while (!calls.isEmpty() && calls.element().isDone()) {
             hold(-calls.remove().heapBytes());
+            answeredNs = nowNs();
         }
+        // A request that is still arriving frees its own bytes only when the socket is read on.
+        boolean arriving = !calls.isEmpty() && calls.getLast().isArriving();
+        long freedBytes = waitingBytes - (arriving ? calls.getLast().heapBytes() : 0);
         boolean full = calls.size() >= MOST_CALLS
-                || waitingBytes >= BatchSender.HELD_BYTES
+                || freedBytes >= MOST_WAITING_BYTES
+                || freedBytes >= BatchSender.HELD_BYTES
                         && (calls.size() > Stamp.REMEMBERED_BATCHES
                                 || !client.peer().inflow().hasRoomFor(BatchSender.HELD_BYTES));
         if (full != paused) {
@@ -229,6 +272,14 @@ final class ProducingClient implements AdapterAppender.Listener {
                         && client.peer().inflow().hasRoomFor(BatchSender.HELD_BYTES);
     }
 
+    /** Whether credit and rates allow the batch now. */
+    boolean isReady(QueueAddress partition, PendingBatch batch) {
+        if (hurries) {
+            batch.call.claim.urgency = BatchClaim.Urgency.LAST;
+        }
+        return appender.isReady(partition, batch.call.claim, batch.likelyCount(), batch.bytes());
+    }
+
     boolean reserve(PendingBatch batch, Runnable retry) {
         return batch.reserve(client, client.gateway().maxPublishBytes(), retry);
     }
@@ -268,13 +319,25 @@ final class ProducingClient implements AdapterAppender.Listener {
 
     private void giveBackIfOverdue() {
         long nowNs = nowNs();
-        if (busy.stream().anyMatch(lane -> lane.isOverdue(nowNs))) {
+        pauseIfFull();
+        if (busy.stream().anyMatch(lane -> mustGiveBack(lane.awaited(), nowNs))) {
             refuseUntilNs = paused || heldUp ? nowNs + RetryBarrier.RETRY_NS : nowNs;
+            calls.getLast().givenBack = calls.getLast().wantsAnswer();
             List.copyOf(busy).forEach(ProduceLane::giveBack);
         }
         pauseIfFull();
         watching = false;
         watch();
+    }
+
+    /** A client that can hardly be refused first gets more credit. */
+    private boolean mustGiveBack(@Nullable ProduceCall call, long nowNs) {
+        boolean unread = paused || heldUp;
+        if (call != null && call.fearsRefusal() && call.isOverdue(nowNs + RESCUE_NS, answeredNs, unread)) {
+            call.claim.urgency = BatchClaim.Urgency.OVERDUE;
+            sendSoon();
+        }
+        return call != null && call.isOverdue(nowNs, answeredNs, unread);
     }
 
     /** Whether the requests that arrive now are as overdue as those that were given back. */

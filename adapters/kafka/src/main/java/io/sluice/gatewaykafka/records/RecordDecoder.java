@@ -44,8 +44,15 @@ public final class RecordDecoder {
         if (bytes < BatchLayout.HEADER_BYTES) {
             return BatchLayout.HEADER_BYTES;
         }
-        long count = Math.max(0, records.getInt(records.position() + BatchLayout.COUNT_AT));
+        long count = statedCount(records);
         return (codec(records) == BatchLayout.PLAIN ? 2 : LIKELY_RATIO) * bytes + LIKELY_RECORD_BYTES * count;
+    }
+
+    /** The number of records that a batch claims to have, without checking it. */
+    public static int statedCount(ByteBuffer records) {
+        return records.remaining() < BatchLayout.HEADER_BYTES
+                ? 0
+                : Math.max(0, records.getInt(records.position() + BatchLayout.COUNT_AT));
     }
 
     private static int codec(ByteBuffer batch) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests that are served, each with its key and its versions. */
 public enum KafkaApi {
-    PRODUCE(0, 3, 8),
+    PRODUCE(0, 3, 13),
     FETCH(1, 4, 18),
     LIST_OFFSETS(2, 1, 11),
     METADATA(3, 0, 13),
@@ -22,11 +22,11 @@ public enum KafkaApi {
     DESCRIBE_GROUPS(15, 0, 6),
     LIST_GROUPS(16, 0, 5),
     SASL_HANDSHAKE(17, 0, 1),
-    API_VERSIONS(18, 0, 3),
+    API_VERSIONS(18, 0, 4),
     CREATE_TOPICS(19, 2, 7),
     DELETE_TOPICS(20, 1, 6),
     DELETE_RECORDS(21, 0, 1),
-    INIT_PRODUCER_ID(22, 0, 1),
+    INIT_PRODUCER_ID(22, 0, 5),
     DESCRIBE_ACLS(29, 1, 3),
     DESCRIBE_CONFIGS(32, 1, 4),
     ALTER_CONFIGS(33, 0, 2),

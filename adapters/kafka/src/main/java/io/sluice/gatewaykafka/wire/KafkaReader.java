@@ -148,7 +148,8 @@ public class KafkaReader {
         return count;
     }
 
-    private int length() {
+    /** Of an array or of bytes, which need not have arrived yet; -1 for null. */
+    public int length() {
         return flexible ? varint() - 1 : int32();
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.Batch;
+import io.sluice.gateway.spi.BatchClaim;
 import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientProducer;
@@ -107,21 +108,23 @@ public final class AdapterAppender {
         this.turn = listener::rateAllows;
     }
 
-    /** Whether credit and rates allow a batch of any size now. If not, the listener will be told. */
-    public boolean isReady(QueueAddress partition) {
+    /** Whether credit and rates allow a batch now. If not, the listener will be told. @param bytes an estimate */
+    public boolean isReady(QueueAddress partition, BatchClaim claim, int count, long bytes) {
         BatchPace pace = core.batchPace();
         if (pace == null) {
             return false;
         }
         GroupProducer producer = byGroup.get(partition.group());
         producer = producer == null ? open(partition.group()) : producer;
-        return producer.open != null && producer.open.room() > 0 && !pace.holdsBatch(partition, turn);
+        return producer.open != null
+                && producer.open.room() > 0
+                && !pace.holdsBatch(partition, claim, count, bytes, turn);
     }
 
-    /** For how long a rate would hold a batch back. */
-    public long rateWaitMs(QueueAddress partition) {
+    /** For how long a rate would hold a further request like that one back. */
+    public long rateWaitMs(QueueAddress partition, BatchClaim claim) {
         BatchPace pace = core.batchPace();
-        return pace == null ? 0 : pace.batchWaitMs(partition);
+        return pace == null ? 0 : pace.batchWaitMs(partition, claim);
     }
 
     private GroupProducer open(String group) {

@@ -23,6 +23,11 @@ public interface AdapterClient {
 
     default void heartbeatDue() {}
 
+    /** See {@link ClientLink#isStoring}. */
+    default boolean isStoring() {
+        return false;
+    }
+
     /** This and the next two are those of {@link ClientLink}, and are also told after the end. */
     void close();
 

@@ -222,6 +222,11 @@ public final class AdapterSession {
         }
 
         @Override
+        public boolean isStoring() {
+            return !ended && client.isStoring();
+        }
+
+        @Override
         public void close() {
             client.close();
         }

@@ -1,0 +1,82 @@
+package io.sluice.gatewaykafka;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.gatewaykafka.link.BodyPieces;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the body of a connection's latest request to its {@link BodyPieces}: at once, or as it arrives. */
+final class RequestBody {
+    private final Runnable stopInput;
+    private ByteBuf arrived = Unpooled.EMPTY_BUFFER;
+    private int leftBytes;
+    private @Nullable BodyPieces pieces;
+
+    /** @param stopInput runs if the body is refused */
+    RequestBody(Runnable stopInput) {
+        this.stopInput = stopInput;
+    }
+
+    /** A handler is called. @param laterBytes of the body, if it has not come with its header */
+    void begin(ByteBuf frame, int laterBytes) {
+        arrived = frame;
+        leftBytes = frame.readableBytes() + laterBytes;
+    }
+
+    /** The handler has returned. */
+    void begun() {
+        arrived = Unpooled.EMPTY_BUFFER;
+    }
+
+    void readWith(BodyPieces reader) {
+        pieces = reader;
+        while (pieces != null && arrived.isReadable()) {
+            read(arrived);
+        }
+    }
+
+    /** Whether the connection's next bytes belong to this body. */
+    boolean isArriving() {
+        return pieces != null;
+    }
+
+    int pieceBytes(ByteBuf bytes) {
+        try {
+            return pieces == null ? 0 : pieces.pieceBytes(bytes, leftBytes);
+        } catch (RuntimeException e) {
+            fail(e);
+            return 0;
+        }
+    }
+
+    void read(ByteBuf bytes) {
+        BodyPieces reader = pieces;
+        int from = bytes.readerIndex();
+        try {
+            if (reader != null) {
+                reader.read(bytes, leftBytes);
+            }
+            leftBytes -= bytes.readerIndex() - from;
+            pieces = leftBytes == 0 ? null : pieces;
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void fail(RuntimeException cause) {
+        BodyPieces reader = pieces;
+        pieces = null;
+        stopInput.run();
+        if (reader != null) {
+            reader.failed(cause);
+        }
+    }
+
+    void cutOff() {
+        BodyPieces reader = pieces;
+        pieces = null;
+        if (reader != null) {
+            reader.cutOff();
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.sluice.gatewaykafka.link;
+
+/** What a connection knows of its client as a producer. */
+public interface RecordSender {
+    /** Before the first Produce. */
+    RecordSender NONE = new RecordSender() {};
+
+    /** Whether the socket is unread because a request waits behind a Produce. */
+    default void heldUp(boolean now) {}
+
+    /** The node sends the client away: its records are stored without waiting for a rate. */
+    default void hurry() {}
+
+    /** Whether its latest Produce had {@code acks=0}. Such a client repeats nothing that the node has left unread. */
+    default boolean neverRepeats() {
+        return false;
+    }
+}

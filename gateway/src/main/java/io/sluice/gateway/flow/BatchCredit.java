@@ -1,0 +1,108 @@
+package io.sluice.gateway.flow;
+
+import io.sluice.gateway.spi.BatchClaim;
+import io.sluice.gateway.spi.BatchClaim.Urgency;
+import io.sluice.gateway.spi.BatchPace;
+import io.sluice.gateway.spi.Timers;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.tenantmanager.api.PublishDebt;
+import io.sluice.tenantmanager.api.Verdict;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link BatchPace} of one session, and the payment for its batches. <em>Confined to:</em> one event loop. */
+public final class BatchCredit implements BatchPace {
+    private static final long LEAST_LOOK_MS = 10;
+
+    /** So soon a batch notices that the limits were changed, or that the buckets can pay for it. */
+    private static final long MOST_LOOK_MS = 200;
+
+    private final TenantFlow flow;
+    private final SessionRules rules;
+    private final Timers timers;
+    private final PublishDebt debt;
+
+    /** Of the batch that was let through last, if it goes on credit. */
+    private @Nullable BatchClaim borrower;
+
+    /** The limit for which a batch waits. */
+    private @Nullable String awaited;
+
+    public BatchCredit(TenantFlow flow, SessionRules rules, Timers timers) {
+        this.flow = flow;
+        this.rules = rules;
+        this.timers = timers;
+        this.debt = flow.gate.publishDebt();
+    }
+
+    @Override
+    public boolean holdsBatch(QueueAddress queue, BatchClaim claim, int count, long bytes, Runnable retry) {
+        borrower = claim;
+        if (claim.urgency == Urgency.LAST) {
+            return false;
+        } else if (rules.await(rules.publishPause(queue), retry)) {
+            return true;
+        }
+        boolean follows = claim.borrowed || claim.urgency == Urgency.OVERDUE;
+        if (debt.isPayable(count, bytes) && !(isPaused() && follows)) {
+            borrower = null;
+            return rules.await(flow.publishPace.paused() ? flow.publishPace : null, retry);
+        }
+        Verdict.Paced all = debt.owed(debt.mark());
+        long waitMs = msOf(all) - claim.urgency.mostDebtMs;
+        if (!follows) {
+            claim.met = claim.met == null ? debt.mark() : claim.met;
+            waitMs = Math.max(waitMs, msOf(debt.owed(claim.met)));
+        }
+        if (waitMs > 0 && all != null) {
+            lookAgain(all.limit(), waitMs, retry);
+        }
+        return waitMs > 0;
+    }
+
+    private boolean isPaused() {
+        if (!flow.publishPace.paused() && flow.gate.reservePublish(0, 0) instanceof Verdict.Paced paced) {
+            flow.publishPace.pause(paced);
+        }
+        return flow.publishPace.paused();
+    }
+
+    /** Other event loops repay too, so nobody can tell it when the debt has fallen. */
+    private void lookAgain(String limit, long waitMs, Runnable retry) {
+        if (awaited == null) {
+            timers.after(Math.max(LEAST_LOOK_MS, Math.min(MOST_LOOK_MS, waitMs)), () -> {
+                awaited = null;
+                retry.run();
+            });
+        }
+        awaited = limit;
+    }
+
+    /** Pays for the batch that {@link #holdsBatch} has just let through. */
+    public void pay(int count, long bytes) {
+        // Another event loop may have emptied the buckets meanwhile.
+        if (borrower != null || flow.gate.reservePublish(count, bytes) instanceof Verdict.Paced) {
+            debt.borrow(count, bytes);
+            flow.repay();
+        }
+        if (borrower != null) {
+            borrower.borrowed = true;
+        }
+        isPaused();
+    }
+
+    @Override
+    public long batchWaitMs(QueueAddress queue, BatchClaim claim) {
+        Pace pace = isPaused() ? flow.publishPace : rules.publishPause(queue);
+        return Math.max(pace == null ? 0 : pace.waitMs(), claim.borrowed ? msOf(debt.owed(debt.mark())) : 0);
+    }
+
+    /** The limit whose debt holds a batch back now, or null. */
+    public @Nullable String heldBy() {
+        return awaited;
+    }
+
+    private static long msOf(Verdict.@Nullable Paced owed) {
+        return owed == null ? 0 : Math.max(1, TimeUnit.NANOSECONDS.toMillis(owed.waitNs()));
+    }
+}
