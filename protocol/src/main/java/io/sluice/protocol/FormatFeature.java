@@ -138,6 +138,8 @@ public enum FormatFeature {
     STREAM_SIZES(5),
     /** A change of limits can take {@code overRate} away. */
     OVER_RATE_RESET(5),
+    /** A stream confirms a batch as a repeat only if its messages have the digest of the stored ones. */
+    BATCH_DIGESTS(5),
     /** Control entries and shards check again what a change was allowed to do. */
     GUARDED_CHANGES(5);
 

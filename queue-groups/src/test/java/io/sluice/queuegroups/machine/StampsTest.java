@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Batches with stamps, in two groups of two shards. An outcome is a first offset or an error code. */
@@ -43,12 +44,16 @@ class StampsTest {
     }
 
     static PublishCommand batch(int epoch, long firstSequence, Stamp stamp, int count) {
-        ByteBuffer messages = Messages.encode(Harness.plain(1, count));
+        return batch(epoch, firstSequence, stamp, Harness.plain(1, count));
+    }
+
+    private static PublishCommand batch(int epoch, long firstSequence, Stamp stamp, List<Messages.Spec> specs) {
+        ByteBuffer messages = Messages.encode(specs);
         return new PublishCommand(
                 epoch,
                 firstSequence,
                 true,
-                List.of(new PublishCommand.Section(QUEUE, count, messages.remaining(), 0)),
+                List.of(new PublishCommand.Section(QUEUE, specs.size(), messages.remaining(), 0)),
                 List.of(),
                 messages,
                 null,
@@ -56,8 +61,26 @@ class StampsTest {
     }
 
     private ShardCommand command(int group, Stamp stamp, int count) {
-        sequences[group] += count;
-        return batch(1, sequences[group] - count, stamp, count).from(Harness.TENANT, group, Harness.ORIGIN, group);
+        return command(group, stamp, Harness.plain(1, count));
+    }
+
+    private ShardCommand command(int group, Stamp stamp, List<Messages.Spec> specs) {
+        long first = sequences[group];
+        sequences[group] += specs.size();
+        return batch(1, first, stamp, specs).from(Harness.TENANT, group, Harness.ORIGIN, group);
+    }
+
+    /** Three messages of producer 7, of which one may be changed. */
+    private ShardCommand three(int sequence, int index, UnaryOperator<Messages.Spec> change) {
+        List<Messages.Spec> specs = new ArrayList<>(Harness.plain(1, 3));
+        specs.replaceAll(spec -> spec.withKey("a").withHeader("a"));
+        specs.set(index, change.apply(specs.get(index)));
+        return command(1, new Stamp(7, 0, sequence, true), specs);
+    }
+
+    private void keepDigests() {
+        two.shards.forEach(
+                shard -> shard.apply(new RaiseVersionCommand(FormatFeature.BATCH_DIGESTS.since()).forShard()));
     }
 
     private Object outcome(ShardCommand command) {
@@ -82,6 +105,47 @@ class StampsTest {
         ShardCommand second = command(1, new Stamp(7, 0, 3, false), 2);
         assertThat(List.of(outcome(second), outcome(second), append(7, 0, 5, 1)))
                 .containsExactly(4L, 4L, 6L);
+    }
+
+    @Test
+    void otherMessagesWithAKnownStampAreRefusedAlsoAfterARestartAndAMove() {
+        keepDigests();
+        ShardCommand stored = three(0, 0, same -> same);
+        assertThat(List.of(outcome(stored), outcome(stored), append(7, 0, 3, 1)))
+                .containsExactly(1L, 1L, 4L);
+        for (Runnable change : List.<Runnable>of(() -> {}, () -> two.of(1).restart(), () -> two.move(1, () -> {}))) {
+            change.run();
+            ShardCommand other = three(0, 0, first -> first.withKey("b"));
+            assertThat(List.of(
+                            outcome(other),
+                            outcome(other),
+                            outcome(three(0, 1, middle -> middle.withBody(9))),
+                            outcome(three(0, 2, last -> last.withHeader("b")))))
+                    .containsOnly(ErrorCode.CONFLICT);
+            assertThat(outcome(three(0, 0, same -> same))).isEqualTo(1L);
+        }
+        assertThat(two.of(1).stats(QUEUE).ready()).isEqualTo(4);
+    }
+
+    @Test
+    void aBatchOfFormat4MatchesByItsStampAlone() {
+        outcome(three(0, 0, same -> same));
+        assertThat(outcome(three(0, 0, first -> first.withKey("b")))).isEqualTo(1L);
+        keepDigests();
+        outcome(three(3, 0, same -> same));
+        two.of(1).restart();
+        assertThat(outcome(three(0, 0, first -> first.withKey("b")))).isEqualTo(1L);
+        assertThat(outcome(three(3, 0, first -> first.withKey("b")))).isEqualTo(ErrorCode.CONFLICT);
+    }
+
+    @Test
+    void anImportKeepsTheDigests() {
+        StampsTest other = new StampsTest();
+        keepDigests();
+        other.keepDigests();
+        outcome(three(0, 0, same -> same));
+        other.outcome(other.three(0, 0, first -> first.withHeader("b")));
+        assertThat(imported(99)).hasSameSizeAs(other.imported(99)).isNotEqualTo(other.imported(99));
     }
 
     @Test
@@ -148,7 +212,7 @@ class StampsTest {
             // Until it is complete.
         }
         ByteBuffer image = DetachedGroup.localize(new ForeignImage(
-                        FormatFeature.KAFKA.since(),
+                        two.of(1).machine.machineVersion(),
                         capture.image().slice(0, Integer.MAX_VALUE),
                         1,
                         Map.of(1L, 1L, QUEUE, queueId),
@@ -170,6 +234,9 @@ class StampsTest {
         Map<Integer, List<Stored>> model = new HashMap<>();
         long end = 1;
         for (int step = 0; step < 150; step++) {
+            if (step == 50) {
+                keepDigests();
+            }
             int id = random.nextInt(3);
             List<Stored> known = model.computeIfAbsent(id, any -> new ArrayList<>());
             Stored next = choose(random, known, end);

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -26,6 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is stored of batches, and what their client hears. */
 class ProduceHandlerTest extends ProduceFixture {
+    private static final String OUT_OF_ORDER = "OUT_OF_ORDER_SEQUENCE_NUMBER";
+
     @Test
     void eachVersionGetsOffsetsAndErrorsByPartition() {
         int next = 0;
@@ -69,6 +73,55 @@ class ProduceHandlerTest extends ProduceFixture {
         client.send(request(records(PLAIN, 0, 0, 1)).setAcks((short) 2));
         client.send(request(records(PLAIN, 0, 0, 1)).setAcks((short) 1));
         assertThat(outcomes()).containsExactly("INVALID_REQUIRED_ACKS", 3);
+    }
+
+    /** Three records of producer 7. Each has the same key, value and header, whose bytes need not be text. */
+    private static SimpleRecord[] three(long timestampMs, int content) {
+        SimpleRecord each = record(timestampMs, content, content, content);
+        return new SimpleRecord[] {each, each, each};
+    }
+
+    private static SimpleRecord record(long timestampMs, int key, int value, int header) {
+        Header[] headers = {new RecordHeader("h", new byte[] {(byte) header})};
+        return new SimpleRecord(timestampMs, new byte[] {(byte) key}, new byte[] {(byte) value}, headers);
+    }
+
+    private void send(Compression compression, int sequence, SimpleRecord... records) {
+        client.send(request(MemoryRecords.withIdempotentRecords(compression, 7, (short) 0, sequence, records)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {'a', 0xF0})
+    void aRepeatMayHaveOtherTimestampsAndAnotherCompression(int content) {
+        send(Compression.NONE, 0, three(AdapterRig.NOW_MS, content));
+        send(Compression.gzip().build(), 0, three(AdapterRig.NOW_MS + 1, content));
+        makeTopic(Map.of("message.timestamp.type", "LogAppendTime"));
+        send(Compression.NONE, 0, three(AdapterRig.NOW_MS, content));
+        send(Compression.NONE, 3, three(AdapterRig.NOW_MS, content));
+        assertThat(outcomesAfter(100)).containsExactly(0, 0, 0, 3);
+        send(Compression.NONE, 3, three(AdapterRig.NOW_MS, content));
+        assertThat(outcomes()).containsExactly(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {'a', 0xF0})
+    void otherRecordsWithTheStampOfAStoredBatchFailForGood(int content) {
+        long now = AdapterRig.NOW_MS;
+        SimpleRecord same = record(now, content, content, content);
+        send(Compression.NONE, 0, same, same, same);
+        rig.node.shards.hold();
+        send(Compression.NONE, 0, record(now, content + 1, content, content), same, same);
+        send(Compression.NONE, 0, same, record(now, content, content + 1, content), same);
+        send(Compression.NONE, 0, same, same, record(now, content, content, content + 1));
+        send(Compression.NONE, 3, same);
+        rig.node.release();
+        assertThat(outcomes()).containsExactly(0, OUT_OF_ORDER, OUT_OF_ORDER, OUT_OF_ORDER, 3);
+
+        // A new connection cannot tell at first whether an earlier batch is missing.
+        client = rig.logIn();
+        send(Compression.NONE, 3, record(now, content, content + 1, content));
+        send(Compression.NONE, 3, record(now, content, content + 1, content));
+        assertThat(outcomes()).containsExactly(RETRY, OUT_OF_ORDER);
     }
 
     @Test

@@ -86,7 +86,11 @@ final class PublishCommands {
         Stamp stamp = publish.stamp();
         long knownOffset = stamp == null || known == 0
                 ? 0
-                : producers.stamps.offsetOf(publish.sections().get(0).queueId(), stamp, known);
+                : producers.stamps.offsetOf(
+                        publish.sections().get(0).queueId(),
+                        stamp,
+                        known,
+                        producers.stamps.digestOf(publish.messages()));
         repeat(client, producer, first, first + known - 1, knownOffset);
         if (first + known <= last) {
             Outcomes outcomes = new Outcomes(context, producers, client, producer, first + known);
@@ -110,7 +114,7 @@ final class PublishCommands {
         if (publish.atomic() && postponed > 0) {
             outcomes.overBudget(count, budget);
         } else if (stamp != null) {
-            batches.append(parts.get(0), stamp, command.entry(), outcomes);
+            batches.append(parts.get(0), stamp, publish.messages(), command.entry(), outcomes);
         } else if (publish.atomic() && context.shard().has(FormatFeature.SHARD_TRANSACTIONS)) {
             transact(client, acks, parts, command, outcomes);
         } else if (!publish.atomic() || canDoAll(acks, parts, command.entry(), outcomes)) {

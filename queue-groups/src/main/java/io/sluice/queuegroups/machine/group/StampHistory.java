@@ -1,25 +1,39 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 
-/** The last batches that one stream took from one producer in its newest epoch. */
+/**
+ * The last batches that one stream took from one producer in its newest epoch.
+ *
+ * <p><em>Invariants:</em> their sequences have no gap, so each follows from the counts of the later ones.
+ */
 final class StampHistory {
     final int epoch;
 
-    /** The newest first: sequence and count in one number, then the offset. An unused place has offset 0. */
+    /** The newest first: {@link BatchDigest} and count in one number, then the offset. An unused place has zeros. */
     private final long[] batches = new long[2 * Stamp.REMEMBERED_BATCHES];
 
+    private int nextSequence;
     private long lastUsedMs;
 
     StampHistory(int epoch) {
         this.epoch = epoch;
     }
 
-    private static long pack(int sequence, int count) {
-        return (long) sequence << Integer.SIZE | count;
+    private static long pack(int high, int count) {
+        return (long) high << Integer.SIZE | count;
+    }
+
+    private int countAt(int place) {
+        return (int) batches[place];
+    }
+
+    private int digestAt(int place) {
+        return (int) (batches[place] >>> Integer.SIZE);
     }
 
     long lastUsedMs() {
@@ -27,49 +41,71 @@ final class StampHistory {
     }
 
     int nextSequence() {
-        return Stamp.next((int) (batches[0] >>> Integer.SIZE), (int) batches[0]);
+        return nextSequence;
     }
 
-    /** The first offset of that batch, or 0 if it is not among these. */
-    long offsetOf(Stamp stamp, int count) {
+    /** Whether one of these has that stamp and count, whatever its messages are. */
+    boolean has(Stamp stamp, int count) {
+        return placeOf(stamp, count) >= 0;
+    }
+
+    /** The first offset of that batch, or 0 if it is not among these. One without a digest matches every digest. */
+    long offsetOf(Stamp stamp, int count, int digest) {
+        int place = placeOf(stamp, count);
+        boolean same = place >= 0 && (digestAt(place) == digest || digestAt(place) == BatchDigest.NONE);
+        return same ? batches[place + 1] : 0;
+    }
+
+    private int placeOf(Stamp stamp, int count) {
+        int sequence = nextSequence;
         for (int i = 0; i < batches.length && stamp.epoch() == epoch; i += 2) {
-            if (batches[i] == pack(stamp.sequence(), count)) {
-                return batches[i + 1];
+            sequence = Stamp.next(sequence, -countAt(i));
+            if (sequence == stamp.sequence() && countAt(i) == count) {
+                return i;
             }
         }
-        return 0;
+        return -1;
     }
 
-    void add(int sequence, int count, long firstOffset, long nowMs) {
+    void add(int sequence, int count, int digest, long firstOffset, long nowMs) {
+        Check.that(batches[1] == 0 || sequence == nextSequence, "a batch leaves a gap in its producer's sequences");
         System.arraycopy(batches, 0, batches, 2, batches.length - 2);
-        batches[0] = pack(sequence, count);
+        batches[0] = pack(digest, count);
         batches[1] = firstOffset;
+        nextSequence = Stamp.next(sequence, count);
         lastUsedMs = nowMs;
     }
 
     void verify() {
         Check.that(batches[1] > 0, "a stamp has no batch");
-        for (int i = 2; i < batches.length && batches[i + 1] != 0; i += 2) {
-            Check.same(
-                    Stamp.next((int) (batches[i] >>> Integer.SIZE), (int) batches[i]),
-                    batches[i - 2] >>> Integer.SIZE,
-                    "sequence of the next batch");
-        }
     }
 
     void write(StateWriter out) {
         out.i32(epoch);
         out.i64(lastUsedMs);
-        for (long each : batches) {
-            out.varint(each);
+        int sequence = nextSequence;
+        for (int i = 0; i < batches.length; i += 2) {
+            sequence = Stamp.next(sequence, -countAt(i));
+            out.varint(countAt(i) == 0 ? 0 : pack(sequence, countAt(i)));
+            out.varint(batches[i + 1]);
+            if (countAt(i) != 0 && out.has(FormatFeature.BATCH_DIGESTS)) {
+                out.i32(digestAt(i));
+            }
         }
     }
 
     static StampHistory read(StateReader in) {
         StampHistory history = new StampHistory(in.i32());
         history.lastUsedMs = in.i64();
-        for (int i = 0; i < history.batches.length; i++) {
-            history.batches[i] = in.varint();
+        for (int i = 0; i < history.batches.length; i += 2) {
+            long sequenceAndCount = in.varint();
+            int count = (int) sequenceAndCount;
+            if (i == 0) {
+                history.nextSequence = Stamp.next((int) (sequenceAndCount >>> Integer.SIZE), count);
+            }
+            history.batches[i + 1] = in.varint();
+            int digest = count != 0 && in.has(FormatFeature.BATCH_DIGESTS) ? in.i32() : BatchDigest.NONE;
+            history.batches[i] = pack(digest, count);
         }
         return history;
     }

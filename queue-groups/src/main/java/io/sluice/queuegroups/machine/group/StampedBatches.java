@@ -27,7 +27,7 @@ final class StampedBatches {
         this.stamps = stamps;
     }
 
-    void append(PublishCommands.Part batch, Stamp stamp, ByteBuffer entry, Outcomes outcomes) {
+    void append(PublishCommands.Part batch, Stamp stamp, ByteBuffer messages, ByteBuffer entry, Outcomes outcomes) {
         Queue queue = batch.queue();
         int count = batch.count();
         if (queue == null) {
@@ -35,14 +35,15 @@ final class StampedBatches {
             return;
         }
         long queueId = queue.definition().queueId();
-        long knownOffset = stamps.offsetOf(queueId, stamp, count);
+        int digest = stamps.digestOf(messages);
+        long knownOffset = stamps.offsetOf(queueId, stamp, count, digest);
         if (knownOffset != 0) {
             outcomes.confirmAt(count, knownOffset);
             return;
         }
         queues.turns().touch(queue);
         Refused refused = checkQueue(queue, batch.newRuns(), entry);
-        refused = refused == null ? checkOrder(stamps.find(queueId, stamp), stamp) : refused;
+        refused = refused == null ? checkOrder(stamps.find(queueId, stamp), stamp, count) : refused;
         if (refused != null) {
             outcomes.reject(count, refused.code, refused.message);
             return;
@@ -51,7 +52,7 @@ final class StampedBatches {
                 count, queues.intake().offer(queue, batch.newRuns(), entry), "messages that a stream took of a batch");
         long firstOffset =
                 Objects.requireNonNull(queue.named()).all().wholeLine().ready.end() - count;
-        stamps.stored(queueId, stamp, count, firstOffset);
+        stamps.stored(queueId, stamp, count, digest, firstOffset);
         outcomes.confirmAt(count, firstOffset);
     }
 
@@ -81,10 +82,16 @@ final class StampedBatches {
         return null;
     }
 
-    private @Nullable Refused checkOrder(@Nullable StampHistory history, Stamp stamp) {
+    private @Nullable Refused checkOrder(@Nullable StampHistory history, Stamp stamp, int count) {
         if (history != null && stamp.epoch() < history.epoch) {
             return new Refused(
                     ErrorCode.ALREADY_EXISTS, "epoch " + history.epoch + " has replaced epoch " + stamp.epoch());
+        }
+        if (history != null && history.has(stamp, count)) {
+            return new Refused(
+                    ErrorCode.CONFLICT,
+                    "other records were stored with sequence " + stamp.sequence() + " of epoch " + stamp.epoch()
+                            + ": send these again with a new epoch or producer");
         }
         int due = history != null && stamp.epoch() == history.epoch ? history.nextSequence() : 0;
         if (stamp.sequence() != due && (history != null || !stamp.leads())) {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -7,6 +8,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.IdleProducers;
 import io.sluice.queuegroups.machine.store.Run;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -58,17 +60,21 @@ final class Stamps implements IdleProducers {
         return histories.get(new Key(queueId, stamp.producerId()));
     }
 
-    /** The first offset of a batch that is stored and remembered; else 0. */
-    long offsetOf(long queueId, Stamp stamp, int count) {
-        StampHistory history = find(queueId, stamp);
-        return history == null ? 0 : history.offsetOf(stamp, count);
+    int digestOf(ByteBuffer messages) {
+        return context.shard().has(FormatFeature.BATCH_DIGESTS) ? BatchDigest.of(messages) : BatchDigest.NONE;
     }
 
-    void stored(long queueId, Stamp stamp, int count, long firstOffset) {
+    /** The first offset of a batch that is stored and remembered; else 0. */
+    long offsetOf(long queueId, Stamp stamp, int count, int digest) {
+        StampHistory history = find(queueId, stamp);
+        return history == null ? 0 : history.offsetOf(stamp, count, digest);
+    }
+
+    void stored(long queueId, Stamp stamp, int count, int digest, long firstOffset) {
         Key key = new Key(queueId, stamp.producerId());
         StampHistory known = histories.remove(key);
         StampHistory history = known != null && known.epoch == stamp.epoch() ? known : new StampHistory(stamp.epoch());
-        history.add(stamp.sequence(), count, firstOffset, context.nowMs());
+        history.add(stamp.sequence(), count, digest, firstOffset, context.nowMs());
         histories.put(key, history);
         if (known == null) {
             charge(1);
