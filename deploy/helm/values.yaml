@@ -36,9 +36,11 @@ settings: {}
 amqp: true
 mqtt: true
 
-# The port for Kafka's clients: 9092, or with clientTls 9093 instead. They connect to each pod by its own name, so a
-# certificate must also cover *.NAME-nodes.NAMESPACE.svc. For clients outside Kubernetes, see docs/protocols/kafka.md.
+# The port for Kafka's clients: 9092, or with clientTls 9093 instead.
 kafka: false
+# The address that they are told, which a certificate must cover: "service" for NAME.NAMESPACE.svc, or a load balancer's
+# HOST:PORT. Empty for each pod's own name, POD.NAME-nodes.NAMESPACE.svc, which saves a hop.
+kafkaAddress: ""
 
 # TLS for clients: a secret with tls.crt and tls.key. Operators then get TLS too, at port 7616.
 clientTls:

@@ -83,6 +83,11 @@ spec:
             - name: SLUICE_{{ $scheme | replace "s" "_tls" | upper }}_PORT
               value: {{ $port | quote }}
             {{- end }}
+            {{- if and .Values.kafka .Values.kafkaAddress }}
+            {{- $service := printf "%s.%s.svc" $name .Release.Namespace }}
+            - name: SLUICE_KAFKA{{ if .Values.clientTls.secretName }}_TLS{{ end }}_ADVERTISED_ADDRESS
+              value: {{ ternary $service .Values.kafkaAddress (eq .Values.kafkaAddress "service") | quote }}
+            {{- end }}
             # For commands that are run in the container.
             - name: SLUICE_SERVER
               value: http://127.0.0.1:7615

@@ -10,17 +10,24 @@ import io.sluice.gatewayamqp.AmqpProtocol;
 import io.sluice.gatewayamqp091.RabbitProtocol;
 import io.sluice.gatewayeventbus.EventBusProtocol;
 import io.sluice.gatewaykafka.KafkaProtocol;
+import io.sluice.gatewaykafka.brokers.KafkaCluster;
 import io.sluice.gatewaymqtt.MqttProtocol;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.tenantmanager.TenantManager;
+import io.vertx.core.eventbus.EventBus;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Makes the protocols that a node serves beside those of Sluice itself. */
 record Adapters(
-        SluiceConfig config, TenantManager tenants, ClusterOverview cluster, ClusterClock clock, Meters meters) {
+        SluiceConfig config,
+        TenantManager tenants,
+        ClusterOverview cluster,
+        ClusterClock clock,
+        Meters meters,
+        EventBus bus) {
 
     /** Those that are switched on. */
     List<GatewayProtocol> protocols(AdapterPorts ports) {
@@ -33,8 +40,14 @@ record Adapters(
         all.add(new RabbitProtocol(ports.amqp091(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         all.add(new AmqpProtocol(ports.amqp1(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         all.add(new MqttProtocol(ports.mqtt(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
+        KafkaCluster brokers = cluster.forKafka(config, tenants.directory()::version);
         all.add(new KafkaProtocol(
-                ports.kafka(), tenants.directory(), tenants.queueAdmin(), cluster.forKafka(config), clock::nowMs));
+                ports.kafka(),
+                tenants.directory(),
+                tenants.queueAdmin(),
+                brokers,
+                cluster.kafkaBus(bus),
+                clock::nowMs));
         all.add(new EventBusProtocol(tenants.directory()));
         config.format0()
                 .portNumber()

@@ -348,7 +348,8 @@ final class NodeStarter {
             throws IOException {
         HttpRoutes http = routes.atGateway(config.admin())::handle;
         AdapterPorts ports = new AdapterPorts(config);
-        List<GatewayProtocol> protocols = new Adapters(config, tenants, cluster, clock, meters).protocols(ports);
+        List<GatewayProtocol> protocols =
+                new Adapters(config, tenants, cluster, clock, meters, vertx.eventBus()).protocols(ports);
         Gateway gateway = StartStep.await(
                 "binding %sgateway.tcpPort %d and gateway.httpPort %d on %s"
                         .formatted(

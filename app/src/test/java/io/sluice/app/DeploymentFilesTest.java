@@ -60,7 +60,15 @@ class DeploymentFilesTest {
                 .containsPattern("ADVERTISED_HOST\\s+value: \\$\\(POD_NAME\\)\\.");
         assertThat(render("{kafka: true, clientTls: {secretName: tls}}"))
                 .contains("SLUICE_KAFKA_TLS_PORT", "{port: 9093}")
-                .doesNotContain("9092");
+                .doesNotContain("9092", "ADVERTISED_ADDRESS");
+    }
+
+    @Test
+    void theChartGivesKafkasClientsOneAddressWhenAsked() throws Exception {
+        assertThat(render("{kafka: true, kafkaAddress: service}"))
+                .containsPattern("SLUICE_KAFKA_ADVERTISED_ADDRESS\\s+value: \"sluice\\.[a-z-]+\\.svc\"");
+        assertThat(render("{kafka: true, kafkaAddress: 'mq.example.org:443', clientTls: {secretName: tls}}"))
+                .containsPattern("SLUICE_KAFKA_TLS_ADVERTISED_ADDRESS\\s+value: \"mq.example.org:443\"");
     }
 
     @Test

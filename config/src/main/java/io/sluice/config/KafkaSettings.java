@@ -14,7 +14,7 @@ public record KafkaSettings(
         @Setting(
                 value = "",
                 doc = "HOST or HOST:PORT at which clients reach kafka.port of this node; empty for"
-                        + " gateway.advertisedHost")
+                        + " gateway.advertisedHost. Behind a load balancer, give all nodes its address")
         String advertisedAddress,
 
         @Setting(value = "", doc = "the same for kafka.tlsPort")

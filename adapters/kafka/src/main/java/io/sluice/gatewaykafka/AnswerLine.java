@@ -3,6 +3,7 @@ package io.sluice.gatewaykafka;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.Layout;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnswerLine {
     static final int MAX_OPEN = 256;
-
-    /** Of any answer but that to a Fetch, which has its own bound. */
-    static final int MAX_ANSWER_BYTES = 8 << 20;
 
     private final FrameOutput output;
     private final Listener listener;
@@ -130,8 +128,8 @@ final class AnswerLine {
             if (layout.key != KafkaApi.API_VERSIONS.key && layout.isFlexible(version)) {
                 buffer.writeByte(0);
             }
-            AnswerWriter out =
-                    new AnswerWriter(buffer, layout, version, delivery ? Integer.MAX_VALUE : MAX_ANSWER_BYTES);
+            AnswerWriter out = new AnswerWriter(
+                    buffer, layout, version, delivery ? Integer.MAX_VALUE : RequestCosts.MAX_ANSWER_BYTES);
             answer.write(out);
             out.finish();
         } catch (RuntimeException e) {

@@ -19,6 +19,7 @@ import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.link.RecordSender;
+import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.gatewaykafka.wire.CallRefusal;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
@@ -65,21 +66,6 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private static final LinkTraits TRAITS = LinkTraits.of(KafkaProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
             .withHeap(800, 0, 0)
             .withLoginSteps(LOGIN_STEPS);
-
-    /**
-     * Time in a handler counts as bytes in the tenant's turn. The bound spares requests that meet a cold or busy node.
-     */
-    private static final int NS_PER_BYTE = 100;
-
-    private static final int MOST_TIMED_BYTES = 64 * 1024;
-
-    /** The heap of an open request, and of each entry in its arrays. */
-    private static final int REQUEST_BYTES = 400;
-
-    private static final int ENTRY_BYTES = 100;
-
-    /** What the open requests of a connection may hold whatever its tenant holds. */
-    private static final int FREE_BYTES = 16 * 1024;
 
     /** The records of a client that has gone are given up when none has had an outcome for so long. */
     private static final long DRAIN_NS = TimeUnit.MINUTES.toNanos(10);
@@ -169,7 +155,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         if (body.isArriving()) {
             return true;
         }
-        boolean hasRoom = openBytes <= FREE_BYTES || heap().hasRoomFor(0);
+        boolean hasRoom = openBytes <= RequestCosts.FREE_BYTES || heap().hasRoomFor(0);
         if (!blocked
                 && !(hasRoom && line.admits(bytes.getShort(bytes.readerIndex() + Integer.BYTES)) && wire.writable())) {
             blocked = true;
@@ -251,7 +237,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     }
 
     private void workedSince(long startNs) {
-        worked((int) Math.min(MOST_TIMED_BYTES, (loop.services.timers().nowNs() - startNs) / NS_PER_BYTE));
+        worked(RequestCosts.timedBytes(loop.services.timers().nowNs() - startNs));
     }
 
     private void rename(String name) {
@@ -274,13 +260,13 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         if (answer.failed()) {
             input.stop();
         } else if (!answer.isComplete() && gateway.isLoggedIn()) {
-            charge(place, REQUEST_BYTES + keptBytes + (long) ENTRY_BYTES * place.entryCount);
+            charge(place, RequestCosts.heapBytes(keptBytes, place.entryCount));
         }
         answer.onComplete(outcome -> line.complete(place, outcome));
     }
 
     private void charge(AnswerLine.Place place, long bytes) {
-        String refusal = bytes > FREE_BYTES ? heap().refusal(bytes) : null;
+        String refusal = bytes > RequestCosts.FREE_BYTES ? heap().refusal(bytes) : null;
         place.heapBytes = bytes;
         openBytes += bytes;
         heap().add(bytes);
@@ -297,6 +283,9 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
             // A Produce charges its batches itself.
             place.entryCount = api == KafkaApi.PRODUCE ? 0 : entryCount;
             body.begin(frame, laterBytes);
+            if (loop.relay.takes(this, api)) {
+                return loop.relay.relay(this, api, version, frame);
+            }
             RequestReader fields = new RequestReader(frame, api.layout, place.version);
             return switch (api) {
                 case API_VERSIONS -> Future.succeededFuture(versions(version, fields));

@@ -8,6 +8,8 @@ import io.sluice.gateway.spi.session.RefusalTexts;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.relay.GroupRelay;
+import io.sluice.gatewaykafka.relay.RelaySender;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import java.util.List;
@@ -24,14 +26,16 @@ final class KafkaLoop implements LoopProtocol {
     final LoopServices services;
     final LinkMeters meters;
     final Map<KafkaApi, KafkaHandler> handlers;
+    final RelaySender relay;
     private final RefusalTexts texts;
 
-    KafkaLoop(KafkaNode node, LoopServices services, Map<KafkaApi, KafkaHandler> handlers) {
+    KafkaLoop(KafkaNode node, LoopServices services, Map<KafkaApi, KafkaHandler> handlers, GroupRelay relay) {
         this.node = node;
         this.services = services;
         this.meters = services.meters(KafkaProtocol.NAME);
         this.handlers = handlers;
         this.texts = new RefusalTexts(services.timers());
+        this.relay = relay.open(services, handlers, this::report);
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.brokers.KafkaCluster;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.records.RecordDecoder;
+import io.sluice.gatewaykafka.relay.GroupRelay;
+import io.sluice.gatewaykafka.relay.NodeBus;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import java.util.List;
@@ -21,10 +23,16 @@ public final class KafkaProtocol implements GatewayProtocol {
 
     private final List<Endpoint> endpoints;
     private final KafkaHandlers handlers;
+    private final GroupRelay relay;
 
     /** @param nowMs the cluster's time */
     public KafkaProtocol(
-            List<Endpoint> endpoints, Directory directory, QueueAdmin admin, KafkaCluster cluster, LongSupplier nowMs) {
+            List<Endpoint> endpoints,
+            Directory directory,
+            QueueAdmin admin,
+            KafkaCluster cluster,
+            NodeBus bus,
+            LongSupplier nowMs) {
         String problem = endpoints.isEmpty() ? null : RecordDecoder.loadZstd();
         if (problem != null) {
             LOG.warn(
@@ -33,6 +41,7 @@ public final class KafkaProtocol implements GatewayProtocol {
         }
         this.endpoints = List.copyOf(endpoints);
         this.handlers = new KafkaHandlers(new KafkaNode(directory, admin, cluster, nowMs));
+        this.relay = new GroupRelay(handlers.node, bus);
     }
 
     @Override
@@ -47,6 +56,6 @@ public final class KafkaProtocol implements GatewayProtocol {
 
     @Override
     public LoopProtocol open(LoopServices services) {
-        return new KafkaLoop(handlers.node, services, handlers.open(services));
+        return new KafkaLoop(handlers.node, services, handlers.open(services), relay);
     }
 }

@@ -3,13 +3,17 @@ package io.sluice.gatewaykafka;
 import io.sluice.gatewaykafka.brokers.Broker;
 import io.sluice.gatewaykafka.brokers.Brokers;
 import io.sluice.gatewaykafka.brokers.KafkaCluster;
+import io.sluice.protocol.FormatFeature;
 import it.unimi.dsi.fastutil.HashCommon;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -26,10 +30,14 @@ public final class ReportedCluster implements KafkaCluster {
     private final String clusterId;
     private final int selfId;
     private final Supplier<Reports> reports;
+    private final IntSupplier version;
     private final LongSupplier nowNs;
 
     /** By shard. An election changes nothing until it has a winner, since a new coordinator must load all groups. */
     private final Map<Integer, Integer> lastLeaders = new HashMap<>();
+
+    /** This node's addresses that another node has advertised too. They stay shared when that node dies. */
+    private final Set<String> ownShared = new HashSet<>();
 
     private boolean warned;
     private volatile @Nullable Choice choice;
@@ -78,11 +86,16 @@ public final class ReportedCluster implements KafkaCluster {
     private record Choice(
             long atNs, Brokers plain, Brokers tls, List<Member> coordinators, Map<Integer, Integer> leaders) {}
 
-    /** @param nowNs a clock that never jumps */
-    public ReportedCluster(String clusterId, int selfId, Supplier<Reports> reports, LongSupplier nowNs) {
+    /**
+     * @param version the format that all nodes know
+     * @param nowNs a clock that never jumps
+     */
+    public ReportedCluster(
+            String clusterId, int selfId, Supplier<Reports> reports, IntSupplier version, LongSupplier nowNs) {
         this.clusterId = clusterId;
         this.selfId = selfId;
         this.reports = reports;
+        this.version = version;
         this.nowNs = nowNs;
     }
 
@@ -94,6 +107,11 @@ public final class ReportedCluster implements KafkaCluster {
     @Override
     public int selfId() {
         return selfId;
+    }
+
+    @Override
+    public boolean relays() {
+        return FormatFeature.GROUP_RELAY.isIn(version.getAsInt());
     }
 
     @Override
@@ -132,9 +150,15 @@ public final class ReportedCluster implements KafkaCluster {
     }
 
     private Brokers atPort(Reports now, boolean tls) {
-        List<Member> open =
-                serving(now.members(), member -> !member.address(tls).isEmpty());
-        warnOfSharedAddress(open.stream().map(member -> member.address(tls)).toList());
+        Set<String> shared = sharedAddresses(now.members(), tls);
+        for (Member member : now.members()) {
+            if (member.id() == selfId && standsForAll(member.address(tls), shared)) {
+                Broker own = member.broker(tls);
+                return new Brokers(List.of(new Broker(Broker.SHARED_ID, own.host(), own.port(), null)), List.of());
+            }
+        }
+        List<Member> open = serving(
+                now.members(), member -> !member.address(tls).isEmpty() && !shared.contains(member.address(tls)));
         return new Brokers(
                 open.stream().map(member -> member.broker(tls)).toList(),
                 IntStream.range(0, open.isEmpty() ? 0 : now.leaderIds().size())
@@ -176,14 +200,33 @@ public final class ReportedCluster implements KafkaCluster {
                 .orElseThrow();
     }
 
-    private void warnOfSharedAddress(List<String> addresses) {
-        if (!warned && addresses.stream().distinct().count() < addresses.size()) {
+    /** A silent node does not count, since its successor may have taken its address. */
+    private Set<String> sharedAddresses(List<Member> members, boolean tls) {
+        Set<String> seen = new HashSet<>();
+        Set<String> shared = new HashSet<>();
+        for (Member member : members) {
+            String address = member.address(tls);
+            if (member.state() != State.SILENT && !address.isEmpty() && !seen.add(address)) {
+                shared.add(address);
+            }
+        }
+        if (shared.isEmpty() || relays()) {
+            return shared;
+        }
+        if (!warned) {
             warned = true;
             LOG.warn(
-                    "several nodes tell Kafka's clients the same address: {}. Consumers will not find their group's"
-                            + " coordinator. Give each node its own kafka.advertisedAddress"
-                            + " or kafka.tlsAdvertisedAddress",
-                    addresses);
+                    "several nodes tell Kafka's clients the address {}. Consumers will not find their group's"
+                            + " coordinator until all nodes are upgraded",
+                    shared);
         }
+        return Set.of();
+    }
+
+    private boolean standsForAll(String ownAddress, Set<String> shared) {
+        if (shared.contains(ownAddress) && ownShared.add(ownAddress)) {
+            LOG.info("several nodes tell Kafka's clients the address {}, so they appear as one broker", ownAddress);
+        }
+        return ownShared.contains(ownAddress);
     }
 }

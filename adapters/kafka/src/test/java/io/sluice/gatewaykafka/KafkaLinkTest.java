@@ -14,6 +14,8 @@ import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.relay.GroupRelay;
+import io.sluice.gatewaykafka.relay.LossyBus;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaReader;
 import io.vertx.core.Future;
@@ -221,8 +223,8 @@ final class KafkaLinkTest {
             return Future.succeededFuture(named(2, 25_000));
         };
         KafkaNode node = new KafkaNode(rig.node.tenants, rig.node.admin, rig.cluster, () -> 0);
-        AdapterRig.Socket socket =
-                rig.node.connect(new KafkaLoop(node, services, Map.of(KafkaApi.DELETE_GROUPS, costly)));
+        AdapterRig.Socket socket = rig.node.connect(new KafkaLoop(
+                node, services, Map.of(KafkaApi.DELETE_GROUPS, costly), new GroupRelay(node, new LossyBus().of(1))));
         socket.send(client.encode(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1));
         socket.send(client.encode(
                 new SaslAuthenticateRequestData().setAuthBytes(("\0acme\0" + AdapterRig.KEY).getBytes(UTF_8)), 1));

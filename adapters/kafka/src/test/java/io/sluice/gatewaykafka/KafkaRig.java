@@ -9,6 +9,8 @@ import io.netty.buffer.Unpooled;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.relay.LossyBus;
+import io.sluice.gatewaykafka.relay.NodeBus;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.metrics.Event;
 import io.sluice.tenantmanager.api.QueueView;
@@ -35,7 +37,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 /** The adapter on an {@link AdapterRig}. Its clients write and parse with the message classes of kafka-clients. */
 public final class KafkaRig {
     public final AdapterRig node;
-    public final FixedCluster cluster = new FixedCluster();
+    public final FixedCluster cluster;
     private final KafkaLoop loop;
 
     public KafkaRig() {
@@ -43,9 +45,16 @@ public final class KafkaRig {
     }
 
     public KafkaRig(AdapterRig node) {
+        this(node, new FixedCluster(), new LossyBus().of(1));
+    }
+
+    /** One of several adapters over the same shard. */
+    public KafkaRig(AdapterRig node, FixedCluster cluster, NodeBus bus) {
         this.node = node;
-        this.loop = (KafkaLoop) new KafkaProtocol(List.of(), node.tenants, node.admin, cluster, () -> AdapterRig.NOW_MS)
-                .open(node.loop);
+        this.cluster = cluster;
+        this.loop = (KafkaLoop)
+                new KafkaProtocol(List.of(), node.tenants, node.admin, cluster, bus, () -> AdapterRig.NOW_MS)
+                        .open(node.loop);
     }
 
     /** All that are served. */

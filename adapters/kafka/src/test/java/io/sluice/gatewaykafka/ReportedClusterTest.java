@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.ReportedCluster.Member;
 import io.sluice.gatewaykafka.ReportedCluster.Reports;
 import io.sluice.gatewaykafka.ReportedCluster.State;
 import io.sluice.gatewaykafka.brokers.Broker;
+import io.sluice.protocol.FormatFeature;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class ReportedClusterTest {
     private Reports reports = new Reports(List.of(), List.of(), List.of());
     private long nowNs;
-    private final ReportedCluster cluster = new ReportedCluster("c", 1, () -> reports, () -> nowNs);
+    private int version = FormatFeature.GROUP_RELAY.since();
+    private final ReportedCluster cluster = new ReportedCluster("c", 1, () -> reports, () -> version, () -> nowNs);
 
     @Test
     void tellsEachPortItsOwnAddresses() {
@@ -36,7 +38,7 @@ class ReportedClusterTest {
     void nodesAgreeOnSubstitutesForALeaderThatServesNoClients() {
         for (Member leader : List.of(plain(2, SILENT), plain(2, STOPPING), new Member(2, "", "", "", HEALTHY))) {
             report(2, plain(1, HEALTHY), leader, plain(3, HEALTHY), plain(4, UNHEALTHY));
-            ReportedCluster other = new ReportedCluster("c", 3, () -> reports, () -> nowNs);
+            ReportedCluster other = new ReportedCluster("c", 3, () -> reports, () -> version, () -> nowNs);
 
             assertThat(ids()).containsExactly(1, 3, 4);
             assertThat(cluster.brokers(false).leaders())
@@ -69,6 +71,41 @@ class ReportedClusterTest {
         assertThat(ids()).containsExactly(2);
         report(1, plain(1, STOPPING));
         assertThat(ids()).containsExactly(1);
+    }
+
+    @Test
+    void nodesThatShareAnAddressAreOneBrokerAtThatPortWhoeverDies() {
+        Broker one = new Broker(0, "balancer", 9093, null);
+        for (State others : List.of(HEALTHY, STOPPING, SILENT)) {
+            report(2, balanced(1, HEALTHY), balanced(2, others), balanced(3, others));
+            assertThat(cluster.brokers(true).all()).containsExactly(one);
+            assertThat(cluster.brokers(true).replicaIds(3)).containsExactly(0);
+            assertThat(cluster.coordinator(true, 3)).isEqualTo(one);
+            assertThat(List.of(cluster.brokerId(true), cluster.brokerId(false))).containsExactly(0, 1);
+        }
+        assertThat(ids()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aNodeWithItsOwnAddressOmitsThoseThatShareOneAndStandsInForThem() {
+        report(2, new Member(1, "n1:9092", "n1:9093", "", HEALTHY), balanced(2, HEALTHY), balanced(3, HEALTHY));
+        assertThat(cluster.coordinatorId(0)).isEqualTo(2);
+        assertThat(cluster.brokers(true).all())
+                .containsExactly(new Broker(1, "n1", 9093, null))
+                .contains(cluster.coordinator(true, 0));
+    }
+
+    @Test
+    void anAddressIsNotSharedWithADeadNodeOrBeforeAllNodesRelay() {
+        report(1, balanced(1, HEALTHY), balanced(2, SILENT), plain(3, HEALTHY));
+        assertThat(cluster.brokerId(true)).isEqualTo(1);
+        version--;
+        report(1, balanced(1, HEALTHY), balanced(2, HEALTHY));
+        assertThat(cluster.brokers(true).all()).extracting(Broker::id).containsExactly(1, 2);
+    }
+
+    private static Member balanced(int id, State state) {
+        return new Member(id, "n" + id + ":9092", "balancer:9093", "zone" + id, state);
     }
 
     private List<Integer> ids() {

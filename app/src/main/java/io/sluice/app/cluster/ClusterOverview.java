@@ -7,12 +7,15 @@ import io.sluice.app.start.Endpoints;
 import io.sluice.config.SluiceConfig;
 import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gatewaykafka.ReportedCluster;
+import io.sluice.gatewaykafka.relay.NodeBus;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;
+import io.vertx.core.eventbus.EventBus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -210,10 +213,16 @@ public final class ClusterOverview implements ClusterView {
     }
 
     /** The cluster as Kafka's clients see it. This node must have entered it. */
-    public ReportedCluster forKafka(SluiceConfig config) {
+    public ReportedCluster forKafka(SluiceConfig config, IntSupplier version) {
         int selfId = map.get().number(self);
         BrokerReports brokers = new BrokerReports(config, selfId, reports);
-        return new ReportedCluster(config.cluster().name(), selfId, () -> brokers.of(map.get()), System::nanoTime);
+        return new ReportedCluster(
+                config.cluster().name(), selfId, () -> brokers.of(map.get()), version, System::nanoTime);
+    }
+
+    /** The way of Kafka's adapter to those of other nodes. */
+    public NodeBus kafkaBus(EventBus bus) {
+        return new KafkaBus(bus, self, number -> map.get().id(number));
     }
 
     /** Whether a node that leads the control shard reported lately. */

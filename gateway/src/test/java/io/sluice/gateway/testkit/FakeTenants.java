@@ -161,7 +161,7 @@ public final class FakeTenants implements Directory, Admission {
     public AuthResult authenticate(Credential credential) {
         if (credential instanceof Credential.Vouched own) {
             return new AuthResult.Granted(
-                    new Principal(own.tenantId(), own.tenant(), own.keyName(), new NotSecret(false, false)),
+                    new Principal(own.tenantId(), own.tenant(), own.keyName(), NotSecret.of(own.permissions())),
                     0,
                     own.keyName());
         }
@@ -222,6 +222,15 @@ public final class FakeTenants implements Directory, Admission {
     }
 
     private record NotSecret(boolean publishes, boolean manages) implements Permissions {
+        static NotSecret of(List<String> texts) {
+            return new NotSecret(texts.contains("publishes=true"), texts.contains("manages=true"));
+        }
+
+        @Override
+        public List<String> texts() {
+            return List.of("publishes=" + publishes, "manages=" + manages);
+        }
+
         @Override
         public boolean mayConsumeIn(String group) {
             return true;

@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.api;
 
+import java.util.List;
+
 /**
  * What a key may do with which queues of its tenant. Immutable; answers come from a compiled form, quick enough for
  * every publish section.
@@ -20,6 +22,9 @@ public interface Permissions {
 
     /** Whether it may make and revoke keys. */
     boolean mayManageKeys();
+
+    /** As they were granted, for {@link Credential.Vouched}. */
+    List<String> texts();
 
     /** The MQTT topics that it may publish to without {@link #mayPublish}. */
     default TopicRules publishTopics() {

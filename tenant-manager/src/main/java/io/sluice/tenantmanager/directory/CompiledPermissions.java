@@ -19,6 +19,7 @@ public final class CompiledPermissions implements Permissions {
 
     private static final String KEYS = "manage:keys";
 
+    private final List<String> texts;
     private final Rule[] publish;
     private final Rule[] consume;
     private final Rule[] manage;
@@ -38,6 +39,7 @@ public final class CompiledPermissions implements Permissions {
     }
 
     private CompiledPermissions(List<String> permissions) {
+        this.texts = List.copyOf(permissions);
         this.publish = rules("publish:", permissions);
         this.consume = rules("consume:", permissions);
         this.manage = rules("manage:", permissions);
@@ -94,6 +96,11 @@ public final class CompiledPermissions implements Permissions {
             }
         }
         return rules.toArray(Rule[]::new);
+    }
+
+    @Override
+    public List<String> texts() {
+        return texts;
     }
 
     @Override

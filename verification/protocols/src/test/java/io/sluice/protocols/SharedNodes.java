@@ -19,6 +19,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 public final class SharedNodes implements ParameterResolver, AfterAllCallback {
     public static final SpanCollector SPANS = new SpanCollector();
 
+    /** The one address of Kafka's TLS port in the cluster. */
+    public static final TcpBalancer BALANCER = new TcpBalancer();
+
     private static final List<String> PLAIN = List.of(
             "--amqp-port=0", "--mqtt-port=0", "--kafka-port=0", "--log-shards=2", "--gateway-connect-timeout-ms=60s");
     private static final SluiceExtension NODE = SluiceExtension.nodes(
@@ -29,8 +32,13 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
                     .withFlags(List.of("--kafka-tls-port=0", "--gateway-tls-client-certificates=tcp"))
                     .withFlags(NodeTls.flags())
                     .withJvmFlags(BufferLeaks.JVM_FLAGS));
-    private static final SluiceExtension CLUSTER =
-            SluiceExtension.nodes(3, spec -> spec.withFlags(PLAIN).withFlags(SPANS.flags()));
+    private static final SluiceExtension CLUSTER = SluiceExtension.nodes(
+            3,
+            spec -> spec.withFlags(PLAIN)
+                    .withFlags(SPANS.flags())
+                    .withFlags(List.of("--kafka-tls-port=0", "--kafka-tls-advertised-address=" + BALANCER.address()))
+                    .withFlags(List.of("--gateway-tls-ports=dedicated"))
+                    .withFlags(NodeTls.flags()));
     private static final AtomicInteger TENANT_COUNT = new AtomicInteger();
     private static final BufferLeaks LEAKS = new BufferLeaks();
 

@@ -141,6 +141,11 @@ final class SimDirectory implements Directory {
 
     private static final class Everything implements Permissions {
         @Override
+        public List<String> texts() {
+            return List.of("publish:*/*", "consume:*/*", "manage:*/*");
+        }
+
+        @Override
         public boolean mayPublish(String group, String queue) {
             return true;
         }

@@ -48,9 +48,7 @@ final class LogDirsCall {
     private LogDirsCall(KafkaClient client) {
         this.client = client;
         this.brokers = client.node().cluster().brokers(client.peer().hasTls());
-        int selfId = client.node().cluster().selfId();
-        // Behind one address, each node stands for the only broker.
-        this.brokerId = brokers.all().size() == 1 ? brokers.controller().id() : selfId;
+        this.brokerId = client.node().cluster().brokerId(client.peer().hasTls());
     }
 
     static Future<KafkaAnswer> handle(KafkaRequest request) {

@@ -67,7 +67,7 @@ final class FindCoordinatorHandler implements KafkaHandler {
             return refusal(KafkaError.COORDINATOR_NOT_AVAILABLE, reason);
         }
         KafkaCluster cluster = client.node().cluster();
-        Broker broker = cluster.brokers(client.peer().hasTls()).byId(cluster.coordinatorId(home.shard()));
+        Broker broker = cluster.coordinator(client.peer().hasTls(), home.shard());
         return broker == null
                 ? refusal(
                         KafkaError.COORDINATOR_NOT_AVAILABLE,

@@ -113,7 +113,7 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
         List<GroupPhase> phases = Stream.of(GroupPhase.values())
                 .filter(phase -> passes(states, phase.kafkaName))
                 .toList();
-        GroupView home = coordinators.home(client);
+        GroupView home = GroupCoordinators.listedHome(client);
         if (home == null || !GroupCoordinators.permits(client) || !passes(types, GROUP_TYPE)) {
             return Future.succeededFuture(listed(KafkaError.NONE, List.of()));
         }

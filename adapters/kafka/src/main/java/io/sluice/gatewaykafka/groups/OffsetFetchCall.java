@@ -76,7 +76,7 @@ final class OffsetFetchCall {
         this.version = request.version();
         this.requiresStable = requiresStable;
         this.deadlineNs = client.services().timers().nowNs() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
-        this.rightNode = coordinates();
+        this.rightNode = coordinates() || client.node().cluster().relays();
     }
 
     static Future<KafkaAnswer> handle(GroupCoordinators coordinators, KafkaRequest request) {
@@ -131,7 +131,7 @@ final class OffsetFetchCall {
     }
 
     private boolean coordinates() {
-        return coordinators.home(client) != null;
+        return GroupCoordinators.coordinatedHome(client) != null;
     }
 
     private static boolean passes(KafkaError error) {

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class AnswerWriter extends KafkaWriter {
     private final KafkaWriter out = this;
     private final FieldCursor cursor;
+    private final ByteBuf target;
 
     /** @param maxBytes no string, array or field of bytes may begin beyond them */
     public AnswerWriter(ByteBuf buffer, Layout layout, int version, int maxBytes) {
         super(buffer, layout.isFlexible(version), maxBytes);
+        this.target = buffer;
         this.cursor = new FieldCursor(layout.answer, version, this::writeDefault);
     }
 
@@ -98,6 +100,11 @@ public final class AnswerWriter extends KafkaWriter {
             out.sized(content);
         }
         return this;
+    }
+
+    /** The whole body, as another node has written it. No field may be named. */
+    public void verbatim(byte[] body) {
+        target.writeBytes(body);
     }
 
     /** Writes the defaults of the fields that are left. */

@@ -2,14 +2,40 @@ package io.sluice.gatewaykafka.brokers;
 
 import java.util.List;
 
-/** A cluster for tests, in which this node is broker 1. At first it is alone. */
+/** A cluster for tests, in which broker 1 is alone at first. */
 public final class FixedCluster implements KafkaCluster {
     public static final Broker SELF = new Broker(1, "127.0.0.1", 9092, null);
 
     private Brokers brokers = new Brokers(List.of(SELF), List.of());
 
+    private final int selfId;
+    private final boolean relays;
+    private int hiddenCoordinatorId;
+
+    /** For broker 1, which relays nothing. */
+    public FixedCluster() {
+        this(SELF.id(), false);
+    }
+
+    public FixedCluster(int selfId, boolean relays) {
+        this.selfId = selfId;
+        this.relays = relays;
+    }
+
     public void set(Brokers now) {
         brokers = now;
+        hiddenCoordinatorId = 0;
+    }
+
+    /** All nodes are behind that broker. */
+    public void share(Broker only, int coordinatorId) {
+        brokers = new Brokers(List.of(only), List.of());
+        hiddenCoordinatorId = coordinatorId;
+    }
+
+    @Override
+    public boolean relays() {
+        return relays;
     }
 
     @Override
@@ -19,7 +45,7 @@ public final class FixedCluster implements KafkaCluster {
 
     @Override
     public int selfId() {
-        return SELF.id();
+        return selfId;
     }
 
     @Override
@@ -29,6 +55,6 @@ public final class FixedCluster implements KafkaCluster {
 
     @Override
     public int coordinatorId(int shard) {
-        return brokers.leader(shard).id();
+        return hiddenCoordinatorId == 0 ? brokers.leader(shard).id() : hiddenCoordinatorId;
     }
 }

@@ -80,7 +80,7 @@ class ClusterDescriptionTest {
         rig.kafka.cluster.set(new Brokers(
                 List.of(FixedCluster.SELF, SECOND), List.of(SECOND, SECOND), List.of(List.of(2), List.of(1, 2))));
         assertThat(sizes(rig.consumer, ALL, 4)).containsOnlyKeys("t-1");
-        rig.kafka.cluster.set(new Brokers(List.of(SECOND), List.of(SECOND, SECOND)));
+        rig.kafka.cluster.share(new Broker(Broker.SHARED_ID, "balancer", 9092, null), SECOND.id());
         assertThat(sizes(rig.consumer, ALL, 4)).as("behind one address").containsOnlyKeys("t-0", "t-1");
         rig.node.tenants.version = 4;
         assertThat(sizes(rig.consumer, ALL, 4))

@@ -24,7 +24,7 @@ public final class KafkaClients {
         return with(with(all, login(account.name(), account.key())), settings);
     }
 
-    /** For the TLS port, which only the single node has. */
+    /** For the TLS port. In the cluster, that is behind {@code SharedNodes.BALANCER}. */
     public static Properties tlsProperties(Account account, String... settings) {
         return with(
                 properties(

@@ -2,6 +2,8 @@ package io.sluice.gatewaykafka.groups.coordinator;
 
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewaykafka.brokers.Broker;
+import io.sluice.gatewaykafka.brokers.KafkaCluster;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaError;
@@ -37,13 +39,24 @@ public final class GroupCoordinators {
     }
 
     /** The client's queue group; null if it is missing, or another node coordinates its consumer groups. */
-    public @Nullable GroupView home(KafkaClient client) {
+    public static @Nullable GroupView coordinatedHome(KafkaClient client) {
         GroupView home = client.tenant().groups().get(client.group());
-        return home != null
-                        && node.cluster().coordinatorId(home.shard())
-                                == node.cluster().selfId()
-                ? home
-                : null;
+        KafkaCluster cluster = client.node().cluster();
+        return home != null && cluster.coordinatorId(home.shard()) == cluster.selfId() ? home : null;
+    }
+
+    /**
+     * The client's queue group if this broker lists its consumer groups. Clients join the lists of all brokers, so only
+     * the one that they know as the coordinator does.
+     */
+    public static @Nullable GroupView listedHome(KafkaClient client) {
+        GroupView home = client.tenant().groups().get(client.group());
+        if (home == null || coordinatedHome(client) != null) {
+            return home;
+        }
+        KafkaCluster cluster = client.node().cluster();
+        Broker named = cluster.coordinator(client.peer().hasTls(), home.shard());
+        return named != null && named.id() == cluster.brokerId(client.peer().hasTls()) ? home : null;
     }
 
     /**
@@ -52,7 +65,7 @@ public final class GroupCoordinators {
      * @param call runs on the group's loop, so it must not touch the client
      */
     public <T> Future<T> call(KafkaClient client, String groupId, Function<CoordinatedGroup, Future<T>> call) {
-        GroupView home = home(client);
+        GroupView home = coordinatedHome(client);
         if (!permits(client)) {
             return GroupRefusal.of(KafkaError.GROUP_AUTHORIZATION_FAILED);
         } else if (ByteBufUtil.utf8Bytes(groupId) > Short.MAX_VALUE) {

@@ -1,0 +1,286 @@
+package io.sluice.gatewaykafka.relay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.spi.Timers;
+import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.relay.RelayMessage.CallId;
+import io.sluice.gatewaykafka.relay.RelayMessage.Kind;
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.MalformedRequest;
+import io.sluice.tenantmanager.api.GroupView;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Sends the requests of one event loop to their coordinators, and polls until each has its answer.
+ *
+ * <p>It repeats a request that was lost, or whose coordinator has changed, as a client would after a broken connection.
+ * When it gives up, this node's own handler answers, with the error of a node that is not the coordinator.
+ *
+ * <p><em>Invariants:</em> a tenant has at most one large request or answer on the bus. <em>Confined to:</em> the loop.
+ */
+public final class RelaySender {
+    private static final Set<KafkaApi> RELAYED = Set.of(
+            KafkaApi.JOIN_GROUP,
+            KafkaApi.SYNC_GROUP,
+            KafkaApi.HEARTBEAT,
+            KafkaApi.LEAVE_GROUP,
+            KafkaApi.OFFSET_COMMIT,
+            KafkaApi.OFFSET_DELETE,
+            KafkaApi.OFFSET_FETCH,
+            KafkaApi.DESCRIBE_GROUPS,
+            KafkaApi.LIST_GROUPS,
+            KafkaApi.DELETE_GROUPS);
+
+    private static final int NOBODY = 0;
+    private static final int TICK_MS = 100;
+    private static final int POLL_MS = 500;
+
+    /** Without a sign of the coordinator. It outlasts an election, and the time until a silent node is replaced. */
+    private static final int PATIENCE_MS = 8_000;
+
+    private static final int MOST_ATTEMPTS = 16;
+
+    private final KafkaNode node;
+    private final Timers timers;
+    private final Map<KafkaApi, KafkaHandler> handlers;
+    private final NodeBus bus;
+    private final int loopIndex;
+    private final Map<CallId, Call> calls = new LinkedHashMap<>();
+
+    /** By tenant, the calls that have something large to move. The first one is on the bus. */
+    private final Map<Long, ArrayDeque<Call>> turns = new HashMap<>();
+
+    /** Messages for an earlier start of this node must match no call. */
+    private long lastNumber = ThreadLocalRandom.current().nextLong();
+
+    private boolean ticking;
+
+    private enum Stage {
+        /** The request waits for its tenant's turn. */
+        UNSENT,
+        SENT,
+        /** A large answer waits at the coordinator. */
+        READY,
+        /** The attempt has failed, and the next one follows after a pause. */
+        LOST
+    }
+
+    private final class Call {
+        final KafkaClient client;
+        final RelayedRequest request;
+        final Promise<KafkaAnswer> answer = Promise.promise();
+        CallId id = nextId();
+        Stage stage = Stage.LOST;
+        int coordinatorId = NOBODY;
+        int attemptCount;
+        int silentMs;
+        int sinceSentMs;
+
+        Call(KafkaClient client, RelayedRequest request) {
+            this.client = client;
+            this.request = request;
+        }
+
+        long tenantId() {
+            return request.login().tenantId();
+        }
+    }
+
+    RelaySender(KafkaNode node, Timers timers, Map<KafkaApi, KafkaHandler> handlers, NodeBus bus, int loopIndex) {
+        this.node = node;
+        this.timers = timers;
+        this.handlers = handlers;
+        this.bus = bus;
+        this.loopIndex = loopIndex;
+    }
+
+    /** Whether another node must serve that request of a client that has logged in. */
+    public boolean takes(KafkaClient client, KafkaApi api) {
+        return RELAYED.contains(api)
+                && otherCoordinator(client) != NOBODY
+                && GroupCoordinators.permits(client)
+                && (api != KafkaApi.LIST_GROUPS || GroupCoordinators.listedHome(client) != null);
+    }
+
+    /** As a {@link KafkaHandler}, for a request that this {@link #takes}. The caller charges the copy of the body. */
+    public Future<KafkaAnswer> relay(KafkaClient client, KafkaApi api, int version, ByteBuf body) {
+        Call call = new Call(client, RelayedRequest.of(client, api, version, body));
+        attempt(call);
+        planTick();
+        return call.answer.future();
+    }
+
+    private int otherCoordinator(KafkaClient client) {
+        GroupView home = client.tenant().groups().get(client.group());
+        int id = home == null || !node.cluster().relays()
+                ? NOBODY
+                : node.cluster().coordinatorId(home.shard());
+        return id == node.cluster().selfId() ? NOBODY : id;
+    }
+
+    private CallId nextId() {
+        return new CallId(node.cluster().selfId(), loopIndex, ++lastNumber);
+    }
+
+    private void attempt(Call call) {
+        cancel(call);
+        call.coordinatorId = otherCoordinator(call.client);
+        if (call.coordinatorId == NOBODY || ++call.attemptCount > MOST_ATTEMPTS) {
+            serveHere(call);
+            return;
+        }
+        call.id = nextId();
+        call.stage = Stage.UNSENT;
+        calls.put(call.id, call);
+        if (call.request.body().length > RelayMessage.SMALL_BYTES) {
+            awaitTurn(call);
+        } else {
+            transfer(call);
+        }
+    }
+
+    private void serveHere(Call call) {
+        call.request.serve(handlers, call.client).onComplete(call.answer);
+    }
+
+    private void transfer(Call call) {
+        call.sinceSentMs = 0;
+        if (call.silentMs >= PATIENCE_MS || call.coordinatorId != otherCoordinator(call.client)) {
+            // It has waited for its turn in vain. The next tick ends this attempt.
+            call.stage = Stage.LOST;
+        } else if (call.stage == Stage.READY) {
+            send(call, Kind.TAKE);
+        } else {
+            call.stage = Stage.SENT;
+            bus.send(call.coordinatorId, new RelayMessage(Kind.ASK, call.id, call.request.encode()).encode());
+        }
+    }
+
+    private void send(Call call, Kind kind) {
+        bus.send(call.coordinatorId, new RelayMessage(kind, call.id).encode());
+    }
+
+    private void awaitTurn(Call call) {
+        turns.computeIfAbsent(call.tenantId(), absent -> new ArrayDeque<>(2)).add(call);
+        if (hasTurn(call)) {
+            transfer(call);
+        }
+    }
+
+    private boolean hasTurn(Call call) {
+        ArrayDeque<Call> line = turns.get(call.tenantId());
+        return line != null && call.equals(line.peek());
+    }
+
+    private void leaveTurn(Call call) {
+        boolean hadTurn = hasTurn(call);
+        ArrayDeque<Call> line = turns.get(call.tenantId());
+        if (line == null || !line.remove(call)) {
+            return;
+        }
+        if (line.isEmpty()) {
+            turns.remove(call.tenantId());
+        } else if (hadTurn) {
+            transfer(line.element());
+        }
+    }
+
+    private void cancel(Call call) {
+        if (call.stage == Stage.SENT || call.stage == Stage.READY) {
+            send(call, Kind.CANCEL);
+        }
+        forget(call);
+    }
+
+    private void forget(Call call) {
+        calls.remove(call.id);
+        leaveTurn(call);
+    }
+
+    void received(RelayMessage message) {
+        Call call = calls.get(message.call());
+        if (call == null || call.stage == Stage.LOST && message.kind() != Kind.ANSWER) {
+            return;
+        }
+        switch (message.kind()) {
+            case WORKING -> working(call);
+            case READY -> ready(call);
+            case ANSWER -> {
+                forget(call);
+                call.answer.complete(out -> out.verbatim(message.body()));
+            }
+            case FAILED -> {
+                forget(call);
+                call.answer.fail(new MalformedRequest(new String(message.body(), UTF_8)));
+            }
+            case UNKNOWN -> {
+                call.stage = Stage.LOST;
+                leaveTurn(call);
+            }
+            default -> {
+                forget(call);
+                serveHere(call);
+            }
+        }
+    }
+
+    private void working(Call call) {
+        call.silentMs = 0;
+        if (call.stage == Stage.SENT) {
+            leaveTurn(call);
+        }
+    }
+
+    private void ready(Call call) {
+        if (call.stage == Stage.SENT) {
+            working(call);
+            call.stage = Stage.READY;
+            awaitTurn(call);
+        } else if (hasTurn(call)) {
+            // The coordinator still has the answer, so TAKE was lost.
+            transfer(call);
+        }
+    }
+
+    private void planTick() {
+        if (!ticking && !calls.isEmpty()) {
+            ticking = true;
+            timers.after(TICK_MS, () -> {
+                ticking = false;
+                planTick();
+                List.copyOf(calls.values()).forEach(this::pass);
+            });
+        }
+    }
+
+    private void pass(Call call) {
+        call.silentMs += TICK_MS;
+        call.sinceSentMs += TICK_MS;
+        if (call.client.gateway().hasEnded()) {
+            cancel(call);
+        } else if (call.silentMs > PATIENCE_MS) {
+            cancel(call);
+            serveHere(call);
+        } else if (call.coordinatorId != otherCoordinator(call.client)
+                || call.stage == Stage.LOST && call.sinceSentMs >= POLL_MS) {
+            attempt(call);
+        } else if (call.stage != Stage.UNSENT && call.sinceSentMs >= POLL_MS) {
+            call.sinceSentMs = 0;
+            send(call, Kind.POLL);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.sluice.gatewaykafka.relay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.link.RequestCosts;
+import io.sluice.gatewaykafka.relay.RelayMessage.CallId;
+import io.sluice.gatewaykafka.relay.RelayMessage.Kind;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.MalformedRequest;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the requests that other nodes relay to one event loop, each in a session of its client's tenant.
+ *
+ * <p><em>Invariants:</em> a call is charged to its tenant until it ends. It ends at the latest when its sender has not
+ * polled for a while. <em>Confined to:</em> the loop.
+ */
+final class RelayServer {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayServer.class);
+    private static final int TICK_MS = 1_000;
+    private static final int MOST_UNPOLLED_MS = 10_000;
+
+    private final KafkaNode node;
+    private final LoopServices services;
+    private final Map<KafkaApi, KafkaHandler> handlers;
+    private final NodeBus bus;
+    private final GroupRelay.Events events;
+    private final Map<CallId, Call> calls = new HashMap<>();
+
+    /** Each tenant may hold one large answer without room for it, so that its rebalances and readers go on. */
+    private final Set<Long> overdrawnTenants = new HashSet<>();
+
+    private boolean ticking;
+
+    private static final class Call {
+        final CallId id;
+        final RelayedRequest request;
+        final RelayedClient client;
+        byte @Nullable [] answer;
+        boolean overdrawn;
+        int unpolledMs;
+
+        Call(CallId id, RelayedRequest request, RelayedClient client) {
+            this.id = id;
+            this.request = request;
+            this.client = client;
+        }
+    }
+
+    RelayServer(
+            KafkaNode node,
+            LoopServices services,
+            Map<KafkaApi, KafkaHandler> handlers,
+            NodeBus bus,
+            GroupRelay.Events events) {
+        this.node = node;
+        this.services = services;
+        this.handlers = handlers;
+        this.bus = bus;
+        this.events = events;
+    }
+
+    void received(RelayMessage message) {
+        Call call = calls.get(message.call());
+        if (call == null && message.kind() == Kind.ASK) {
+            open(message.call(), RelayedRequest.decode(message.body()));
+        } else if (message.kind() == Kind.CANCEL) {
+            if (call != null) {
+                call.client.close();
+            }
+        } else if (call == null) {
+            tell(message.call(), Kind.UNKNOWN);
+        } else if (message.kind() == Kind.TAKE && call.answer != null) {
+            end(call, Kind.ANSWER, call.answer);
+        } else {
+            call.unpolledMs = 0;
+            tell(call.id, call.answer == null ? Kind.WORKING : Kind.READY);
+        }
+    }
+
+    private void open(CallId id, @Nullable RelayedRequest request) {
+        if (request == null) {
+            tell(id, Kind.DECLINED);
+            return;
+        }
+        RelayedClient client = new RelayedClient(node, services, request, events);
+        if (!client.logIn() || GroupCoordinators.coordinatedHome(client) == null) {
+            client.close();
+            tell(id, Kind.UNKNOWN);
+            return;
+        }
+        long bytes = RequestCosts.heapBytes(request.body().length, request.entryCount());
+        if (bytes > RequestCosts.FREE_BYTES && client.heap().refusal(bytes) != null) {
+            client.close();
+            tell(id, Kind.DECLINED);
+            return;
+        }
+        client.heap().add(bytes);
+        Call call = new Call(id, request, client);
+        calls.put(id, call);
+        client.onClose(() -> forget(call));
+        planTick();
+        if (request.body().length > RelayMessage.SMALL_BYTES) {
+            // This ends its turn on the bus.
+            tell(id, Kind.WORKING);
+        }
+        client.inTurn(() -> request.serve(handlers, client)
+                .onFailure(cause -> fail(call, cause))
+                .onSuccess(answer -> answer(call, answer)));
+    }
+
+    private void answer(Call call, KafkaAnswer answer) {
+        if (call.client.gateway().hasEnded()) {
+            answer.dropped();
+            return;
+        }
+        Future.succeededFuture(answer)
+                .map(ready -> encode(call.request, ready))
+                .onFailure(cause -> fail(call, cause))
+                .onSuccess(bytes -> offer(call, bytes));
+    }
+
+    private static byte[] encode(RelayedRequest request, KafkaAnswer answer) {
+        ByteBuf buffer = Unpooled.buffer();
+        AnswerWriter out =
+                new AnswerWriter(buffer, request.api().layout, request.version(), RequestCosts.MAX_ANSWER_BYTES);
+        answer.write(out);
+        out.finish();
+        answer.written();
+        return ByteBufUtil.getBytes(buffer);
+    }
+
+    private void offer(Call call, byte[] answer) {
+        call.client.worked(answer.length);
+        if (answer.length <= RelayMessage.SMALL_BYTES) {
+            end(call, Kind.ANSWER, answer);
+            return;
+        }
+        if (call.client.heap().refusal(answer.length) != null) {
+            call.overdrawn = overdrawnTenants.add(call.request.login().tenantId());
+            if (!call.overdrawn) {
+                end(call, Kind.DECLINED, new byte[0]);
+                return;
+            }
+        }
+        call.client.heap().add(answer.length);
+        call.answer = answer;
+        tell(call.id, Kind.READY);
+    }
+
+    private void fail(Call call, Throwable cause) {
+        String reason = String.valueOf(cause.getMessage());
+        if (!(cause instanceof MalformedRequest)) {
+            LOG.error("request {} of client {} could not be served", call.request.api(), call.request.host(), cause);
+            reason = "its coordinator failed: see the log of node "
+                    + node.cluster().selfId();
+        }
+        end(call, Kind.FAILED, reason.getBytes(UTF_8));
+    }
+
+    private void end(Call call, Kind kind, byte[] body) {
+        bus.send(call.id.nodeId(), new RelayMessage(kind, call.id, body).encode());
+        call.client.close();
+    }
+
+    private void forget(Call call) {
+        calls.remove(call.id);
+        if (call.overdrawn) {
+            overdrawnTenants.remove(call.request.login().tenantId());
+        }
+    }
+
+    private void tell(CallId id, Kind kind) {
+        bus.send(id.nodeId(), new RelayMessage(kind, id).encode());
+    }
+
+    private void planTick() {
+        if (!ticking && !calls.isEmpty()) {
+            ticking = true;
+            services.timers().after(TICK_MS, this::tick);
+        }
+    }
+
+    private void tick() {
+        ticking = false;
+        planTick();
+        for (Call call : List.copyOf(calls.values())) {
+            call.unpolledMs += TICK_MS;
+            if (call.unpolledMs > MOST_UNPOLLED_MS) {
+                call.client.close();
+            }
+        }
+    }
+}
