@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** A connection for single requests, in the newest versions that Sluice serves. It opens again after a close. */
+/** A connection for single requests, in versions that name topics and one group. It opens again after a close. */
 final class ScriptedLink implements AutoCloseable {
     private static final Set<Errors> NOT_READY = Set.of(
             Errors.NOT_LEADER_OR_FOLLOWER,
@@ -42,10 +42,11 @@ final class ScriptedLink implements AutoCloseable {
         return switch (api) {
             case FETCH -> 11;
             case PRODUCE -> 8;
-            case OFFSET_COMMIT -> 7;
-            case LIST_OFFSETS, JOIN_GROUP, OFFSET_FETCH -> 5;
-            case DESCRIBE_GROUPS -> 4;
-            case SYNC_GROUP, HEARTBEAT, LEAVE_GROUP -> 3;
+            case OFFSET_COMMIT, JOIN_GROUP -> 9;
+            case OFFSET_FETCH -> 7;
+            case DESCRIBE_GROUPS -> 6;
+            case LIST_OFFSETS, SYNC_GROUP, LEAVE_GROUP -> 5;
+            case HEARTBEAT -> 4;
             default -> 1;
         };
     }

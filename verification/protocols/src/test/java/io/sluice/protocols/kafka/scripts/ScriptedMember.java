@@ -110,6 +110,8 @@ final class ScriptedMember {
                 .setMemberId(id)
                 .setGroupInstanceId(instance)
                 .setGenerationId(generation)
+                .setProtocolType("consumer")
+                .setProtocolName(assignor)
                 .setAssignments(led.stream()
                         .map(each -> new SyncGroupRequestAssignment()
                                 .setMemberId(each.id)
