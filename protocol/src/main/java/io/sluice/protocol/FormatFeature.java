@@ -136,6 +136,8 @@ public enum FormatFeature {
     REDRIVE_BY_KEY(5),
     /** A search for the ends of a stream tells its size. */
     STREAM_SIZES(5),
+    /** Control entries take the address {@code NAME~0} also where no queue of the group has partitions. */
+    SOLE_PARTITION_ADDRESS(5),
     /** A change of limits can take {@code overRate} away. */
     OVER_RATE_RESET(5),
     /** A stream confirms a batch as a repeat only if its messages have the digest of the stored ones. */

@@ -179,7 +179,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         if (body.isArriving()) {
             body.read(frame);
         } else if (login.awaitsBareToken()) {
-            login.check(ByteBufUtil.getBytes(frame.skipBytes(Integer.BYTES))).onSuccess(this::answerBareToken);
+            login.authenticateBare(ByteBufUtil.getBytes(frame.skipBytes(Integer.BYTES)), this::answerBareToken);
         } else {
             try {
                 begin(frame);
@@ -192,12 +192,9 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         }
     }
 
-    private void answerBareToken(String problem) {
-        login.reportFailure(problem);
-        if (problem.isEmpty()) {
-            output.begin().writeInt(0);
-            output.end(false);
-        }
+    private void answerBareToken(byte[] answer) {
+        output.begin().writeInt(answer.length).writeBytes(answer);
+        output.end(false);
     }
 
     private void begin(ByteBuf frame) {
@@ -290,7 +287,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
             return switch (api) {
                 case API_VERSIONS -> Future.succeededFuture(versions(version, fields));
                 case SASL_HANDSHAKE -> Future.succeededFuture(login.handshake(version, fields));
-                case SASL_AUTHENTICATE -> login.authenticate(version, fields);
+                case SASL_AUTHENTICATE -> login.authenticate(fields);
                 default ->
                     Objects.requireNonNull(loop.handlers.get(api)).handle(new KafkaRequest(this, version, fields));
             };

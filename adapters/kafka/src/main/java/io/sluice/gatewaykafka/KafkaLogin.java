@@ -3,21 +3,22 @@ package io.sluice.gatewaykafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Wire;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.Names;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login of one connection, by SASL PLAIN or a certificate, and its renewals.
+ * The login of one connection, by SASL or a certificate, and its renewals.
  *
  * <p>Clients give up for good when a login fails, and KafkaJS also when the connection ends during one. So a refusal
  * that may pass is answered like a success, and the connection is closed before it serves anything.
@@ -26,10 +27,10 @@ final class KafkaLogin {
     /** Kafka's {@code connections.max.idle.ms}. Its clients close an idle connection a minute earlier. */
     static final int IDLE_MS = 600_000;
 
-    private static final String MECHANISM = "PLAIN";
-    private static final String DEFAULT_GROUP = "kafka";
-    private static final String REMEDY =
-            "use SASL PLAIN with TENANT or TENANT/GROUP as user name, and a key or JWT as password";
+    static final String DEFAULT_GROUP = "kafka";
+
+    /** The challenge by which OAUTHBEARER refuses a token (RFC 7628). */
+    private static final String INVALID_TOKEN = "{\"status\":\"invalid_token\"}";
 
     private enum Step {
         NONE,
@@ -39,7 +40,8 @@ final class KafkaLogin {
 
     private final KafkaLink link;
     private Step next = Step.NONE;
-    private String user = "";
+    private SaslMechanism mechanism = SaslMechanism.PLAIN;
+    private String tenant = "";
     private String group = DEFAULT_GROUP;
 
     /** Completes with the reason of a failure, or with an empty string. */
@@ -61,37 +63,50 @@ final class KafkaLogin {
         return next == Step.BARE_TOKEN;
     }
 
-    KafkaAnswer handshake(int version, KafkaReader body) {
-        boolean known = body.string().equals(MECHANISM);
+    KafkaAnswer handshake(int version, RequestReader body) {
+        String wanted = body.string("mechanism");
+        boolean known = SaslMechanism.NAMES.contains(wanted);
         KafkaError error = next != Step.NONE
                 ? KafkaError.ILLEGAL_SASL_STATE
                 : known ? KafkaError.NONE : KafkaError.UNSUPPORTED_SASL_MECHANISM;
         next = version == 0 ? Step.BARE_TOKEN : Step.AUTHENTICATE;
-        if (error != KafkaError.NONE) {
+        if (error == KafkaError.NONE) {
+            mechanism = SaslMechanism.valueOf(wanted);
+        } else {
             link.finish();
         }
-        return out -> out.error(error).count(1).string(MECHANISM);
+        return out -> out.put("errorCode", error).strings("mechanisms", SaslMechanism.NAMES);
     }
 
-    Future<KafkaAnswer> authenticate(int version, KafkaReader body) {
-        byte[] token = body.bytes();
+    /** A failure is told at once, since KafkaJS and aiokafka would take the challenge of RFC 7628 for a success. */
+    Future<KafkaAnswer> authenticate(RequestReader body) {
+        byte[] token = body.bytes("authBytes");
         if (next != Step.AUTHENTICATE) {
             link.finish();
-            return Future.succeededFuture(answer(version, KafkaError.ILLEGAL_SASL_STATE, "send SaslHandshake first"));
+            return Future.succeededFuture(answer(KafkaError.ILLEGAL_SASL_STATE, "send SaslHandshake first"));
         }
         return check(token)
                 .map(problem -> problem.isEmpty()
-                        ? answer(version, KafkaError.NONE, null)
-                        : answer(version, KafkaError.SASL_AUTHENTICATION_FAILED, "Authentication failed: " + problem));
+                        ? answer(KafkaError.NONE, null)
+                        : answer(KafkaError.SASL_AUTHENTICATION_FAILED, "Authentication failed: " + problem));
     }
 
-    private KafkaAnswer answer(int version, KafkaError error, @Nullable String message) {
-        return out -> {
-            out.error(error).string(message).bytes(new byte[0]);
-            if (version >= 1) {
-                out.int64(error == KafkaError.NONE ? lifetimeMs() : 0);
+    private KafkaAnswer answer(KafkaError error, @Nullable String message) {
+        return out -> out.put("errorCode", error)
+                .put("errorMessage", message)
+                .put("sessionLifetimeMs", error == KafkaError.NONE ? lifetimeMs() : 0);
+    }
+
+    /** Gives {@code reply} the bytes of the answer, if there is one. PLAIN has none for a failure. */
+    void authenticateBare(byte[] token, Consumer<byte[]> reply) {
+        check(token).onSuccess(problem -> {
+            reportFailure(problem);
+            if (problem.isEmpty()) {
+                reply.accept(new byte[0]);
+            } else if (mechanism == SaslMechanism.OAUTHBEARER) {
+                reply.accept(INVALID_TOKEN.getBytes(UTF_8));
             }
-        };
+        });
     }
 
     /** Clients log in again shortly before it ends; 0 for never. They count it in nanoseconds, so it is bounded. */
@@ -102,78 +117,67 @@ final class KafkaLogin {
     }
 
     /** Completes with what the client is told of a failure, or with an empty string. A refusal ends the connection. */
-    Future<String> check(byte[] token) {
+    private Future<String> check(byte[] token) {
         next = Step.NONE;
         Promise<String> outcome = Promise.promise();
         pending = outcome;
-        String[] parts = new String(token, UTF_8).split("\0", 4);
-        String problem = problem(parts);
-        if (problem != null) {
-            refused(ErrorCode.UNAUTHENTICATED, problem);
-        } else if (link.gateway().isLoggedIn()) {
-            renew(parts[1], parts[2]);
-        } else {
-            logIn(parts[1], parts[2]);
+        SaslMessage message = token.length > Wire.MAX_BYTES_BEFORE_LOGIN
+                ? new SaslMessage.Unusable("the login has more than " + Wire.MAX_BYTES_BEFORE_LOGIN + " bytes")
+                : mechanism.read(new String(token, UTF_8));
+        if (message instanceof SaslMessage.Unusable unusable) {
+            refused(ErrorCode.UNAUTHENTICATED, unusable.problem());
+        } else if (message instanceof SaslMessage.Shown shown) {
+            if (link.gateway().isLoggedIn()) {
+                renew(shown);
+            } else {
+                logIn(shown);
+            }
         }
         return outcome.future();
-    }
-
-    private static @Nullable String problem(String[] token) {
-        if (token.length != 3) {
-            return "the token is malformed";
-        }
-        if (!token[0].isEmpty() && !token[0].equals(token[1])) {
-            return "the authorization id differs from the user name";
-        }
-        int slash = token[1].indexOf('/');
-        return slash < 0 || Names.isValid(token[1].substring(slash + 1))
-                ? null
-                : "the group in the user name must have 1 to 64 of a-z 0-9 . _ -";
     }
 
     /** The client asks for something without a login. Returns whether its certificate has logged it in. */
     boolean withoutSasl() {
         if (next != Step.NONE || link.peer().certificates().isEmpty()) {
             link.disconnect("it did not log in: set security.protocol to "
-                    + (link.peer().hasTls() ? "SASL_SSL" : "SASL_PLAINTEXT") + ", and " + REMEDY);
+                    + (link.peer().hasTls() ? "SASL_SSL" : "SASL_PLAINTEXT") + ", and " + mechanism.remedy);
             return false;
         }
         pending = Promise.promise();
         pending.future().onSuccess(this::reportFailure);
-        logIn("", "");
+        logIn(new SaslMessage.Shown("", DEFAULT_GROUP, ""));
         return link.gateway().isLoggedIn();
     }
 
     /** For a client that no answer can tell. */
-    void reportFailure(String problem) {
+    private void reportFailure(String problem) {
         if (!problem.isEmpty()) {
             link.report("a login failed: " + problem);
         }
     }
 
-    private void logIn(String name, String secret) {
-        String[] parts = name.split("/", 2);
-        user = name;
-        group = parts.length == 2 ? parts[1] : DEFAULT_GROUP;
+    private void logIn(SaslMessage.Shown message) {
+        tenant = message.tenant();
+        group = message.group();
         if (turnedAway) {
             end("");
         } else if (!FormatFeature.KAFKA.isIn(link.node().directory().version())) {
             link.report("a login was put off: not all nodes know this protocol yet; finish their upgrade");
             end("");
         } else {
-            Credential shown = new Credential.Key(parts[0], secret).orCertificate(link.peer()::certificates);
+            Credential shown = new Credential.Key(tenant, message.secret()).orCertificate(link.peer()::certificates);
             byCertificate = shown instanceof Credential.Certificate;
             link.pause(true);
             link.gateway().core.open(new Login(shown, link.clientId(), IDLE_MS, 0, new byte[0]));
         }
     }
 
-    private void renew(String name, String secret) {
+    private void renew(SaslMessage.Shown message) {
         if (byCertificate) {
             end("");
-        } else if (!name.equals(user)) {
-            refused(ErrorCode.UNAUTHENTICATED, "the user name of a connection cannot change");
-        } else if (link.gateway().core.renew(secret) instanceof Verdict.Refused no) {
+        } else if (!message.tenant().equals(tenant) || !message.group().equals(group)) {
+            refused(ErrorCode.UNAUTHENTICATED, "the tenant and the queue group of a connection cannot change");
+        } else if (link.gateway().core.renew(message.secret()) instanceof Verdict.Refused no) {
             // A valid secret with other permissions works on the next connection.
             end(no.code() == ErrorCode.UNAUTHENTICATED ? no.message() : "");
         } else {
@@ -190,12 +194,12 @@ final class KafkaLogin {
     void refused(ErrorCode code, String reason) {
         turnedAway = true;
         if (code == ErrorCode.QUOTA_EXCEEDED) {
-            link.reportTo(user.split("/", 2)[0], "a login was put off: " + reason);
+            link.reportTo(tenant, "a login was put off: " + reason);
         }
         if (pending != null) {
             end(
                     switch (code) {
-                        case UNAUTHENTICATED -> reason + "; " + REMEDY;
+                        case UNAUTHENTICATED -> reason + "; " + mechanism.remedy;
                         case FORBIDDEN, TENANT_SUSPENDED -> reason;
                         default -> "";
                     });

@@ -8,9 +8,9 @@ import io.sluice.gatewaykafka.topics.KafkaConfig;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.gatewaykafka.wire.RequestReader;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.Verdict;
@@ -33,13 +33,15 @@ final class RecordDeletion implements KafkaHandler {
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
         KafkaClient client = request.client();
-        KafkaReader in = request.body();
+        RequestReader in = request.body();
         TopicLookup lookup = client.topics();
-        List<Topic> topics = in.array(() -> {
-            String name = in.string();
-            return new Topic(name, in.array(() -> check(lookup, name, in.int32(), in.int64())));
+        // The shards have a timeout of their own, so that of the request is not read.
+        List<Topic> topics = in.list("topics", () -> {
+            String name = in.string("name");
+            return new Topic(
+                    name,
+                    in.list("partitions", () -> check(lookup, name, in.int32("partitionIndex"), in.int64("offset"))));
         });
-        in.int32(); // The shards have a timeout of their own.
         Map<QueueAddress, Long> offsets = new HashMap<>();
         for (Topic topic : topics) {
             for (Partition partition : topic.partitions) {
@@ -68,16 +70,16 @@ final class RecordDeletion implements KafkaHandler {
                 : new Partition(number, offset, topic.address(number), KafkaError.NONE);
     }
 
-    private static void write(List<Topic> topics, Map<QueueAddress, QueueAdmin.Truncated> done, KafkaWriter out) {
-        out.int32(0).count(topics.size());
-        for (Topic topic : topics) {
-            out.string(topic.name).array(topic.partitions, partition -> {
+    private static void write(List<Topic> topics, Map<QueueAddress, QueueAdmin.Truncated> done, AnswerWriter out) {
+        out.list("topics", topics, topic -> {
+            out.put("name", topic.name);
+            out.list("partitions", topic.partitions, partition -> {
                 QueueAdmin.Truncated outcome = partition.address == null ? null : done.get(partition.address);
-                out.int32(partition.number)
-                        .int64(outcome == null ? -1 : outcome.firstOffset() - 1)
-                        .error(outcome == null ? partition.refusal : errorOf(outcome));
+                out.put("partitionIndex", partition.number)
+                        .put("lowWatermark", outcome == null ? -1 : outcome.firstOffset() - 1)
+                        .put("errorCode", outcome == null ? partition.refusal : errorOf(outcome));
             });
-        }
+        });
     }
 
     private static KafkaError errorOf(QueueAdmin.Truncated outcome) {

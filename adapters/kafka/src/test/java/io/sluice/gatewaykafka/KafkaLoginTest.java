@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.FormatVersion;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -23,9 +24,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class KafkaLoginTest {
     private static final HeartbeatRequestData BEAT = new HeartbeatRequestData();
+    private static final String BEARER = "n,,|auth=Bearer KEY|tenant=acme||";
 
     private final KafkaRig rig = new KafkaRig();
     private final List<String> served = new ArrayList<>();
@@ -94,9 +98,12 @@ final class KafkaLoginTest {
     }
 
     private KafkaRig.Client sendBareToken(String key) {
+        return sendBareToken("PLAIN", ("acme\0acme\0" + key).getBytes(UTF_8));
+    }
+
+    private KafkaRig.Client sendBareToken(String mechanism, byte[] token) {
         KafkaRig.Client client = rig.connect();
-        client.ask(new SaslHandshakeRequestData().setMechanism("PLAIN"), 0, SaslHandshakeResponseData.class);
-        byte[] token = ("acme\0acme\0" + key).getBytes(UTF_8);
+        client.ask(new SaslHandshakeRequestData().setMechanism(mechanism), 0, SaslHandshakeResponseData.class);
         client.socket.send(Unpooled.buffer().writeInt(token.length).writeBytes(token));
         return client;
     }
@@ -125,12 +132,12 @@ final class KafkaLoginTest {
     }
 
     @Test
-    void anotherMechanismIsToldOfPlain() {
+    void anotherMechanismIsToldOfOurs() {
         KafkaRig.Client client = rig.connect();
         SaslHandshakeResponseData answer =
                 client.ask(new SaslHandshakeRequestData().setMechanism("GSSAPI"), SaslHandshakeResponseData.class);
         assertThat(answer.errorCode()).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
-        assertThat(answer.mechanisms()).containsExactly("PLAIN");
+        assertThat(answer.mechanisms()).containsExactly("PLAIN", "OAUTHBEARER");
         assertShutOut(client);
     }
 
@@ -173,6 +180,92 @@ final class KafkaLoginTest {
         assertShutOut(client);
         assertFails(rig.logIn(), "acme", "wrong", "wrong key");
         assertFails(rig.logIn(), "acme/other", AdapterRig.KEY, "cannot change");
+    }
+
+    /** In these messages, | stands for the separator, and KEY for a valid secret. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            n,,|auth=Bearer KEY|tenant=acme||; {}; kafka
+            y,,|host=mq|port=9092|group=shop|auth=bearer  KEY|tenant=acme|||; {}; shop
+            n,,|auth=Bearer KEY||; {"aud":"sluice-acme"}; kafka
+            n,,|auth=Bearer KEY|group=shop||; {"aud":["account",null,"sluice-acme"]}; shop
+            n,,|auth=Bearer KEY|tenant=acme||; {"aud":"sluice-other"}; kafka
+            n,a=cn=3Da=2Cb,|auth=Bearer KEY|tenant=acme||; {"sub":"cn=a,b"}; kafka
+            n,"a=app,|auth=Bearer KEY|tenant=acme||; {"sub":"app"}; kafka
+            """)
+    void extensionsOrTheAudienceChooseTenantAndGroup(String message, String claims, String group) {
+        for (int version : KafkaRig.versions(KafkaApi.SASL_AUTHENTICATE)) {
+            KafkaRig.Client client = rig.connect();
+            SaslAuthenticateResponseData answer = bear(client, bearer(message, claims), version);
+            assertThat(answer.errorMessage()).isNull();
+            assertThat(answer.authBytes()).isEmpty();
+            client.send(BEAT);
+        }
+        assertThat(served).containsExactly(group, group, group);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            n,,|auth=Bearer wrong|tenant=acme||; {}; wrong key
+            n,,|auth=Bearer KEY||; {"aud":"acme"}; names no tenant
+            n,,|auth=Bearer KEY||; [1]; names no tenant
+            n,,|auth=Bearer KEY||; {"aud; names no tenant
+            n,,|auth=Bearer e.%.x||; {}; names no tenant
+            n,,|auth=Bearer e..x||; {}; names no tenant
+            n,,|auth=Bearer KEY||; {"aud":["sluice-acme","sluice-other"]}; several tenants
+            n,,|auth=Bearer KEY|tenant=acme/shop||; {}; the tenant must have
+            n,,|auth=Bearer KEY|tenant=acme|group=kafka~1||; {}; the extension group must have
+            n,,|auth=Bearer KEY|tenant=acme|tenant=other||; {}; repeated
+            n,a=boss,|auth=Bearer KEY|tenant=acme||; {"sub":"app"}; authorization id
+            n,,|auth=Basic KEY|tenant=acme||; {}; no bearer token
+            p=tls-unique,,|auth=Bearer KEY|tenant=acme||; {}; channel binding
+            |; {}; malformed
+            """)
+    void aRefusedBearerIsToldCauseAndRemedyAtOnce(String message, String claims, String cause) {
+        KafkaRig.Client client = rig.connect();
+        SaslAuthenticateResponseData answer = bear(client, bearer(message, claims), 2);
+        assertThat(answer.errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
+        assertThat(answer.errorMessage()).contains(cause, "the SASL extension tenant");
+        assertShutOut(client);
+    }
+
+    @Test
+    void afterTheOldHandshakeARefusedBearerGetsTheChallenge() {
+        KafkaRig.Client right = sendBareToken("OAUTHBEARER", bearer(BEARER, "{}"));
+        assertThat(right.socket.in.readInt()).isZero();
+        right.ask(BEAT, HeartbeatResponseData.class);
+        KafkaRig.Client wrong = sendBareToken("OAUTHBEARER", bearer(BEARER.replace("KEY", "wrong"), "{}"));
+        assertThat(wrong.socket.in.readCharSequence(wrong.socket.in.readInt(), UTF_8))
+                .hasToString("{\"status\":\"invalid_token\"}");
+        assertShutOut(wrong);
+    }
+
+    @Test
+    void aBearerIsRenewedWithinItsGroupAndItsSize() {
+        KafkaRig.Client client = rig.connect();
+        bear(client, bearer(BEARER, "{}"), 2);
+        assertThat(bear(client, bearer(BEARER, "{\"exp\":2}"), 2).errorCode()).isZero();
+        client.ask(BEAT, HeartbeatResponseData.class);
+        assertThat(bear(client, bearer(BEARER.replace("||", "|group=shop||"), "{}"), 2)
+                        .errorMessage())
+                .contains("cannot change");
+        assertShutOut(client);
+        assertThat(bear(rig.logIn(), bearer(BEARER, " ".repeat(30_000)), 2).errorMessage())
+                .contains("the login has more than");
+    }
+
+    /** The rig takes any text behind the # of a key, so that secret can have the form of a JWT. */
+    private static byte[] bearer(String message, String claims) {
+        String payload = Base64.getUrlEncoder().withoutPadding().encodeToString(claims.getBytes(UTF_8));
+        return message.replace("|", "\1")
+                .replace("KEY", AdapterRig.KEY + "#." + payload + ".signature")
+                .getBytes(UTF_8);
+    }
+
+    private static SaslAuthenticateResponseData bear(KafkaRig.Client client, byte[] message, int version) {
+        client.ask(new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"), SaslHandshakeResponseData.class);
+        return client.ask(
+                new SaslAuthenticateRequestData().setAuthBytes(message), version, SaslAuthenticateResponseData.class);
     }
 
     @Test

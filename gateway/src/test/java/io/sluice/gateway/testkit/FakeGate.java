@@ -14,6 +14,8 @@ public final class FakeGate implements TenantGate {
 
     public volatile long deliverWaitNs;
     public volatile boolean storageFull;
+
+    volatile int messageBytes = Integer.MAX_VALUE;
     /** Whether the shards reported as many unacked messages as there may be. */
     public volatile boolean unackedFull;
     /** Operations that are left. */
@@ -57,6 +59,9 @@ public final class FakeGate implements TenantGate {
 
     @Override
     public Verdict checkPublish(int messages, long bytes, int largestBytes) {
+        if (largestBytes > messageBytes) {
+            return new Verdict.Refused(ErrorCode.TOO_LARGE, "messageBytes", "a message is too large", 0);
+        }
         return storageFull && (bytes > 0 || largestBytes == 0)
                 ? new Verdict.Refused(ErrorCode.QUOTA_EXCEEDED, "storageBytes", "storageBytes is used up", 0)
                 : Verdict.ADMITTED;

@@ -93,6 +93,11 @@ public final class FakeTenants implements Directory, Admission {
         return limit(tenantId, new Limits(null, rate, null, null, null, -1, -1, -1, -1, -1, -1, false));
     }
 
+    public FakeTenants limitMessageBytes(long tenantId, int bytes) {
+        gate(tenantId).messageBytes = bytes;
+        return limit(tenantId, new Limits(null, null, null, null, null, -1, -1, -1, -1, bytes, -1, false));
+    }
+
     private FakeTenants limit(long tenantId, Limits limits) {
         views.computeIfPresent(
                 tenantId,

@@ -44,6 +44,15 @@ class PartitionRoutesIT {
     }
 
     @Test
+    void partitionZeroHasItsAddressInAGroupWithoutPartitions() throws Exception {
+        server.put("/tenants/acme/groups/plain", "{'queues':[{'name':'q'}]}");
+        String queue = "/tenants/acme/groups/plain~0/queues/q";
+        assertThat(server.get(queue).status()).isEqualTo(200);
+        assertThat(server.post(queue + "/purge", null).status()).isBetween(200, 204);
+        assertThat(server.get("/tenants/acme/audit").json().encode()).contains("purge");
+    }
+
+    @Test
     void aSilentShardGivesNoSumAndDoesNotKeepAPurgeFromTheOthers() throws Exception {
         assertThat(server.get(QUEUE).json().getMap())
                 .containsEntry("depth", 12)

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.pkitesting.X509Bundle;
 import io.sluice.protocols.kafka.KafkaClients;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
@@ -40,7 +42,7 @@ final class KafkaLoginsIT {
                         "sasl.mechanism=SCRAM-SHA-256",
                         KafkaClients.login("a", "b").replace("plain.Plain", "scram.Scram"))))
                 .hasCauseInstanceOf(UnsupportedSaslMechanismException.class)
-                .hasMessageContaining("[PLAIN]");
+                .hasMessageContaining("[PLAIN, OAUTHBEARER]");
         assertThatThrownBy(() -> listTopics(
                         KafkaClients.tlsProperties(account, "bootstrap.servers=" + KafkaClients.bootstrap(account))))
                 .hasCauseInstanceOf(SslAuthenticationException.class);
@@ -69,14 +71,60 @@ final class KafkaLoginsIT {
         Account.eventually(() -> {
             try (Admin admin = KafkaClients.admin(
                     account, KafkaClients.login(account.name(), authority.token("app", seconds.incrementAndGet())))) {
-                while (admin.metrics().values().stream()
-                        .noneMatch(metric -> metric.metricName().name().equals("successful-reauthentication-total")
-                                && (Double) metric.metricValue() > 0)) {
+                while (metric(admin, "successful-reauthentication-total") == 0) {
                     admin.listTopics().names().get();
                 }
                 return true;
             }
         });
+    }
+
+    @Test
+    void aClientFetchesAndRenewsItsTokensUntilTheyAreRevoked(Account account) throws Exception {
+        // On a slow machine a token may expire before its successor is fetched.
+        AtomicInteger seconds = new AtomicInteger(2);
+        try (TokenEndpoint endpoint = new TokenEndpoint(TenantAuthority.of(account), seconds::get)) {
+            Account.eventually(() -> {
+                seconds.incrementAndGet();
+                try (Admin admin = KafkaClients.admin(account, endpoint.settings(account.name(), "shop"))) {
+                    admin.listTopics().names().get();
+                    double connections = metric(admin, "connection-creation-total");
+                    long expiredMs = System.currentTimeMillis() + 1_000L * seconds.get() + 1_200;
+                    while (System.currentTimeMillis() < expiredMs) {
+                        admin.listTopics().names().get();
+                        Thread.sleep(20);
+                    }
+                    return metric(admin, "successful-reauthentication-total") > 0
+                            && metric(admin, "connection-creation-total") == connections;
+                }
+            });
+            seconds.set(600);
+            try (Admin admin = KafkaClients.admin(account, endpoint.settings(account.name(), "shop"))) {
+                admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                        .all()
+                        .get();
+                assertThat(account.admin("GET", "/groups/shop/queues/orders", "")
+                                .encode())
+                        .contains("stream");
+                JsonObject logins = new JsonObject(endpoint.authority.logins()).put("revoked", List.of("sub=app"));
+                account.admin("PUT", "/logins", logins.encode());
+                assertThatThrownBy(() -> {
+                            while (true) {
+                                admin.listTopics().names().get();
+                                Thread.sleep(20);
+                            }
+                        })
+                        .hasCauseInstanceOf(SaslAuthenticationException.class)
+                        .hasMessageContaining("revoked by its claim sub");
+            }
+        }
+    }
+
+    private static double metric(Admin admin, String name) {
+        return admin.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals(name))
+                .mapToDouble(metric -> (Double) metric.metricValue())
+                .sum();
     }
 
     @Test

@@ -75,6 +75,7 @@ final class TenantAuthority {
     String token(String subject, long validSeconds) throws Exception {
         long end = Instant.now().getEpochSecond() + validSeconds;
         JsonObject claims = JsonObject.of("iss", "tests", "aud", tenant, "sub", subject, "exp", end);
+        claims.put("iat", end - validSeconds);
         claims.put(
                 "groups",
                 Stream.generate(() -> "CN=" + UUID.randomUUID() + ",OU=Groups,DC=example,DC=com")

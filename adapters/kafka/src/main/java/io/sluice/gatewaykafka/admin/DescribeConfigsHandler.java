@@ -48,7 +48,7 @@ final class DescribeConfigsHandler implements KafkaHandler {
         if (topic == null) {
             return AdminOutcome.of(found);
         }
-        configs.addAll(ShownConfig.ofTopic(topic.configs().overrides()));
+        configs.addAll(ShownConfig.ofTopic(topic.configs().overrides(), topics));
         return AdminOutcome.DONE;
     }
 
@@ -67,10 +67,15 @@ final class DescribeConfigsHandler implements KafkaHandler {
         }
         for (KafkaConfig config : KafkaConfig.values()) {
             if (!config.brokerKey().isEmpty()) {
-                configs.add(ShownConfig.fixed(config.brokerKey(), config.kind(), config.standard()));
+                configs.add(
+                        ShownConfig.fixed(config.brokerKey(), config.kind(), ShownConfig.standardOf(config, topics)));
             }
         }
         ConfigKind number = ConfigKind.ints(0, Integer.MAX_VALUE);
+        long recordBytes = Math.min(Integer.MAX_VALUE, topics.maxRecordBytes());
+        if (recordBytes < Integer.MAX_VALUE) {
+            configs.add(ShownConfig.fixed("sluice.message.bytes", number, Long.toString(recordBytes)));
+        }
         configs.add(ShownConfig.fixed("broker.id", number, broker.name()));
         configs.add(ShownConfig.fixed("node.id", number, broker.name()));
         configs.add(ShownConfig.fixed("default.replication.factor", number, "1"));

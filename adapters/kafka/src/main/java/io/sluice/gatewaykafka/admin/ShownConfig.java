@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.admin;
 
 import io.sluice.gatewaykafka.topics.ConfigKind;
 import io.sluice.gatewaykafka.topics.KafkaConfig;
+import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +29,20 @@ record ShownConfig(
         return new ShownConfig(key, kind, null, key, value, true);
     }
 
-    static List<ShownConfig> ofTopic(Map<String, String> overrides) {
+    /** Tools size their records by {@code max.message.bytes}, so its default shows no more than a record may have. */
+    static String standardOf(KafkaConfig config, TopicLookup topics) {
+        return config == KafkaConfig.MAX_MESSAGE_BYTES
+                ? Long.toString(Math.min(Long.parseLong(config.standard()), topics.maxRecordBytes()))
+                : config.standard();
+    }
+
+    static List<ShownConfig> ofTopic(Map<String, String> overrides, TopicLookup topics) {
         List<ShownConfig> configs = new ArrayList<>();
         for (KafkaConfig config : KafkaConfig.values()) {
             String override = overrides.get(config.key());
             if (override != null || !config.isObsolete()) {
                 configs.add(new ShownConfig(
-                        config.key(), config.kind(), override, config.brokerKey(), config.standard(), false));
+                        config.key(), config.kind(), override, config.brokerKey(), standardOf(config, topics), false));
             }
         }
         return configs;

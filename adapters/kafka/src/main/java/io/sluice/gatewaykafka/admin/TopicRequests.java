@@ -79,7 +79,7 @@ final class TopicRequests {
                                 .size())
                 .list(
                         "configs",
-                        ShownConfig.ofTopic(shape.overrides),
+                        ShownConfig.ofTopic(shape.overrides, client.topics()),
                         config -> config.write(out, ShownConfig.SET_FOR_TOPIC));
     }
 

@@ -299,7 +299,7 @@ final class ProduceLane {
                         batch,
                         code == ErrorCode.CONFLICT && mayFollowGap(batch)
                                 ? BatchRefusal.BEHIND
-                                : BatchRefusal.of(refusal));
+                                : OversizedRecords.explain(owner.client, batch, BatchRefusal.of(refusal)));
             }
             attemptEnded();
         }

@@ -61,7 +61,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     /** For the stamps of batches that have none. */
     final long producerId;
 
-    private final KafkaClient client;
+    final KafkaClient client;
     private final RecordDecoder decoder;
     private final Backlog.Share share;
     private final RequestAges ages;

@@ -41,6 +41,13 @@ public final class TopicLookup {
         this.permissions = permissions;
     }
 
+    /** The tenant's quota {@code messageBytes}, or the largest number if it has none. */
+    public long maxRecordBytes() {
+        return tenant == null || tenant.limits().messageBytes() < 0
+                ? Long.MAX_VALUE
+                : tenant.limits().messageBytes();
+    }
+
     /** A client without the permission does not learn whether the topic exists. */
     public Found find(String name, TopicAccess access) {
         if (!KafkaNames.isTopic(name)) {

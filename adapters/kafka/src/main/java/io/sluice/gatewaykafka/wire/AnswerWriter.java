@@ -75,6 +75,14 @@ public final class AnswerWriter extends KafkaWriter {
         return this;
     }
 
+    public AnswerWriter strings(String name, Collection<String> values) {
+        if (cursor.exists(cursor.seek(name))) {
+            out.count(values.size());
+            values.forEach(out::string);
+        }
+        return this;
+    }
+
     /** An array of structures, each written by {@code entry}. A single structure counts as an array of one. */
     public <T> AnswerWriter list(String name, @Nullable Collection<T> entries, Consumer<T> entry) {
         Field field = cursor.seek(name);

@@ -169,6 +169,20 @@ class ProduceHandlerTest extends ProduceFixture {
     }
 
     @Test
+    void theRecordsOverMessageBytesAreNamed() {
+        rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 1_000);
+        SimpleRecord[] records = IntStream.of(976, 977, 1, 2_000)
+                .mapToObj(bytes -> new SimpleRecord(AdapterRig.NOW_MS, new byte[bytes]))
+                .toArray(SimpleRecord[]::new);
+        client.send(request(MemoryRecords.withRecords(Compression.NONE, records)));
+        var answer = partitions().get(0);
+        assertThat(answer.errorCode()).isEqualTo(Errors.MESSAGE_TOO_LARGE.code());
+        assertThat(answer.errorMessage()).contains("2024 bytes exceeds the tenant's messageBytes of 1000");
+        assertThat(answer.recordErrors()).map(error -> error.batchIndex()).containsExactly(1, 3);
+        assertThat(rig.events()).contains("a record for topic t exceeds");
+    }
+
+    @Test
     void noBatchOvertakesAFirstOneThatItsClientSplits() {
         makeTopic(Map.of("max.message.bytes", "300"));
         send(7, 10, 0);

@@ -338,7 +338,11 @@ public final class GroupRules {
         if (tenant == null) {
             return TenantRules.noTenant(tenantName);
         }
-        GroupRecord group = tenant.group(groupName);
+        // In older formats, NAME~0 is an address only if the group has siblings.
+        boolean takesZero = pending.state().has(FormatFeature.SOLE_PARTITION_ADDRESS)
+                || tenant.groups().containsKey(Partitions.group(Partitions.home(groupName), 1));
+        GroupRecord group =
+                takesZero ? tenant.group(groupName) : tenant.groups().get(groupName);
         if (group == null) {
             return noGroup(tenant, groupName);
         }

@@ -64,10 +64,9 @@ public record TenantRecord(
         return found;
     }
 
-    /** {@code NAME~0} is the group {@code NAME} only if that has siblings, since older formats know no such address. */
+    /** {@code NAME~0} is the group {@code NAME}, as in the directory. */
     public @Nullable GroupRecord group(String address) {
-        boolean divided = groups.containsKey(Partitions.group(Partitions.home(address), 1));
-        return groups.get(divided ? Partitions.stored(address) : address);
+        return groups.get(Partitions.stored(address));
     }
 
     /** All partitions for a plain name, and one for {@code NAME~N}. Empty if no such queue is defined. */

@@ -96,6 +96,15 @@ final class KafkaCompactionIT {
                 .contains("compaction drops up to 1 of 2 messages");
     }
 
+    @Test
+    void recordsAreDeletedWhereNoTopicHasSeveralPartitions(Account account) throws Exception {
+        try (Admin admin = KafkaClients.admin(account);
+                var producer = KafkaClients.producer(account)) {
+            producer.send(new ProducerRecord<>("single", "old")).get();
+            assertThat(deleteBefore(admin, new TopicPartition("single", 0), 1)).isOne();
+        }
+    }
+
     private static long deleteBefore(Admin admin, TopicPartition partition, long offset) throws Exception {
         return admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(offset)))
                 .lowWatermarks()

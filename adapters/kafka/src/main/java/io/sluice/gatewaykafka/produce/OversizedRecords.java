@@ -1,0 +1,49 @@
+package io.sluice.gatewaykafka.produce;
+
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.MessageFormat;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.UUID;
+
+/** Tells client and tenant which records exceed the quota {@code messageBytes}, which Kafka does not know. */
+final class OversizedRecords {
+    /** Bounds the answer. */
+    private static final int MOST_BLAMED = 1_000;
+
+    private OversizedRecords() {}
+
+    /** For a decoded batch that the gateway has refused. Returns a refusal for any other cause as it is. */
+    static BatchRefusal explain(KafkaClient client, PendingBatch batch, BatchRefusal refusal) {
+        long limitBytes = client.tenant().limits().messageBytes();
+        if (refusal.error() != KafkaError.MESSAGE_TOO_LARGE || limitBytes < 0) {
+            return refusal;
+        }
+        ByteBuffer messages = batch.messages();
+        BitSet blamed = new BitSet();
+        int largestBytes = 0;
+        int position = messages.position();
+        int left = MOST_BLAMED;
+        for (int i = 0; i < batch.count() && left > 0; i++) {
+            int bytes = MessageFormat.sizeBytes(messages, position);
+            if (bytes > limitBytes) {
+                blamed.set(i);
+                largestBytes = Math.max(largestBytes, bytes);
+                left--;
+            }
+            position += bytes;
+        }
+        if (blamed.isEmpty()) {
+            return refusal;
+        }
+        batch.blamed = blamed;
+        String cause = " exceeds the tenant's messageBytes of " + limitBytes
+                + " without compression, so its batch was refused: send smaller records, or raise that limit";
+        // Most clients drop the text of an error. The event has no size, so that its repeats merge.
+        UUID id = batch.key.topicId();
+        String topic = id == null ? batch.key.topic() : client.topics().nameOf(id);
+        client.report("a record for topic " + (topic == null ? id : topic) + cause);
+        return new BatchRefusal(KafkaError.MESSAGE_TOO_LARGE, "a record of " + largestBytes + " bytes" + cause);
+    }
+}
