@@ -299,7 +299,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private KafkaAnswer versions(int version, RequestReader request) {
         String name = request.string("clientSoftwareName");
         software = name.substring(0, Math.min(name.length(), MOST_SOFTWARE_CHARS));
-        return loop.versions(version);
+        return loop.versions(version, software);
     }
 
     @Override

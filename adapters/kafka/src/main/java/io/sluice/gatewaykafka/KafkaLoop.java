@@ -57,7 +57,7 @@ final class KafkaLoop implements LoopProtocol {
     }
 
     /** Answers ApiVersions. An unknown version gets the list in version 0, and the client asks again. */
-    KafkaAnswer versions(int version) {
+    KafkaAnswer versions(int version, String software) {
         boolean known = KafkaApi.API_VERSIONS.has(version);
         List<KafkaApi> served =
                 Stream.of(KafkaApi.values()).filter(this::serves).toList();
@@ -67,6 +67,6 @@ final class KafkaLoop implements LoopProtocol {
                         served,
                         api -> out.put("apiKey", api.key)
                                 .put("minVersion", api.advertisedMinVersion())
-                                .put("maxVersion", api.maxVersion));
+                                .put("maxVersion", api.advertisedMaxVersion(software)));
     }
 }

@@ -55,6 +55,19 @@ final class KafkaLoginTest {
     }
 
     @Test
+    void franzGoIsOfferedNoTopicIds() {
+        for (String software : List.of("kgo", "librdkafka")) {
+            ApiVersionsResponseData answer = rig.connect()
+                    .ask(new ApiVersionsRequestData().setClientSoftwareName(software), ApiVersionsResponseData.class);
+            for (ApiKeys api : List.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.OFFSET_COMMIT, ApiKeys.OFFSET_FETCH)) {
+                String fields = api.messageType
+                        .requestSchemas()[answer.apiKeys().find(api.id).maxVersion()].toString();
+                assertThat(fields.contains("topic_id")).as(software + " " + api).isEqualTo(!software.equals("kgo"));
+            }
+        }
+    }
+
+    @Test
     void aNewerClientGetsTheListInVersionZero() {
         KafkaRig.Client client = rig.connect();
         client.socket.send(client.encode(new ApiVersionsRequestData(), 4).setShort(6, 5));

@@ -62,6 +62,21 @@ public enum KafkaApi {
         return version >= minVersion && version <= maxVersion;
     }
 
+    /**
+     * franz-go keeps the id of a topic that is made again, and would stall. So it is offered no version with ids.
+     *
+     * @param software what the client calls itself in ApiVersions
+     */
+    public int advertisedMaxVersion(String software) {
+        return !software.equals("kgo")
+                ? maxVersion
+                : switch (this) {
+                    case PRODUCE, FETCH -> 12;
+                    case OFFSET_COMMIT, OFFSET_FETCH -> 9;
+                    default -> maxVersion;
+                };
+    }
+
     /** Older releases of librdkafka compress only for a broker that lists version 0 of Produce. */
     public int advertisedMinVersion() {
         return this == PRODUCE ? 0 : minVersion;
