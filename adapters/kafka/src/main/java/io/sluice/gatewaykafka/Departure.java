@@ -1,8 +1,11 @@
 package io.sluice.gatewaykafka;
 
 /**
- * Decides when a client that is sent away is read no further. That is at the end of its present request. But a client
- * with {@code acks=0} takes all that it has written for stored, so its socket is read until no backlog is left.
+ * Ends the connection of a client that is sent away. That is at the end of its present request.
+ *
+ * <p>But a client with {@code acks=0} takes all that it has written for stored. So its socket is first read until no
+ * backlog is left. Then the node ends its own side, at which most clients hang up, and reads on for a moment. Nothing
+ * that is read is dropped.
  */
 final class Departure {
     private static final int LOOK_MS = 100;
@@ -10,23 +13,38 @@ final class Departure {
     /** More than one, since a loop that has stalled runs its timers before it reads. */
     private static final int CALM_LOOKS = 3;
 
-    /** Twice what the buffers of both ends hold. Beyond it, the client has written after it was sent away. */
+    /** For each of the two steps: twice what the buffers of both ends hold. */
     private static final int MOST_BYTES = 16 << 20;
 
     private final KafkaLink link;
+    private final boolean beganInRequest;
     private long bytes;
     private int calmLooks;
+    private boolean outputEnded;
+    private boolean done;
 
     Departure(KafkaLink link) {
         this.link = link;
+        this.beganInRequest = link.isInRequest();
         link.gateway.after(LOOK_MS, this::look);
+    }
+
+    /** Whether closing the connection now would lose records, or double those of a large request. */
+    boolean isStoring() {
+        return beganInRequest || link.sender().neverRepeats();
     }
 
     /** A frame was served, or with 0 bytes, the departure begins. */
     void served(int frameBytes) {
         bytes += frameBytes;
-        if (!link.isInRequest() && (!link.sender().neverRepeats() || bytes > MOST_BYTES)) {
+        if (done || link.isInRequest()) {
+            return;
+        }
+        if (!link.sender().neverRepeats()) {
+            done = true;
             link.finish();
+        } else if (bytes > MOST_BYTES) {
+            step();
         }
     }
 
@@ -37,10 +55,23 @@ final class Departure {
 
     private void look() {
         calmLooks = link.wire.isRead() && !link.input.hasWaiting() && !link.isInRequest() ? calmLooks + 1 : 0;
-        if (calmLooks >= CALM_LOOKS) {
-            link.finish();
-        } else if (!link.gateway.hasEnded()) {
+        if (!done && !link.gateway.hasEnded()) {
             link.gateway.after(LOOK_MS, this::look);
+            if (calmLooks >= CALM_LOOKS) {
+                step();
+            }
+        }
+    }
+
+    private void step() {
+        bytes = 0;
+        calmLooks = 0;
+        done = outputEnded;
+        outputEnded = true;
+        if (done) {
+            link.hangUp();
+        } else {
+            link.wire.endOutput();
         }
     }
 }

@@ -354,15 +354,19 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
             finish();
         } else if (departure == null) {
             departure = new Departure(this);
-            sender.hurry();
+            sender.hurry(loop.services.isDraining());
             departure.served(0);
         }
     }
 
     @Override
     public boolean isStoring() {
-        return departure != null
-                && (body.isArriving() || sender.neverRepeats() && (!finishing || line.awaited() != null));
+        return departure != null && departure.isStoring();
+    }
+
+    /** Closes the socket. What has arrived is still served, as when the client hangs up. */
+    void hangUp() {
+        output.close();
     }
 
     boolean isInRequest() {
@@ -376,7 +380,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     /** A client that waits for a rebalance or a rate is not idle. The wait of a Fetch is its own choice. */
     @Override
     public void heartbeatDue() {
-        if (line.awaited() != null && line.awaited() != KafkaApi.FETCH) {
+        if (line.awaited() != null && line.awaited() != KafkaApi.FETCH && !body.isArriving()) {
             core.received(0);
         }
     }

@@ -80,8 +80,9 @@ public final class BatchCredit implements BatchPace {
 
     /** Pays for the batch that {@link #holdsBatch} has just let through. */
     public void pay(int count, long bytes) {
-        // Another event loop may have emptied the buckets meanwhile.
-        if (borrower != null || flow.gate.reservePublish(count, bytes) instanceof Verdict.Paced) {
+        // It may have grown when it was decompressed, and another event loop may have emptied the buckets meanwhile.
+        boolean outgrown = !debt.isPayable(count, bytes) && msOf(debt.owed(debt.mark())) < Urgency.NONE.mostDebtMs;
+        if (borrower != null || outgrown || flow.gate.reservePublish(count, bytes) instanceof Verdict.Paced) {
             debt.borrow(count, bytes);
             flow.repay();
         }

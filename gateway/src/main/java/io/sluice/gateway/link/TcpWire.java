@@ -2,6 +2,8 @@ package io.sluice.gateway.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.socket.DuplexChannel;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.memory.ConnectionMemory;
@@ -103,6 +105,14 @@ public final class TcpWire extends ChannelWire {
     @Override
     public void readToEnd() {
         channel.config().setAutoClose(false);
+    }
+
+    @Override
+    public void endOutput() {
+        if (channel instanceof DuplexChannel duplex) {
+            // If it fails, the socket is closed already.
+            ChannelFuture unused = duplex.shutdownOutput();
+        }
     }
 
     @Override

@@ -223,6 +223,11 @@ public final class Loop implements LoopServices {
         List.copyOf(connections).forEach(connection -> connection.announce(reason));
     }
 
+    @Override
+    public boolean isDraining() {
+        return draining != null;
+    }
+
     public ClientDiversion diversion() {
         return diversion;
     }

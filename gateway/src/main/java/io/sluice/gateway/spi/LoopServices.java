@@ -74,6 +74,9 @@ public interface LoopServices {
      */
     void reportRefusal(String tenant, String subject, String text);
 
+    /** Whether the node has begun its orderly stop. */
+    boolean isDraining();
+
     /** Counters of bytes and frames. @param link names them, for example {@code ws-json} */
     LinkMeters meters(String link);
 }

@@ -76,4 +76,7 @@ public interface Wire extends Peer {
 
     /** Over TCP, a failed write then closes the socket only after all that has arrived was read. */
     default void readToEnd() {}
+
+    /** Over TCP, the client reads the end of the stream, and may still write. Only after {@link #readToEnd}. */
+    default void endOutput() {}
 }

@@ -8,8 +8,8 @@ public interface RecordSender {
     /** Whether the socket is unread because a request waits behind a Produce. */
     default void heldUp(boolean now) {}
 
-    /** The node sends the client away: its records are stored without waiting for a rate. */
-    default void hurry() {}
+    /** The node sends the client away: its records get more credit, and any if the node stops. */
+    default void hurry(boolean stops) {}
 
     /** Whether its latest Produce had {@code acks=0}. Such a client repeats nothing that the node has left unread. */
     default boolean neverRepeats() {

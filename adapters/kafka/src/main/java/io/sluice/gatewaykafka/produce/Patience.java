@@ -10,6 +10,9 @@ enum Patience {
     /** It waits 10 s longer than its request says, but only 10 s for a write. */
     FRANZ_GO,
 
+    /** Its request states half of its timeout. */
+    KAFKA_GO,
+
     /**
      * Its request's timeout is for replicas. It waits 30 s for a write, and 30 s for each answer after the one before.
      * A refusal costs one of three retries, after which it drops the records.
@@ -35,6 +38,7 @@ enum Patience {
         return switch (software) {
             case "sarama" -> SARAMA;
             case "kgo" -> FRANZ_GO;
+            case "" -> client.clientId().isEmpty() || client.clientId().contains("kafka-go") ? KAFKA_GO : USUAL;
             default -> USUAL;
         };
     }
@@ -43,6 +47,7 @@ enum Patience {
     long waitMs(int timeoutMs, boolean mayBeWriting) {
         return switch (this) {
             case USUAL -> Math.max(LEAST_MS, Math.min(MOST_MS, timeoutMs * 4L / 5));
+            case KAFKA_GO -> Math.max(LEAST_MS, Math.min(MOST_MS, timeoutMs * 8L / 5));
             case FRANZ_GO -> FRANZ_GO_MS + (mayBeWriting ? 0 : Math.max(0, Math.min(MOST_MS, timeoutMs)));
             case SARAMA -> SARAMA_MS;
         };

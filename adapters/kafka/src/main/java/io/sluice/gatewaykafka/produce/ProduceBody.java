@@ -77,7 +77,8 @@ final class ProduceBody implements BodyPieces {
         ByteBuf view = bytes.slice(bytes.readerIndex(), Math.min(hereBytes, MOST_HEAD_BYTES));
         try {
             Head head = next(view, leftBytes);
-            return view.readerIndex() + keptBytes(head);
+            // What follows the last field is skipped, and no piece may be empty.
+            return Math.max(1, view.readerIndex() + keptBytes(head));
         } catch (MalformedRequest e) {
             if (hereBytes < Math.min(leftBytes, MOST_HEAD_BYTES)) {
                 return 0;
@@ -139,13 +140,12 @@ final class ProduceBody implements BodyPieces {
     @Override
     public void read(ByteBuf bytes, int leftBytes) {
         int from = bytes.readerIndex();
-        if (skipBytes > 0) {
-            int skipped = Math.min(skipBytes, bytes.readableBytes());
-            bytes.skipBytes(skipped);
-            skipBytes -= skipped;
-        } else {
+        if (skipBytes == 0) {
             take(bytes, leftBytes);
         }
+        int skipped = Math.min(skipBytes, bytes.readableBytes());
+        bytes.skipBytes(skipped);
+        skipBytes -= skipped;
         int pieceBytes = bytes.readerIndex() - from;
         owner.arrived(pieceBytes);
         if (pieceBytes == leftBytes) {

@@ -100,13 +100,12 @@ final class ProduceCall {
     /**
      * Whether the client may soon stop waiting.
      *
-     * @param answeredNs when the connection's latest request had its answer
-     * @param paused whether the socket is unread
+     * @param progressNs when the client last got on
+     * @param writing whether it may be blocked in a write
      */
-    boolean isOverdue(long nowNs, long answeredNs, boolean paused) {
-        long sinceNs = patience == Patience.SARAMA && !arriving && answeredNs - sentNs > 0 ? answeredNs : sentNs;
-        return wantsAnswer()
-                && nowNs - sinceNs >= TimeUnit.MILLISECONDS.toNanos(patience.waitMs(timeoutMs, paused || arriving));
+    boolean isOverdue(long nowNs, long progressNs, boolean writing) {
+        long sinceNs = patience == Patience.SARAMA && progressNs - sentNs > 0 ? progressNs : sentNs;
+        return wantsAnswer() && nowNs - sinceNs >= TimeUnit.MILLISECONDS.toNanos(patience.waitMs(timeoutMs, writing));
     }
 
     boolean isArriving() {

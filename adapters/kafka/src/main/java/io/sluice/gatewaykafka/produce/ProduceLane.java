@@ -6,7 +6,6 @@ import io.sluice.gateway.spi.session.AdapterAppender;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
-import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
@@ -179,11 +178,15 @@ final class ProduceLane {
         if (id == null) {
             return topics.find(key.topic, key.partition, TopicAccess.PUBLISH);
         }
-        name = name == null ? topics.nameOf(id) : name;
-        TopicLookup.Found found = name == null ? null : topics.find(name, key.partition, TopicAccess.PUBLISH);
-        return found == null || found.topic() != null && !found.topic().uuid().equals(id)
-                ? new TopicLookup.Found(null, KafkaError.UNKNOWN_TOPIC_ID, "no topic has the id " + id)
-                : found;
+        if (name == null) {
+            TopicLookup.Found byId = topics.find(id, TopicAccess.PUBLISH);
+            if (byId.topic() == null) {
+                return byId;
+            }
+            name = byId.topic().name();
+        }
+        TopicLookup.Found found = topics.find(name, key.partition, TopicAccess.PUBLISH);
+        return found.topic() == null || found.topic().uuid().equals(id) ? found : topics.find(id, TopicAccess.PUBLISH);
     }
 
     private boolean lacksTopic(BatchRefusal refusal) {
@@ -233,14 +236,16 @@ final class ProduceLane {
 
     /**
      * Whether no earlier batch can be on its way to a stream that does not know the producer. It may have gone to
-     * another node. But a client repeats a batch only when all earlier ones have their outcome.
+     * another node. But a client repeats a batch only when all earlier ones have their outcome, and an idempotent
+     * sarama has only one request open.
      */
     private boolean isOldest(PendingBatch batch) {
         Stamp stamp = batch.identity.stamp();
         return stamp == null
                 || stamp.sequence() == 0
                 || stamp.equals(missing)
-                || !followsMissing(batch) && lastStored != null && stamp.follows(lastStored);
+                || !followsMissing(batch)
+                        && (batch.call.fearsRefusal() || lastStored != null && stamp.follows(lastStored));
     }
 
     private boolean mayFollowGap(PendingBatch batch) {

@@ -82,7 +82,8 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private long refuseUntilNs;
     private long answeredNs;
     private boolean neverRepeats;
-    private boolean hurries;
+    private long pausedNs;
+    private BatchClaim.@Nullable Urgency hurry;
     private boolean paused;
     private boolean heldUp;
     private boolean sendScheduled;
@@ -111,8 +112,8 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     }
 
     @Override
-    public void hurry() {
-        hurries = true;
+    public void hurry(boolean stops) {
+        hurry = stops ? BatchClaim.Urgency.LAST : BatchClaim.Urgency.OVERDUE;
         sendSoon();
     }
 
@@ -209,6 +210,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
                                 || !client.peer().inflow().hasRoomFor(BatchSender.HELD_BYTES));
         if (full != paused) {
             paused = full;
+            pausedNs = nowNs();
             client.pause(full);
             if (!full) {
                 ages.resumed(nowNs());
@@ -274,8 +276,8 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
 
     /** Whether credit and rates allow the batch now. */
     boolean isReady(QueueAddress partition, PendingBatch batch) {
-        if (hurries) {
-            batch.call.claim.urgency = BatchClaim.Urgency.LAST;
+        if (hurry != null) {
+            batch.call.claim.urgency = hurry;
         }
         return appender.isReady(partition, batch.call.claim, batch.likelyCount(), batch.bytes());
     }
@@ -332,12 +334,18 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
 
     /** A client that can hardly be refused first gets more credit. */
     private boolean mustGiveBack(@Nullable ProduceCall call, long nowNs) {
-        boolean unread = paused || heldUp;
-        if (call != null && call.fearsRefusal() && call.isOverdue(nowNs + RESCUE_NS, answeredNs, unread)) {
+        if (call == null) {
+            return false;
+        }
+        boolean writing = paused || heldUp || calls.getLast().isArriving();
+        // An answer begins the wait for the next one anew, but does not end a write that is blocked.
+        long sinceNs = calls.getLast().isArriving() ? calls.getLast().sentNs() : paused ? pausedNs : answeredNs;
+        sinceNs = sinceNs - answeredNs < 0 ? sinceNs : answeredNs;
+        if (call.fearsRefusal() && call.isOverdue(nowNs + RESCUE_NS, sinceNs, writing)) {
             call.claim.urgency = BatchClaim.Urgency.OVERDUE;
             sendSoon();
         }
-        return call != null && call.isOverdue(nowNs, answeredNs, unread);
+        return call.isOverdue(nowNs, sinceNs, writing);
     }
 
     /** Whether the requests that arrive now are as overdue as those that were given back. */

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
  * between get their defaults, and one that this version lacks is left out. Where this version allows no null, it is
  * written as empty. Throws {@link MalformedRequest} if the answer cannot be written.
  */
-public final class AnswerWriter extends KafkaWriter {
-    private final KafkaWriter out = this;
+public final class AnswerWriter {
+    private final KafkaWriter out;
     private final FieldCursor cursor;
     private final ByteBuf target;
+    private boolean verbatim;
 
     /** @param maxBytes no string, array or field of bytes may begin beyond them */
     public AnswerWriter(ByteBuf buffer, Layout layout, int version, int maxBytes) {
-        super(buffer, layout.isFlexible(version), maxBytes);
+        this.out = new KafkaWriter(buffer, layout.isFlexible(version), maxBytes);
         this.target = buffer;
         this.cursor = new FieldCursor(layout.answer, version, this::writeDefault);
     }
@@ -112,12 +113,13 @@ public final class AnswerWriter extends KafkaWriter {
 
     /** The whole body, as another node has written it. No field may be named. */
     public void verbatim(byte[] body) {
+        verbatim = true;
         target.writeBytes(body);
     }
 
     /** Writes the defaults of the fields that are left. */
     public void finish() {
-        if (cursor.hasBegun()) {
+        if (!verbatim) {
             cursor.passRest();
             out.tags();
         }

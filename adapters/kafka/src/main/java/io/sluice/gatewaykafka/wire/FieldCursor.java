@@ -43,10 +43,6 @@ final class FieldCursor {
         return field.nullable().has(version);
     }
 
-    boolean hasBegun() {
-        return next > 0;
-    }
-
     /** Runs {@code body} on the fields of one structure, and passes the rest of them. */
     void within(Field structure, Runnable body) {
         List<Field> outer = fields;

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> no length exceeds the bytes that are left, and all arrays together have at most
  * {@link #MAX_ENTRIES} entries.
  */
-public class KafkaReader {
+public final class KafkaReader {
     public static final int MAX_ENTRIES = 32_768;
 
     private final ByteBuf in;
@@ -30,10 +27,6 @@ public class KafkaReader {
     public KafkaReader(ByteBuf in, boolean flexible) {
         this.in = in;
         this.flexible = flexible;
-    }
-
-    public boolean bool() {
-        return int8() != 0;
     }
 
     public byte int8() {
@@ -97,22 +90,6 @@ public class KafkaReader {
     public @Nullable ByteBuf nullableSlice() {
         int length = length();
         return length < 0 ? null : need(length).readSlice(length);
-    }
-
-    public <T> List<T> array(Supplier<T> entry) {
-        return required(nullableArray(entry));
-    }
-
-    public <T> @Nullable List<T> nullableArray(Supplier<T> entry) {
-        int count = length();
-        if (count < 0) {
-            return null;
-        }
-        List<T> entries = new ArrayList<>(counted(count));
-        for (int i = 0; i < count; i++) {
-            entries.add(entry.get());
-        }
-        return entries;
     }
 
     /** The length of an array whose entries the caller reads. */

@@ -2,12 +2,11 @@ package io.sluice.gatewaykafka.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.util.Collection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Appends the fields of one answer to a buffer. Throws {@link MalformedRequest} if the answer cannot be written. */
-public class KafkaWriter {
+final class KafkaWriter {
     private final ByteBuf out;
     private final boolean flexible;
     private final int startIndex;
@@ -17,33 +16,29 @@ public class KafkaWriter {
      * @param flexible see {@link Layout#isFlexible}
      * @param maxBytes no string, array or field of bytes may begin beyond them
      */
-    public KafkaWriter(ByteBuf out, boolean flexible, int maxBytes) {
+    KafkaWriter(ByteBuf out, boolean flexible, int maxBytes) {
         this.out = out;
         this.flexible = flexible;
         this.startIndex = out.writerIndex();
         this.maxBytes = maxBytes;
     }
 
-    public KafkaWriter bool(boolean value) {
-        return int8(value ? 1 : 0);
-    }
-
-    public KafkaWriter int8(int value) {
+    KafkaWriter int8(int value) {
         out.writeByte(value);
         return this;
     }
 
-    public KafkaWriter int16(int value) {
+    KafkaWriter int16(int value) {
         out.writeShort(value);
         return this;
     }
 
-    public KafkaWriter int32(int value) {
+    KafkaWriter int32(int value) {
         out.writeInt(value);
         return this;
     }
 
-    public KafkaWriter int64(long value) {
+    KafkaWriter int64(long value) {
         out.writeLong(value);
         return this;
     }
@@ -76,11 +71,7 @@ public class KafkaWriter {
         }
     }
 
-    public KafkaWriter error(KafkaError error) {
-        return int16(error.code);
-    }
-
-    public KafkaWriter string(@Nullable String value) {
+    KafkaWriter string(@Nullable String value) {
         checkSize();
         int length = value == null ? -1 : ByteBufUtil.utf8Bytes(value);
         if (length > Short.MAX_VALUE) {
@@ -97,32 +88,21 @@ public class KafkaWriter {
         return this;
     }
 
-    public KafkaWriter bytes(byte[] value) {
+    KafkaWriter bytes(byte[] value) {
         count(value.length);
         out.writeBytes(value);
         return this;
     }
 
     /** The length of an array whose entries the caller writes; -1 for null. */
-    public KafkaWriter count(int count) {
+    KafkaWriter count(int count) {
         checkSize();
         return flexible ? varint(count + 1) : int32(count);
     }
 
-    public <T> KafkaWriter array(Collection<T> entries, Consumer<T> entry) {
-        count(entries.size());
-        entries.forEach(entry);
-        return this;
-    }
-
     /** Ends a structure: in a flexible version, with no tagged fields. */
-    public KafkaWriter tags() {
+    KafkaWriter tags() {
         return flexible ? varint(0) : this;
-    }
-
-    /** For records. Earlier answers may stand before this one. */
-    public ByteBuf buffer() {
-        return out;
     }
 
     private KafkaWriter varint(int value) {

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * Reads the body of a request by the names of its {@link Layout}. Name the fields in the order of the table. Those in
  * between are skipped, and one that this version lacks has its default. Throws {@link MalformedRequest}.
  */
-public final class RequestReader extends KafkaReader {
+public final class RequestReader {
     private static final UUID NO_ID = new UUID(0, 0);
 
-    private final KafkaReader in = this;
+    private final KafkaReader in;
     private final FieldCursor cursor;
 
     public RequestReader(ByteBuf body, Layout layout, int version) {
-        super(body, layout.isFlexible(version));
+        this.in = new KafkaReader(body, layout.isFlexible(version));
         this.cursor = new FieldCursor(layout.request, version, this::skip);
     }
 

@@ -123,9 +123,50 @@ class LargeProduceTest extends ProduceFixture {
         write(bytes.readSlice(3 * batch.sizeInBytes()), new Random(1));
         rig.node.drain();
         assertThat(rig.node.loop.storingCount()).isOne();
+        write(bytes.readSlice(bytes.readableBytes() - 10), new Random(1));
+        rig.node.shards.hold();
         write(bytes, new Random(1));
+        rig.node.time.pass(4_000);
+        assertThat(rig.node.loop.storingCount()).isOne();
+        rig.node.release();
         assertThat(outcomes()).hasSize(BATCHES).doesNotContain(RETRY).endsWith(RECORDS * (BATCHES / 2 - 1));
         assertThat(client.isClosed()).isTrue();
+    }
+
+    @Test
+    void bytesBehindTheLastBatchAreSkipped() {
+        ByteBuf bytes = client.encode(request(records(PLAIN, 0, 0, 1)), 3).writeZero(2 * TestSettings.FRAME_BYTES);
+        bytes.setInt(0, bytes.readableBytes() - Integer.BYTES);
+        write(bytes.writeBytes(client.encode(request(records(PLAIN, 0, 0, 1)), 3)), new Random(1));
+        assertThat(outcomes()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aClientThatFallsSilentInTheMiddleIsClosed() {
+        write(wide(13).readSlice(3 * batch.sizeInBytes()), new Random(1));
+        rig.node.time.pass(620_000);
+        assertThat(client.isClosed()).isTrue();
+    }
+
+    @Test
+    void saramaIsNotLeftBlockedInAWriteWhileEarlierRequestsAreAnswered() {
+        limitToTheFreePlan();
+        for (int count : List.of(2_000, 3_000, 1_000)) {
+            client.send(request(records(PLAIN, 0, 0, count)).setTimeoutMs(10_000));
+        }
+        MemoryRecords[] batches = Collections.nCopies(250, batch).toArray(MemoryRecords[]::new);
+        ProduceRequestData last = request(batches).setTimeoutMs(10_000);
+        last.topicData().forEach(topic -> topic.partitionData().forEach(each -> each.setIndex(0)));
+        ByteBuf bytes = client.encode(last, 7);
+        long sinceNs = rig.node.time.nowNs();
+        while (bytes.isReadable()) {
+            if (client.socket.isReadByNode()) {
+                client.socket.send(bytes.readSlice(Math.min(200_000, bytes.readableBytes())));
+            } else {
+                rig.node.time.pass(100);
+            }
+        }
+        assertThat(rig.node.time.nowNs() - sinceNs).isBetween(10_000_000_000L, 30_000_000_000L);
     }
 
     @Test

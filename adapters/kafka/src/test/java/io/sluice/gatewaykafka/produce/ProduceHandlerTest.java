@@ -295,6 +295,12 @@ class ProduceHandlerTest extends ProduceFixture {
     }
 
     @Test
+    void aForgottenSaramaNeedsNoRetry() {
+        client.send(request(records(7, 0, 50, 2)).setTimeoutMs(10_000));
+        assertThat(outcomes()).containsExactly(0);
+    }
+
+    @Test
     void aForgottenProducerGoesOnAfterOneRetry() {
         send(7, 2, 50, 52, 50, 52);
         assertThat(outcomes()).containsExactly(RETRY, RETRY, 0, 2);

@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaykafka.KafkaRig;
+import io.sluice.tenantmanager.api.Limits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,8 +135,9 @@ class ProduceRatesTest extends ProduceFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"apache-kafka-java, 8000", "kgo, 18000", "sarama, 28000"})
+    @CsvSource({"apache-kafka-java, 8000", "kgo, 18000", "'', 16000", "sarama, 28000"})
     void eachClientIsRefusedJustBeforeItGivesUp(String software, int waitMs) {
+        client.clientId = "";
         client.ask(
                 new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1"),
                 ApiVersionsResponseData.class);
@@ -166,8 +168,36 @@ class ProduceRatesTest extends ProduceFixture {
         rig.node.release();
         rig.node.time.pass(1_000);
         assertThat(storedCount()).isEqualTo(12_000);
+        if (!hungUp) {
+            assertThat(client.isClosed()).isTrue();
+            client.socket.close();
+        }
         assertThat(rig.node.loop.storingCount()).isZero();
-        assertThat(hungUp || client.isClosed()).isTrue();
+    }
+
+    @Test
+    void anOrderlyStopDropsNothingOfASteadyClientWithoutAcks() {
+        int count = 0;
+        while (!client.socket.isClosedByNode()) {
+            client.send(request(records(PLAIN, 0, 0, 1)).setAcks((short) 0));
+            if (++count == 1) {
+                rig.node.drain();
+            }
+            rig.node.time.pass(10);
+        }
+        assertThat(storedCount()).isEqualTo(count).isBetween(10L, 100L);
+    }
+
+    @Test
+    void aBatchThatGrowsWhenItIsDecompressedGoesOnCredit() {
+        limitToTheFreePlan();
+        rig.node.tenants.limitPublishBytes(AdapterRig.ACME, new Limits.Rate(100_000, 100_000));
+        rig.node.tenants.rules(AdapterRig.ACME);
+        SimpleRecord zeros = new SimpleRecord(AdapterRig.NOW_MS, new byte[900_000]);
+        client.send(request(MemoryRecords.withRecords(Compression.gzip().build(), zeros)));
+        client = rig.logIn();
+        send(PLAIN, 1, 0);
+        assertThat(outcomesAfter(100)).containsExactly(1);
     }
 
     @Test

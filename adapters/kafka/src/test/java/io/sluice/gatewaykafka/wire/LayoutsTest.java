@@ -2,14 +2,18 @@ package io.sluice.gatewaykafka.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -26,6 +30,21 @@ final class LayoutsTest {
             assertThat(describe(api.layout.answer, version))
                     .as("answer in version " + version)
                     .isEqualTo(describe(reference.responseSchemas()[version]));
+        }
+    }
+
+    @Test
+    void fieldsThatAreNotNamedGetKafkasDefaults() {
+        for (Layout layout : Layouts.all()) {
+            ApiMessageType reference = ApiMessageType.fromApiKey((short) layout.key);
+            for (short version = (short) layout.versions.first(); layout.versions.has(version); version++) {
+                ByteBuf written = Unpooled.buffer();
+                new AnswerWriter(written, layout, version, Integer.MAX_VALUE).finish();
+                assertThat(written.nioBuffer())
+                        .as(layout.name + " in version " + version)
+                        .isEqualTo(MessageUtil.toByteBufferAccessor(reference.newResponse(), version)
+                                .buffer());
+            }
         }
     }
 
