@@ -56,11 +56,11 @@ final class KafkaLoop implements LoopProtocol {
         return handlers.containsKey(api) || OF_LOGIN.contains(api);
     }
 
-    /** Answers ApiVersions. An unknown version gets the list in version 0, and the client asks again. */
+    /** Answers ApiVersions. An unknown version learns only the known ones, so that the client asks again. */
     KafkaAnswer versions(int version, String software) {
         boolean known = KafkaApi.API_VERSIONS.has(version);
         List<KafkaApi> served =
-                Stream.of(KafkaApi.values()).filter(this::serves).toList();
+                known ? Stream.of(KafkaApi.values()).filter(this::serves).toList() : List.of(KafkaApi.API_VERSIONS);
         return out -> out.put("errorCode", known ? KafkaError.NONE : KafkaError.UNSUPPORTED_VERSION)
                 .list(
                         "apiKeys",

@@ -75,6 +75,7 @@ final class KafkaLoginTest {
                 new ByteBufferAccessor(client.socket.in.skipBytes(8).nioBuffer()), (short) 0);
         assertThat(answer.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
         assertThat(answer.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion()).isEqualTo((short) 4);
+        assertThat(answer.apiKeys()).hasSize(1);
         assertThat(client.isClosed()).isFalse();
     }
 

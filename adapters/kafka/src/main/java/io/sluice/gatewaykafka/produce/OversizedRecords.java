@@ -3,15 +3,12 @@ package io.sluice.gatewaykafka.produce;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.MessageFormat;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.IntSummaryStatistics;
 import java.util.UUID;
 
 /** Tells client and tenant which records exceed the quota {@code messageBytes}, which Kafka does not know. */
 final class OversizedRecords {
-    /** Bounds the answer. */
-    private static final int MOST_BLAMED = 1_000;
-
     private OversizedRecords() {}
 
     /** For a decoded batch that the gateway has refused. Returns a refusal for any other cause as it is. */
@@ -20,20 +17,12 @@ final class OversizedRecords {
         if (refusal.error() != KafkaError.MESSAGE_TOO_LARGE || limitBytes < 0) {
             return refusal;
         }
-        ByteBuffer messages = batch.messages();
-        BitSet blamed = new BitSet();
-        int largestBytes = 0;
-        int position = messages.position();
-        int left = MOST_BLAMED;
-        for (int i = 0; i < batch.count() && left > 0; i++) {
-            int bytes = MessageFormat.sizeBytes(messages, position);
-            if (bytes > limitBytes) {
-                blamed.set(i);
-                largestBytes = Math.max(largestBytes, bytes);
-                left--;
-            }
-            position += bytes;
-        }
+        IntSummaryStatistics sizes = new IntSummaryStatistics();
+        BitSet blamed = batch.guilty(position -> {
+            int bytes = MessageFormat.sizeBytes(batch.messages(), position);
+            sizes.accept(bytes);
+            return bytes > limitBytes;
+        });
         if (blamed.isEmpty()) {
             return refusal;
         }
@@ -44,6 +33,6 @@ final class OversizedRecords {
         UUID id = batch.key.topicId();
         String topic = id == null ? batch.key.topic() : client.topics().nameOf(id);
         client.report("a record for topic " + (topic == null ? id : topic) + cause);
-        return new BatchRefusal(KafkaError.MESSAGE_TOO_LARGE, "a record of " + largestBytes + " bytes" + cause);
+        return new BatchRefusal(KafkaError.MESSAGE_TOO_LARGE, "a record of " + sizes.getMax() + " bytes" + cause);
     }
 }

@@ -15,6 +15,7 @@ import io.sluice.protocol.Stamp;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.function.IntPredicate;
 import net.jpountz.xxhash.XXHash64;
 import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
@@ -172,7 +173,7 @@ final class PendingBatch {
 
     private @Nullable BatchRefusal checkRecords(ProducedBatch batch, TopicConfigs configs, long nowMs) {
         if (configs.compacted() && batch.firstKeylessIndex() >= 0) {
-            blamed = keyless();
+            blamed = guilty(position -> KafkaOrigin.key(content, position) == null);
             return new BatchRefusal(KafkaError.INVALID_RECORD, "the topic is compacted: give each record a key");
         }
         long eitherMs = configs.number(KafkaConfig.MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS);
@@ -215,12 +216,13 @@ final class PendingBatch {
         return hashes;
     }
 
-    private BitSet keyless() {
+    /** The indices of the decoded records that fail a test, which gets a record's position in {@link #messages}. */
+    BitSet guilty(IntPredicate fails) {
         BitSet indices = new BitSet();
         int position = content.position();
         int left = MOST_BLAMED;
         for (int i = 0; i < count && left > 0; i++) {
-            if (KafkaOrigin.key(content, position) == null) {
+            if (fails.test(position)) {
                 indices.set(i);
                 left--;
             }

@@ -28,7 +28,7 @@ public final class TopicLookup {
     private final Permissions permissions;
 
     /** Filled at its first use. */
-    private final Map<Long, String> namesById = new HashMap<>(0);
+    private @Nullable Map<Long, String> namesById;
 
     /** A topic, or else Kafka's error with its cause. */
     public record Found(@Nullable KafkaTopic topic, KafkaError error, String message) {}
@@ -121,14 +121,20 @@ public final class TopicLookup {
      * {@link KafkaError#UNKNOWN_TOPIC_ID}.
      */
     public @Nullable String nameOf(UUID id) {
-        if (namesById.isEmpty() && home != null) {
+        namesById = namesById == null ? index() : namesById;
+        return id.getMostSignificantBits() == KafkaTopic.ID_PREFIX ? namesById.get(id.getLeastSignificantBits()) : null;
+    }
+
+    private Map<Long, String> index() {
+        Map<Long, String> names = new HashMap<>();
+        if (home != null) {
             home.queues().forEach((queue, view) -> {
                 if (isStream(view) && !queue.equals(BROKER_CONFIGS)) {
-                    namesById.put(view.lastingId(), KafkaNames.topicOf(queue, view.options()));
+                    names.put(view.lastingId(), KafkaNames.topicOf(queue, view.options()));
                 }
             });
         }
-        return id.getMostSignificantBits() == KafkaTopic.ID_PREFIX ? namesById.get(id.getLeastSignificantBits()) : null;
+        return names;
     }
 
     /** The topic need not exist. */
