@@ -1,8 +1,9 @@
 package io.sluice.gatewaykafka.groups;
 
+import io.sluice.gatewaykafka.groups.coordinator.ClientName;
+import io.sluice.gatewaykafka.groups.coordinator.CoordinatedGroup;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
-import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupProtocol;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
@@ -46,7 +47,7 @@ record MemberRequests(GroupCoordinators coordinators) {
                 readNamedBytes(in, "protocols", "name", "metadata"));
         Future<JoinOutcome> joined = profile.protocols().size() > MAX_PROTOCOLS
                 ? GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
-                : call(client, groupId, members -> members.join(who, type, profile, takesOffer));
+                : call(client, groupId, group -> group.members().join(who, type, profile, takesOffer));
         return joined.recover(GroupRefusal.as(error -> JoinOutcome.refused(error, who.memberId())))
                 .map(outcome -> out -> write(out, outcome));
     }
@@ -86,7 +87,10 @@ record MemberRequests(GroupCoordinators coordinators) {
         Map<String, ByteBuffer> assignments = readNamedBytes(in, "assignments", "memberId", "assignment");
         Future<SyncOutcome> synced = mustNameProtocol && (protocol.type() == null || protocol.name() == null)
                 ? GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
-                : call(request.client(), groupId, members -> members.sync(who, generation, protocol, assignments));
+                : call(
+                        request.client(),
+                        groupId,
+                        group -> group.members().sync(who, generation, protocol, assignments));
         return synced.recover(GroupRefusal.as(SyncOutcome::refused))
                 .map(outcome -> out -> write(out.put("errorCode", outcome.error()), outcome.protocol())
                         .put("assignment", outcome.assignment().array()));
@@ -97,7 +101,11 @@ record MemberRequests(GroupCoordinators coordinators) {
         String groupId = in.string("groupId");
         int generation = in.int32("generationId");
         MemberIdentity who = GroupFields.readIdentity(in);
-        return call(request.client(), groupId, members -> Future.succeededFuture(members.heartbeat(who, generation)))
+        ClientName client = ClientName.of(request.client());
+        return call(
+                        request.client(),
+                        groupId,
+                        group -> Future.succeededFuture(group.heartbeat(client, who, generation)))
                 .recover(GroupRefusal.as(error -> error))
                 .map(error -> out -> out.put("errorCode", error));
     }
@@ -108,7 +116,10 @@ record MemberRequests(GroupCoordinators coordinators) {
         List<MemberIdentity> leavers = in.has("members")
                 ? in.list("members", () -> GroupFields.readIdentity(in))
                 : List.of(new MemberIdentity(in.string("memberId"), null));
-        return call(request.client(), groupId, members -> Future.succeededFuture(members.leave(leavers)))
+        return call(
+                        request.client(),
+                        groupId,
+                        group -> Future.succeededFuture(group.members().leave(leavers)))
                 .<KafkaAnswer>map(errors -> out -> writeLeft(out, leavers, errors.iterator()))
                 .recover(GroupRefusal.as(error -> out -> out.put("errorCode", error)));
     }
@@ -124,9 +135,9 @@ record MemberRequests(GroupCoordinators coordinators) {
         }
     }
 
-    private <T> Future<T> call(KafkaClient client, String groupId, Function<GroupMembership, Future<T>> call) {
+    private <T> Future<T> call(KafkaClient client, String groupId, Function<CoordinatedGroup, Future<T>> call) {
         return groupId.isEmpty()
                 ? GroupRefusal.of(KafkaError.INVALID_GROUP_ID)
-                : coordinators.call(client, groupId, group -> call.apply(group.members()));
+                : coordinators.call(client, groupId, call);
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups;
 
+import io.sluice.gatewaykafka.groups.coordinator.ClientName;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
@@ -44,9 +45,10 @@ record OffsetChanges(GroupCoordinators coordinators) {
         KafkaError missing = request.version() >= NAMES_MISSING_GROUP
                 ? KafkaError.GROUP_ID_NOT_FOUND
                 : KafkaError.ILLEGAL_GENERATION;
+        ClientName client = ClientName.of(request.client());
         Future<Void> stored = offsets.isEmpty()
                 ? Future.succeededFuture()
-                : coordinators.call(request.client(), groupId, group -> group.commit(who, generation, offsets));
+                : coordinators.call(request.client(), groupId, group -> group.commit(client, who, generation, offsets));
         return stored.map(KafkaError.NONE)
                 .recover(GroupRefusal.as(error -> error == KafkaError.GROUP_ID_NOT_FOUND ? missing : error))
                 .map(error -> out -> write(out, topics, topic -> error));

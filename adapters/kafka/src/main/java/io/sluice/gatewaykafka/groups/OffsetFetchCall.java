@@ -47,7 +47,7 @@ final class OffsetFetchCall {
     private static final int RETRY_MS = 250;
 
     /** Clients that speak an older version may look only at the errors of partitions. */
-    private static final int HEEDS_GROUP_ERROR = 7;
+    private static final int HEEDS_GROUP_ERROR = 8;
 
     private final GroupCoordinators coordinators;
     private final KafkaClient client;

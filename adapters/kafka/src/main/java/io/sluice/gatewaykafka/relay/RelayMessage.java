@@ -4,33 +4,45 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** One message on the {@link NodeBus}. Its layout is part of the format. */
-record RelayMessage(Kind kind, CallId call, byte[] body) {
+/**
+ * One message on the {@link NodeBus}. Its layout is part of the format.
+ *
+ * @param from where the piece that it has, or asks for, begins in the body of the request or answer
+ * @param totalBytes of the body that it has a piece of
+ */
+record RelayMessage(Kind kind, CallId call, int from, int totalBytes, byte[] body) {
     /** A larger request or answer crosses the bus in its tenant's turn, and needs room in the heap account. */
     static final int SMALL_BYTES = 16 * 1024;
 
-    private static final int HEADER_BYTES = Byte.BYTES + 2 * Integer.BYTES + Long.BYTES;
+    /** All tenants share the bus. So a body crosses it in pieces, each when the receiver asks for it. */
+    static final int PIECE_BYTES = 256 * 1024;
+
+    private static final int HEADER_BYTES = Byte.BYTES + 4 * Integer.BYTES + Long.BYTES;
 
     /** The ordinal is sent, so a new kind goes last. */
     enum Kind {
-        /** Has a {@link RelayedRequest}. */
+        /** Has a {@link RelayedRequest} with the first piece of its body. */
         ASK(true),
         /** Asks for the state of the call, and keeps it alive. */
         POLL(true),
-        /** Asks for an answer that is {@link #READY}. */
+        /** Asks for a piece of an answer that is {@link #READY}. */
         TAKE(true),
         CANCEL(true),
         WORKING(false),
         /** A large answer waits. */
         READY(false),
-        /** Has the body of Kafka's answer. */
+        /** Has a piece of the body of Kafka's answer. */
         ANSWER(false),
         /** The node does not have the call, or does not coordinate now. Another attempt may succeed. */
         UNKNOWN(false),
         /** The node has no room for the call, or does not know its version. */
         DECLINED(false),
         /** Has the reason why the client's connection must close. */
-        FAILED(false);
+        FAILED(false),
+        /** Asks for a further piece of the request. */
+        INCOMPLETE(false),
+        /** Has that piece. */
+        MORE(true);
 
         final boolean forCoordinator;
 
@@ -46,12 +58,40 @@ record RelayMessage(Kind kind, CallId call, byte[] body) {
         this(kind, call, new byte[0]);
     }
 
+    RelayMessage(Kind kind, CallId call, byte[] body) {
+        this(kind, call, 0, body.length, body);
+    }
+
+    static RelayMessage askForPiece(Kind kind, CallId call, int from) {
+        return new RelayMessage(kind, call, from, 0, new byte[0]);
+    }
+
+    static RelayMessage piece(Kind kind, CallId call, byte[] whole, int from) {
+        byte[] piece = Arrays.copyOfRange(whole, from, Math.min(whole.length, from + PIECE_BYTES));
+        return new RelayMessage(kind, call, from, whole.length, piece);
+    }
+
+    /** Where the next piece begins. */
+    int end() {
+        return from + body.length;
+    }
+
+    boolean isLastPiece() {
+        return end() == totalBytes;
+    }
+
+    void copyInto(byte[] whole) {
+        System.arraycopy(body, 0, whole, from, body.length);
+    }
+
     byte[] encode() {
         return ByteBuffer.allocate(HEADER_BYTES + body.length)
                 .put((byte) kind.ordinal())
                 .putInt(call.nodeId)
                 .putInt(call.loopIndex)
                 .putLong(call.number)
+                .putInt(from)
+                .putInt(totalBytes)
                 .put(body)
                 .array();
     }
@@ -65,6 +105,8 @@ record RelayMessage(Kind kind, CallId call, byte[] body) {
                 : new RelayMessage(
                         Kind.values()[kind],
                         new CallId(in.getInt(), in.getInt(), in.getLong()),
+                        in.getInt(),
+                        in.getInt(),
                         Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length));
     }
 }

@@ -30,7 +30,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p>It repeats a request that was lost, or whose coordinator has changed, as a client would after a broken connection.
  * When it gives up, this node's own handler answers, with the error of a node that is not the coordinator.
  *
- * <p><em>Invariants:</em> a tenant has at most one large request or answer on the bus. <em>Confined to:</em> the loop.
+ * <p><em>Invariants:</em> a tenant has at most one piece of a large request or answer on the bus, unless a piece
+ * seemed lost. <em>Confined to:</em> the loop.
  */
 public final class RelaySender {
     private static final Set<KafkaApi> RELAYED = Set.of(
@@ -90,6 +91,17 @@ public final class RelaySender {
         int silentMs;
         int sinceSentMs;
 
+        /** Since the latest piece was sent or asked for. Only the reply to such a poll shows that it was lost. */
+        boolean polled;
+
+        /** Where the latest piece of the request begins. */
+        int sentFrom;
+
+        /** Has the length of the whole answer from its first piece on, and is charged to the client. */
+        byte[] taken = new byte[0];
+
+        int takenBytes;
+
         Call(KafkaClient client, RelayedRequest request) {
             this.client = client;
             this.request = request;
@@ -145,6 +157,7 @@ public final class RelaySender {
         }
         call.id = nextId();
         call.stage = Stage.UNSENT;
+        call.sentFrom = 0;
         calls.put(call.id, call);
         if (call.request.body().length > RelayMessage.SMALL_BYTES) {
             awaitTurn(call);
@@ -159,11 +172,20 @@ public final class RelaySender {
 
     private void transfer(Call call) {
         call.sinceSentMs = 0;
+        call.polled = false;
         if (call.silentMs >= PATIENCE_MS || call.coordinatorId != otherCoordinator(call.client)) {
             // It has waited for its turn in vain. The next tick ends this attempt.
             call.stage = Stage.LOST;
         } else if (call.stage == Stage.READY) {
-            send(call, Kind.TAKE);
+            bus.send(
+                    call.coordinatorId,
+                    RelayMessage.askForPiece(Kind.TAKE, call.id, call.takenBytes)
+                            .encode());
+        } else if (call.stage == Stage.SENT) {
+            bus.send(
+                    call.coordinatorId,
+                    RelayMessage.piece(Kind.MORE, call.id, call.request.body(), call.sentFrom)
+                            .encode());
         } else {
             call.stage = Stage.SENT;
             bus.send(call.coordinatorId, new RelayMessage(Kind.ASK, call.id, call.request.encode()).encode());
@@ -208,26 +230,26 @@ public final class RelaySender {
 
     private void forget(Call call) {
         calls.remove(call.id);
+        dropTaken(call);
         leaveTurn(call);
     }
 
     void received(RelayMessage message) {
         Call call = calls.get(message.call());
-        if (call == null || call.stage == Stage.LOST && message.kind() != Kind.ANSWER) {
+        if (call == null || call.stage == Stage.LOST && !(message.kind() == Kind.ANSWER && message.isLastPiece())) {
             return;
         }
         switch (message.kind()) {
             case WORKING -> working(call);
             case READY -> ready(call);
-            case ANSWER -> {
-                forget(call);
-                call.answer.complete(out -> out.verbatim(message.body()));
-            }
+            case INCOMPLETE -> incomplete(call, message.from());
+            case ANSWER -> take(call, message);
             case FAILED -> {
                 forget(call);
                 call.answer.fail(new MalformedRequest(new String(message.body(), UTF_8)));
             }
             case UNKNOWN -> {
+                dropTaken(call);
                 call.stage = Stage.LOST;
                 leaveTurn(call);
             }
@@ -236,6 +258,45 @@ public final class RelaySender {
                 serveHere(call);
             }
         }
+    }
+
+    private void incomplete(Call call, int from) {
+        if (call.stage != Stage.SENT) {
+            return;
+        }
+        if (from > call.sentFrom) {
+            call.sentFrom = from;
+            call.silentMs = 0;
+            transfer(call);
+        } else if (call.polled) {
+            transfer(call);
+        }
+    }
+
+    private void take(Call call, RelayMessage piece) {
+        if (piece.from() != call.takenBytes) {
+            return;
+        }
+        if (piece.from() == 0) {
+            call.taken = new byte[piece.totalBytes()];
+            call.client.heap().add(call.taken.length);
+        }
+        byte[] whole = call.taken;
+        piece.copyInto(whole);
+        call.takenBytes = piece.end();
+        if (piece.isLastPiece()) {
+            forget(call);
+            call.answer.complete(out -> out.verbatim(whole));
+        } else {
+            call.silentMs = 0;
+            transfer(call);
+        }
+    }
+
+    private static void dropTaken(Call call) {
+        call.client.heap().add(-call.taken.length);
+        call.taken = new byte[0];
+        call.takenBytes = 0;
     }
 
     private void working(Call call) {
@@ -250,8 +311,8 @@ public final class RelaySender {
             working(call);
             call.stage = Stage.READY;
             awaitTurn(call);
-        } else if (hasTurn(call)) {
-            // The coordinator still has the answer, so TAKE was lost.
+        } else if (hasTurn(call) && call.polled) {
+            // The coordinator still has the answer, so TAKE or a piece was lost.
             transfer(call);
         }
     }
@@ -280,6 +341,7 @@ public final class RelaySender {
             attempt(call);
         } else if (call.stage != Stage.UNSENT && call.sinceSentMs >= POLL_MS) {
             call.sinceSentMs = 0;
+            call.polled = true;
             send(call, Kind.POLL);
         }
     }

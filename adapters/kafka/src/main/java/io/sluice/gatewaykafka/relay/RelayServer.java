@@ -55,12 +55,19 @@ final class RelayServer {
         final RelayedClient client;
         byte @Nullable [] answer;
         boolean overdrawn;
+        int arrivedBytes;
+        long chargedBytes;
         int unpolledMs;
 
         Call(CallId id, RelayedRequest request, RelayedClient client) {
             this.id = id;
             this.request = request;
             this.client = client;
+            this.arrivedBytes = request.firstPieceBytes();
+        }
+
+        boolean hasArrived() {
+            return arrivedBytes == request.body().length;
         }
     }
 
@@ -87,10 +94,28 @@ final class RelayServer {
             }
         } else if (call == null) {
             tell(message.call(), Kind.UNKNOWN);
-        } else if (message.kind() == Kind.TAKE && call.answer != null) {
-            end(call, Kind.ANSWER, call.answer);
         } else {
             call.unpolledMs = 0;
+            goOn(call, message);
+        }
+    }
+
+    private void goOn(Call call, RelayMessage message) {
+        if (message.kind() == Kind.MORE) {
+            if (message.from() == call.arrivedBytes) {
+                message.copyInto(call.request.body());
+                call.arrivedBytes = message.end();
+                serveIfArrived(call);
+            }
+        } else if (!call.hasArrived()) {
+            askForMore(call);
+        } else if (message.kind() == Kind.TAKE && call.answer != null) {
+            RelayMessage piece = RelayMessage.piece(Kind.ANSWER, call.id, call.answer, message.from());
+            bus.send(call.id.nodeId(), piece.encode());
+            if (piece.isLastPiece()) {
+                call.client.close();
+            }
+        } else {
             tell(call.id, call.answer == null ? Kind.WORKING : Kind.READY);
         }
     }
@@ -106,24 +131,43 @@ final class RelayServer {
             tell(id, Kind.UNKNOWN);
             return;
         }
-        long bytes = RequestCosts.heapBytes(request.body().length, request.entryCount());
-        if (bytes > RequestCosts.FREE_BYTES && client.heap().refusal(bytes) != null) {
-            client.close();
-            tell(id, Kind.DECLINED);
-            return;
-        }
-        client.heap().add(bytes);
         Call call = new Call(id, request, client);
         calls.put(id, call);
         client.onClose(() -> forget(call));
         planTick();
+        serveIfArrived(call);
+    }
+
+    private void serveIfArrived(Call call) {
+        RelayedRequest request = call.request;
+        long bytes = RequestCosts.heapBytes(request.body().length, call.hasArrived() ? request.entryCount() : 0);
+        long moreBytes = bytes - call.chargedBytes;
+        if (bytes > RequestCosts.FREE_BYTES
+                && moreBytes > 0
+                && call.client.heap().refusal(moreBytes) != null) {
+            end(call, Kind.DECLINED, new byte[0]);
+            return;
+        }
+        call.client.heap().add(moreBytes);
+        call.chargedBytes = bytes;
+        if (!call.hasArrived()) {
+            askForMore(call);
+            return;
+        }
         if (request.body().length > RelayMessage.SMALL_BYTES) {
             // This ends its turn on the bus.
-            tell(id, Kind.WORKING);
+            tell(call.id, Kind.WORKING);
         }
-        client.inTurn(() -> request.serve(handlers, client)
+        call.client.inTurn(() -> request.serve(handlers, call.client)
                 .onFailure(cause -> fail(call, cause))
                 .onSuccess(answer -> answer(call, answer)));
+    }
+
+    private void askForMore(Call call) {
+        bus.send(
+                call.id.nodeId(),
+                RelayMessage.askForPiece(Kind.INCOMPLETE, call.id, call.arrivedBytes)
+                        .encode());
     }
 
     private void answer(Call call, KafkaAnswer answer) {

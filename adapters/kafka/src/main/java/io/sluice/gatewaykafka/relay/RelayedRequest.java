@@ -60,16 +60,21 @@ record RelayedRequest(
         return RequestReader.check(Unpooled.wrappedBuffer(body), api.layout, version);
     }
 
+    int firstPieceBytes() {
+        return Math.min(body.length, RelayMessage.PIECE_BYTES);
+    }
+
+    /** With only the first piece of the body. */
     byte[] encode() {
-        ByteBuf out = Unpooled.buffer(256 + body.length);
+        ByteBuf out = Unpooled.buffer(256 + firstPieceBytes());
         out.writeShort(api.key).writeShort(version).writeLong(login.tenantId());
         Stream.of(login.tenant(), login.keyName(), group, clientId, host).forEach(text -> write(out, text));
         out.writeInt(login.permissions().size());
         login.permissions().forEach(text -> write(out, text));
-        return ByteBufUtil.getBytes(out.writeInt(body.length).writeBytes(body));
+        return ByteBufUtil.getBytes(out.writeInt(body.length).writeBytes(body, 0, firstPieceBytes()));
     }
 
-    /** Null for a request or a version that only a later release serves. */
+    /** The caller fills in the further pieces. Null for a request or a version that only a later release serves. */
     static @Nullable RelayedRequest decode(byte[] bytes) {
         ByteBuf in = Unpooled.wrappedBuffer(bytes);
         KafkaApi api = KafkaApi.find(in.readShort());
@@ -86,8 +91,9 @@ record RelayedRequest(
         List<String> permissions =
                 Stream.generate(() -> text(in)).limit(in.readInt()).toList();
         Credential.Vouched login = new Credential.Vouched(tenantId, tenant, keyName, permissions);
-        return new RelayedRequest(
-                login, group, clientId, host, api, version, ByteBufUtil.getBytes(in.readSlice(in.readInt())));
+        RelayedRequest request = new RelayedRequest(login, group, clientId, host, api, version, new byte[in.readInt()]);
+        in.readBytes(request.body, 0, request.firstPieceBytes());
+        return request;
     }
 
     private static void write(ByteBuf out, String text) {

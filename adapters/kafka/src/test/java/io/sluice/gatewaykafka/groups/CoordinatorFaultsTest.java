@@ -137,7 +137,7 @@ class CoordinatorFaultsTest {
         Errors loading = Errors.COORDINATOR_LOAD_IN_PROGRESS;
         rig.node.tenants.heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
         assertThat(a.fetchErrors(3, false)).containsExactly(loading, loading);
-        assertThat(a.fetchErrors(7, false)).containsExactly(loading);
+        assertThat(a.fetchErrors(7, false)).containsExactly(loading, loading);
         assertThat(a.fetchErrors(7, true)).containsExactly(loading, Errors.UNSTABLE_OFFSET_COMMIT);
 
         Broker other = new Broker(2, "127.0.0.1", 9093, null);

@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -152,6 +153,66 @@ class RelayedGroupsTest {
         assertThat(new GroupClient(rigs.get(0), "other").commit(3)).isEqualTo(Errors.NONE);
         node.time.pass(1_200);
         assertThat(List.of(a.committed(), b.committed())).containsOnly(Errors.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ASK", "INCOMPLETE", "MORE", "TAKE", "ANSWER"})
+    void largeBodiesCrossTheBusInPiecesAndStayChargedUntilTheLast(String lost) {
+        a.metadata = new byte[900_000];
+        new Random(1).nextBytes(a.metadata);
+        bus.toLose.add(lost);
+        a.link.send(a.joinRequest(), 3);
+        node.time.pass(2_500);
+        assertThat(a.link.answer(JoinGroupResponseData.class).members().get(0).metadata())
+                .isEqualTo(a.metadata);
+        assertThat(bus.toLose).isEmpty();
+
+        GroupClient reader = new GroupClient(rigs.get(0), "other");
+        reader.commit("t", 1, 5, NOTE);
+        node.time.pass(200);
+        long before = heap.usedBytes();
+        var request = reader.fetchRequest("t");
+        request.topics().get(0).setPartitionIndexes(Collections.nCopies(250, 0));
+        bus.toLose.add("ANSWER");
+        reader.link.send(request, 5);
+        assertThat(heap.usedBytes() - before).isGreaterThan(1_000_000);
+        node.time.pass(600);
+        assertThat(reader.link
+                        .answer(OffsetFetchResponseData.class)
+                        .topics()
+                        .get(0)
+                        .partitions())
+                .hasSize(250)
+                .allMatch(each -> each.metadata().equals(NOTE));
+        assertThat(heap.usedBytes()).isEqualTo(before);
+        assertThat(bus.largestBytes).isLessThan(257 * 1024);
+    }
+
+    /** As aiokafka does after a restore, here of a backup that is older than the group. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMemberOfALostGenerationCannotCommitLikeATool(boolean byHeartbeat) {
+        a.link.clientId = "member";
+        if (byHeartbeat) {
+            a.link.ask(a.heartbeatRequest().setMemberId("m").setGenerationId(4), HeartbeatResponseData.class);
+        } else {
+            a.link.send(a.commitRequest("t", 1, 900, "").setMemberId("m").setGenerationIdOrMemberEpoch(4));
+            assertThat(a.committed()).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
+        }
+        node.time.pass(5_000);
+        assertThat(a.commit(900)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(b.commit(7)).as("a tool").isEqualTo(Errors.NONE);
+        assertThat(a.offset()).isEqualTo(7);
+        node.time.pass(6_000);
+        assertThat(a.commit(8)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aMemberThatWasExpelledMayCommitLikeAToolAsWithKafka() {
+        GroupClient.settle(a);
+        node.time.pass(GroupClient.SESSION_MS + 1_000);
+        assertThat(a.heartbeat()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(b.commit(7)).isEqualTo(Errors.NONE);
     }
 
     @Test

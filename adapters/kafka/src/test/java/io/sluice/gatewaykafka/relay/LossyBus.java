@@ -21,6 +21,8 @@ public final class LossyBus {
     /** Nodes that neither hear nor are heard. */
     public final Set<Integer> cutOff = new HashSet<>();
 
+    public int largestBytes;
+
     private final Map<Integer, Consumer<byte[]>> receivers = new HashMap<>();
 
     public NodeBus of(int selfId) {
@@ -30,6 +32,7 @@ public final class LossyBus {
                 String kind =
                         requireNonNull(RelayMessage.decode(message)).kind().name();
                 sent.add(kind);
+                largestBytes = Math.max(largestBytes, message.length);
                 if (!toLose.remove(kind) && !cutOff.contains(nodeId) && !cutOff.contains(selfId)) {
                     requireNonNull(receivers.get(nodeId)).accept(message);
                 }

@@ -42,6 +42,7 @@ public final class CoordinatedGroup {
     private final StoredConsumerGroup stored;
     private final GroupMembership members;
     private final HeapCharge membersHeap;
+    private final OutdatedClients outdated = new OutdatedClients();
     private long lingerMs;
     private boolean deleted;
 
@@ -65,7 +66,24 @@ public final class CoordinatedGroup {
         return !members.isIdle() || stored.head() != null;
     }
 
-    public Future<Void> commit(MemberIdentity who, int generation, List<CommittedOffset> offsets) {
+    public KafkaError heartbeat(ClientName client, MemberIdentity who, int generation) {
+        noteIfOutdated(client, who, generation);
+        return members.heartbeat(who, generation);
+    }
+
+    /** A group that loses its last member begins a new generation. So this one has lost its state in another way. */
+    private void noteIfOutdated(ClientName client, MemberIdentity who, int generation) {
+        ConsumerGroupEntries.Head head = members.head();
+        if (head.memberCount() == 0 && !who.memberId().isEmpty() && generation >= Math.max(1, head.generation())) {
+            outdated.add(client);
+        }
+    }
+
+    public Future<Void> commit(ClientName client, MemberIdentity who, int generation, List<CommittedOffset> offsets) {
+        noteIfOutdated(client, who, generation);
+        if (generation < 0 && outdated.contains(client)) {
+            return GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID);
+        }
         KafkaError error =
                 generation >= 0 && !exists() ? KafkaError.GROUP_ID_NOT_FOUND : members.admitCommit(who, generation);
         if (error != KafkaError.NONE) {
@@ -156,10 +174,11 @@ public final class CoordinatedGroup {
 
     void pass(long elapsedMs) {
         members.pass(elapsedMs);
-        membersHeap.set(members.heapBytes());
+        outdated.pass(elapsedMs);
+        membersHeap.set(members.heapBytes() + outdated.heapBytes());
         lingerMs -= elapsedMs;
         mayPrune = true;
-        if (members.isIdle() && lingerMs <= 0 && !presence.isBusy()) {
+        if (members.isIdle() && lingerMs <= 0 && outdated.isEmpty() && !presence.isBusy()) {
             long retentionMs = presence.offsetBytes() > 0 ? GroupPresence.RETENTION_MS : RETENTION_WITHOUT_OFFSETS_MS;
             presence.release(stored.entries().isEmpty() ? 0 : retentionMs);
         } else if (key.homeIfCoordinatedBy(node) == null) {

@@ -1,0 +1,42 @@
+package io.sluice.gatewaykafka.groups.coordinator;
+
+import io.sluice.gatewaykafka.groups.members.GroupMembership;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The clients that have lately named a generation which their consumer group has lost, as after a restore. aiokafka
+ * then commits its former positions without a generation, like a tool (ADR 0209). <em>Confined to:</em> one thread.
+ */
+final class OutdatedClients {
+    private static final int REMEMBER_MS = 10_000;
+    private static final int ENTRY_BYTES = 80;
+
+    /** By the hash of the client, since an id may be long. */
+    private final Map<Integer, Long> untilMs = new HashMap<>();
+
+    private long nowMs;
+
+    void add(ClientName client) {
+        if (untilMs.size() < GroupMembership.MAX_MEMBERS || contains(client)) {
+            untilMs.put(client.hashCode(), nowMs + REMEMBER_MS);
+        }
+    }
+
+    boolean contains(ClientName client) {
+        return untilMs.containsKey(client.hashCode());
+    }
+
+    boolean isEmpty() {
+        return untilMs.isEmpty();
+    }
+
+    void pass(long elapsedMs) {
+        nowMs += elapsedMs;
+        untilMs.values().removeIf(endMs -> nowMs > endMs);
+    }
+
+    long heapBytes() {
+        return (long) ENTRY_BYTES * untilMs.size();
+    }
+}
