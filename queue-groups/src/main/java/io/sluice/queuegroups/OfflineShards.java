@@ -63,8 +63,8 @@ public final class OfflineShards {
     }
 
     /** See {@link OfflineConsumerGroups#dismissMembers}. */
-    public void dismissGroupMembers() {
-        new OfflineConsumerGroups(all()).dismissMembers();
+    public boolean dismissGroupMembers() {
+        return new OfflineConsumerGroups(all()).dismissMembers();
     }
 
     private List<ShardMachine> all() {

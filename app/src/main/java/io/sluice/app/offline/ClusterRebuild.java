@@ -157,7 +157,11 @@ final class ClusterRebuild implements Closeable {
 
     /** Returns how to start the new nodes. */
     String write(String formerCluster) throws IOException, StartRefused {
-        shards.dismissGroupMembers();
+        if (!shards.dismissGroupMembers()) {
+            // Ends the moves, since a moving group must not change.
+            control.align(shards.align()).forEach(progress::println);
+            shards.dismissGroupMembers();
+        }
         ClusterMap map = control.cluster();
         String cluster = options.cluster(formerCluster);
         StoredSecret.provide(options.to().resolve(TOKEN), "sla_");

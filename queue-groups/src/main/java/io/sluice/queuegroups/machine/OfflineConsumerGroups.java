@@ -21,15 +21,25 @@ import java.util.function.ToLongFunction;
 public record OfflineConsumerGroups(List<ShardMachine> shards) {
     private record StreamKey(long homeGroupId, long lastingId) {}
 
-    /** A member that still runs must then join again, and reads the committed offsets in place of its own. */
-    public void dismissMembers() {
+    /**
+     * A member that still runs must then join again, and reads the committed offsets in place of its own. Returns false
+     * if a moving group has kept members.
+     */
+    public boolean dismissMembers() {
+        List<String> kept = new ArrayList<>();
         forEachGroup((shard, group) -> {
             // A group must not change while its image is on the way to another shard.
-            if (!group.held()) {
+            if (group.held()) {
+                group.presences().changeConsumerGroups((id, stored) -> {
+                    kept.addAll(stored.withoutMembers(id).keySet());
+                    return Map.of();
+                });
+            } else {
                 group.presences().changeConsumerGroups((id, stored) -> stored.withoutMembers(id));
                 shard.groupState().changed(group);
             }
         });
+        return kept.isEmpty();
     }
 
     /** Moves each offset beyond its partition's end to that end. No group may be moving. Returns lines for people. */

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine;
 
 import static io.sluice.queuegroups.machine.Harness.GROUP;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ClaimMode;
@@ -12,17 +13,22 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.DefinedStream;
+import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.ChangePresenceCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import io.sluice.queuegroups.machine.move.DetachedGroup;
+import io.sluice.queuegroups.machine.move.GroupCapture;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The stream has two records in partition 0, and one in each of the others. */
@@ -120,9 +126,40 @@ class OfflineConsumerGroupsTest extends DividedQueueRig {
     }
 
     @Test
+    void aMovingGroupKeepsItsMembersUntilTheMoveHasEnded() {
+        commit(TOPIC_ID, 9);
+        shards.apply(new HoldGroupCommand(++controlIndex, HoldGroupCommand.Step.HOLD).forGroup(TENANT, GROUP));
+        assertThat(offline().dismissMembers()).isFalse();
+        assertThat(stored(group.home()).head()).isEqualTo(new Head(4, 1, "consumer"));
+        ShardAlignment.align(offline().shards());
+        assertThat(offline().dismissMembers()).isTrue();
+        assertThat(stored(group.home()).head()).isEqualTo(new Head(4, 0, "consumer"));
+    }
+
+    @Test
+    void anImportedGroupHasNoMembers() {
+        commit(TOPIC_ID, 9);
+        GroupCapture capture = group.home().machine.moves().capture(GROUP);
+        while (capture.step()) {
+            // Until it is complete.
+        }
+        Map<Long, Long> ids = new HashMap<>();
+        LongStream.range(0, COUNT).forEach(each -> ids.put(GROUP + each, GROUP + each));
+        capture.summary().queues().forEach(queue -> ids.put(queue.id(), queue.id()));
+        ByteBuffer image = capture.image().slice(0, Integer.MAX_VALUE);
+        ForeignImage foreign =
+                new ForeignImage(capture.summary().version(), image, GROUP, ids, Long.MAX_VALUE, 0, false);
+
+        assertThat(ISO_8859_1.decode(image.duplicate()).toString()).contains("member", "note");
+        assertThat(ISO_8859_1.decode(DetachedGroup.localize(foreign).bytes()).toString())
+                .contains("note")
+                .doesNotContain("member");
+    }
+
+    @Test
     void membersGoAndOffsetsStay() {
         commit(TOPIC_ID, 9);
-        offline().dismissMembers();
+        assertThat(offline().dismissMembers()).isTrue();
         assertThat(stored(group.home()).head()).isEqualTo(new Head(4, 0, "consumer"));
         assertThat(stored(group.home()).entries()).doesNotContainKey(StoredConsumerGroup.memberName("a"));
         assertThat(offsets()).containsExactly(9L);

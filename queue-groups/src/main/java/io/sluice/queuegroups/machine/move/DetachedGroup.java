@@ -81,6 +81,8 @@ public final class DetachedGroup {
     private void disconnect() {
         group.loseProducers(client -> true);
         group.presences().lose(client -> true);
+        // A member that still runs would go on at its own position, which may be beyond the end of this copy.
+        group.presences().changeConsumerGroups((id, stored) -> stored.withoutMembers(id));
         for (Queue queue : group.queues().all()) {
             for (Subscription subscription : List.copyOf(queue.subscriptions())) {
                 group.loseConsumers(queue, subscription, client -> true, 0);
