@@ -211,7 +211,9 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
                     + " is not served: let the client ask for the versions, or set them to those of Kafka 2.1 to 4.2");
         }
         boolean served = api != null && loop.serves(api) && (api.has(version) || api == KafkaApi.API_VERSIONS);
-        if (!gateway.isLoggedIn() && ++requestsBeforeLogin > MOST_REQUESTS_BEFORE_LOGIN) {
+        if (login.hasExpired() && api != KafkaApi.SASL_HANDSHAKE && api != KafkaApi.SASL_AUTHENTICATE) {
+            disconnect("its token has expired, and it did not show the next one");
+        } else if (!gateway.isLoggedIn() && ++requestsBeforeLogin > MOST_REQUESTS_BEFORE_LOGIN) {
             disconnect("it sent more than " + MOST_REQUESTS_BEFORE_LOGIN + " requests without a login");
         } else if (gateway.isLoggedIn() || served && !loop.handlers.containsKey(api) || login.withoutSasl()) {
             if (api != null && served) {
@@ -224,7 +226,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
 
     private void refuseCall(Layout layout, int version, int correlationId, ByteBuf frame) {
         String text = "the request " + layout.name + " is not served";
-        report(text);
+        loop.reportUnserved(principal().tenant(), layout.name, text);
         long startNs = loop.services.timers().nowNs();
         new KafkaReader(frame, layout.isFlexible(version)).tags();
         RequestReader request = new RequestReader(frame, layout, version);
@@ -357,6 +359,11 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
             sender.hurry(loop.services.isDraining());
             departure.served(0);
         }
+    }
+
+    @Override
+    public boolean awaitsRenewal() {
+        return line.awaited() == null && login.expire();
     }
 
     @Override

@@ -49,6 +49,7 @@ final class KafkaLogin {
 
     private boolean byCertificate;
     private boolean turnedAway;
+    private boolean expired;
 
     KafkaLogin(KafkaLink link) {
         this.link = link;
@@ -181,8 +182,23 @@ final class KafkaLogin {
             // A valid secret with other permissions works on the next connection.
             end(no.code() == ErrorCode.UNAUTHENTICATED ? no.message() : "");
         } else {
+            expired = false;
             tell("");
         }
+    }
+
+    /**
+     * The token has expired. Returns whether the connection may stay for the next one. Clients of OAUTHBEARER fetch
+     * that only when they need the connection again, and KafkaJS gives up if it closes meanwhile.
+     */
+    boolean expire() {
+        expired = mechanism == SaslMechanism.OAUTHBEARER && !byCertificate;
+        return expired;
+    }
+
+    /** Nothing but a renewal may be served then. */
+    boolean hasExpired() {
+        return expired;
     }
 
     void granted() {

@@ -52,6 +52,11 @@ final class KafkaLoop implements LoopProtocol {
                 texts.admits(tenant, text) ? text : "Kafka clients were refused for further reasons.");
     }
 
+    /** There are few calls, so each has an event of its own. */
+    void reportUnserved(String tenant, String call, String what) {
+        services.reportRefusal(tenant, call, "Kafka client: " + what + ".");
+    }
+
     boolean serves(KafkaApi api) {
         return handlers.containsKey(api) || OF_LOGIN.contains(api);
     }

@@ -268,6 +268,24 @@ final class KafkaLoginTest {
                 .contains("the login has more than");
     }
 
+    @Test
+    void anIdleBearerOutlastsItsTokenButIsServedOnlyAfterARenewal() {
+        String secret = AdapterRig.KEY + "#.e30.signature";
+        List<KafkaRig.Client> bearers = List.of(rig.connect(), rig.connect());
+        bearers.forEach(client -> bear(client, bearer(BEARER, "{}"), 2));
+        KafkaRig.Client plain = rig.logIn("acme", secret);
+        rig.node.tenants.expired.add(secret);
+        rig.node.time.pass(5_000);
+        assertThat(plain.isClosed()).isTrue();
+
+        assertThat(bear(bearers.get(0), bearer(BEARER, "{\"exp\":2}"), 2).errorCode())
+                .isZero();
+        bearers.get(0).ask(BEAT, HeartbeatResponseData.class);
+        bearers.get(1).send(BEAT);
+        assertThat(bearers.get(1).isClosed()).isTrue();
+        assertThat(served).hasSize(1);
+    }
+
     /** The rig takes any text behind the # of a key, so that secret can have the form of a JWT. */
     private static byte[] bearer(String message, String claims) {
         String payload = Base64.getUrlEncoder().withoutPadding().encodeToString(claims.getBytes(UTF_8));

@@ -29,6 +29,7 @@ public final class PacedInput implements FrameInput {
     private final Timers timers;
     private ByteBuf rest = Unpooled.EMPTY_BUFFER;
     private int postponedBytes;
+    private int heldBytes;
     private int partialFrameBytes;
     private int pauseCount;
     private boolean boundedByWire;
@@ -138,9 +139,13 @@ public final class PacedInput implements FrameInput {
         if ((before == 0) != (bytes == 0)) {
             wire.read(bytes == 0);
         }
-        if (bytes <= before || boundedByWire) {
-            wire.inflow().hold(bytes - before);
-        } else if (!wire.inflow().postpone(bytes - before, bytes)) {
+        // A frame that was granted its memory while it arrived is not charged again for having to wait.
+        int grantedBytes = wire.inflow().isWhole() ? Math.min(bytes, partialFrameBytes) : 0;
+        int moreBytes = bytes - grantedBytes - heldBytes;
+        heldBytes += moreBytes;
+        if (moreBytes <= 0 || boundedByWire) {
+            wire.inflow().hold(moreBytes);
+        } else if (!wire.inflow().postpone(moreBytes, heldBytes)) {
             overloaded();
         }
     }

@@ -506,7 +506,7 @@ final class Connection implements ClientConnection {
     private void checkLogin() {
         AuthResult.External login = opened == null ? null : opened.granted().external();
         String ended = login == null ? null : login.ended();
-        if (ended != null) {
+        if (login != null && ended != null && !(login.leftMs() <= 0 && link.awaitsRenewal())) {
             dismissResumable(new Dismissal(ErrorCode.UNAUTHENTICATED, ended, List.of()));
         } else if (loop.directory().isOutdated()) {
             dismissResumable(new Dismissal(ErrorCode.UNAVAILABLE, Directory.OUTDATED, List.of()));

@@ -82,6 +82,11 @@ public interface ClientLink extends ConsumerListener {
         return false;
     }
 
+    /** Its token has expired. Returns whether it may stay, and promises that it is served nothing until it renews. */
+    default boolean awaitsRenewal() {
+        return false;
+    }
+
     /** Whether a client that was sent away has sent messages that are not stored yet, and that it will not repeat. */
     default boolean isStoring() {
         return false;

@@ -186,7 +186,35 @@ public final class FakeTenants implements Directory, Admission {
                         name,
                         new NotSecret(!name.endsWith("-reader"), name.endsWith("-admin"))),
                 key.hashCode(),
-                name);
+                name,
+                key.contains("#.") ? token(key) : null);
+    }
+
+    /** Secrets of the form of a JWT end when they are put here. */
+    public final Set<String> expired = ConcurrentHashMap.newKeySet();
+
+    private AuthResult.External token(String secret) {
+        return new AuthResult.External() {
+            @Override
+            public List<String> permissions() {
+                return List.of();
+            }
+
+            @Override
+            public String ended() {
+                return expired.contains(secret) ? "the token has expired" : null;
+            }
+
+            @Override
+            public long leftMs() {
+                return expired.contains(secret) ? 0 : 60_000;
+            }
+
+            @Override
+            public long heapBytes() {
+                return 0;
+            }
+        };
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.samples;
 
 import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Events;
+import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.spi.ClusterView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,7 +48,9 @@ final class EventDetector {
             }
         });
         tenant.refused().forEach((limit, perSecond) -> {
-            String text = "The quota " + limit.label() + " is used up: requests are refused until some of it is free.";
+            String text = limit == LimitName.MESSAGE_BYTES
+                    ? "Messages above the limit " + limit.label() + " are refused."
+                    : "The quota " + limit.label() + " is used up: requests are refused until some of it is free.";
             events.happened(
                     Kind.QUOTA_USED_UP, tenant.tenant(), limit.label(), text, Math.max(1, Math.round(perSecond)));
         });

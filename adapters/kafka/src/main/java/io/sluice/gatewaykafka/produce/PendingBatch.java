@@ -79,7 +79,7 @@ final class PendingBatch {
 
     private final int sentBytes;
 
-    /** @param records only their beginning if no topic could take {@code sentBytes} */
+    /** @param records only their beginning if the batch is refused unseen */
     PendingBatch(ProduceCall call, ProduceLane.Key key, ByteBuffer records, int sentBytes) {
         this.sentBytes = sentBytes;
         this.call = call;
@@ -190,7 +190,7 @@ final class PendingBatch {
 
     /** One for each record. None if the client would not retry by them, or the batch is broken or inflates too much. */
     long[] hashes(RecordDecoder decoder, int maxBytes, long seed) {
-        if (isIdempotent() || !call.wantsAnswer()) {
+        if (isIdempotent() || isCut() || !call.wantsAnswer()) {
             return new long[0];
         }
         if (isDecoded()) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a Produce request batch by batch. A piece is one batch with the fields before it, or the fields after the last
- * one. A batch that no topic could take is skipped but for its beginning.
+ * one. A batch that will be refused unseen is skipped but for its beginning, and so takes
+ * neither memory nor time.
  */
 final class ProduceBody implements BodyPieces {
     private static final int WITH_TOPIC_IDS = 13;
@@ -88,7 +89,8 @@ final class ProduceBody implements BodyPieces {
     }
 
     private int keptBytes(Head head) {
-        return head.batchBytes > mostBatchBytes ? KEPT_BYTES : Math.max(0, head.batchBytes);
+        boolean skipped = head.batchBytes > mostBatchBytes || call.givenBack;
+        return Math.max(0, skipped ? Math.min(KEPT_BYTES, head.batchBytes) : head.batchBytes);
     }
 
     /** Reads up to the records of the next batch. */
@@ -147,6 +149,7 @@ final class ProduceBody implements BodyPieces {
         bytes.skipBytes(skipped);
         skipBytes -= skipped;
         int pieceBytes = bytes.readerIndex() - from;
+        call.unreadBytes = leftBytes - pieceBytes;
         owner.arrived(pieceBytes);
         if (pieceBytes == leftBytes) {
             if (last.batchBytes >= 0 && next(bytes.slice(0, 0), 0).batchBytes >= 0) {

@@ -20,11 +20,17 @@ final class ProduceCall {
     /** Clients ask again after this time, and so notice a raised limit. */
     private static final int MOST_THROTTLE_MS = 10_000;
 
+    /** The rest of a request must be read before its refusal. So much is expected of a busy node and network. */
+    private static final int SKIPPED_BYTES_PER_MS = 8_000;
+
     final int version;
     final BatchClaim claim = new BatchClaim();
 
     /** Whether it was overdue while it was still arriving. The rest of its batches are refused then. */
     boolean givenBack;
+
+    /** Of its body. */
+    int unreadBytes;
 
     private final KafkaClient client;
     private final List<List<PendingBatch>> topics = new ArrayList<>(1);
@@ -105,7 +111,9 @@ final class ProduceCall {
      */
     boolean isOverdue(long nowNs, long progressNs, boolean writing) {
         long sinceNs = patience == Patience.SARAMA && progressNs - sentNs > 0 ? progressNs : sentNs;
-        return wantsAnswer() && nowNs - sinceNs >= TimeUnit.MILLISECONDS.toNanos(patience.waitMs(timeoutMs, writing));
+        long waitMs = patience.waitMs(timeoutMs, writing);
+        waitMs -= Math.min(waitMs / 2, unreadBytes / SKIPPED_BYTES_PER_MS);
+        return wantsAnswer() && nowNs - sinceNs >= TimeUnit.MILLISECONDS.toNanos(waitMs);
     }
 
     boolean isArriving() {

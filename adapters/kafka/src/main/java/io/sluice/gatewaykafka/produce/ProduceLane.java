@@ -87,7 +87,9 @@ final class ProduceLane {
             refused = null;
         }
 
-        if (barrier != null && (!batch.call.wantsAnswer() || barrier.opensFor(batch, usedNs))) {
+        if (barrier != null
+                && !batch.call.givenBack
+                && (!batch.call.wantsAnswer() || barrier.opensFor(batch, usedNs))) {
             barrier = null;
             owner.retried(batch.call);
         }

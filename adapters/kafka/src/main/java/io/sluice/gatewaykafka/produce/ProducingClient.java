@@ -11,6 +11,7 @@ import io.sluice.gatewaykafka.link.RecordSender;
 import io.sluice.gatewaykafka.records.RecordDecoder;
 import io.sluice.gatewaykafka.topics.TopicConfigs;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.KafkaNames;
 import io.sluice.protocol.QueueAddress;
@@ -294,6 +295,10 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
                 client.gateway().maxPublishBytes(),
                 client.node().nowMs().getAsLong());
         inflatedBytes += batch.inflatedBytes();
+        if (refusal != null && refusal.error() == KafkaError.MESSAGE_TOO_LARGE) {
+            // Most clients drop the text of an error. The event has no size, so that its repeats merge.
+            client.report("a batch was refused: " + refusal.message().replaceFirst("has \\d+ bytes", "is too large"));
+        }
         return refusal;
     }
 
@@ -322,7 +327,11 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private void giveBackIfOverdue() {
         long nowNs = nowNs();
         pauseIfFull();
-        if (busy.stream().anyMatch(lane -> mustGiveBack(lane.awaited(), nowNs))) {
+        // A request that is still arriving may wait for memory, or behind a batch that is not overdue itself.
+        ProduceCall last = calls.peekLast();
+        boolean unread = last != null && last.isArriving() && !client.peer().isRead();
+        if (busy.stream().anyMatch(lane -> mustGiveBack(lane.awaited(), nowNs))
+                || unread && mustGiveBack(last, nowNs)) {
             refuseUntilNs = paused || heldUp ? nowNs + RetryBarrier.RETRY_NS : nowNs;
             calls.getLast().givenBack = calls.getLast().wantsAnswer();
             List.copyOf(busy).forEach(ProduceLane::giveBack);

@@ -31,7 +31,8 @@ public final class BadBatch extends Exception {
     }
 
     static BadBatch tooLarge(int maxBytes) {
-        return tooLarge("without compression, the batch exceeds " + maxBytes + " bytes: send smaller batches");
+        return tooLarge("without compression, the batch exceeds " + maxBytes
+                + " bytes: send smaller batches, or raise gateway.maxFrameBytes");
     }
 
     static BadBatch tooLarge(String message) {

@@ -97,12 +97,12 @@ class LargeProduceTest extends ProduceFixture {
         write(bytes, new Random(1));
         assertThat(bytes.isReadable()).isTrue();
         assertThat(client.socket.receivedBytes()).isLessThan(4L * batch.sizeInBytes());
-        relieve.run();
         for (int waitedMs = 0; bytes.isReadable() || !client.hasAnswer(); waitedMs += 100) {
-            assertThat(waitedMs).isLessThan(25_000);
+            assertThat(waitedMs).isLessThan(24_000);
             rig.node.time.pass(100);
             write(bytes, new Random(1));
         }
+        relieve.run();
         assertThat(outcomes()).hasSize(BATCHES).startsWith(0).endsWith(RETRY);
         assertThat(client.socket.receivedBytes()).isZero();
     }
@@ -131,6 +131,29 @@ class LargeProduceTest extends ProduceFixture {
         rig.node.release();
         assertThat(outcomes()).hasSize(BATCHES).doesNotContain(RETRY).endsWith(RECORDS * (BATCHES / 2 - 1));
         assertThat(client.isClosed()).isTrue();
+    }
+
+    @Test
+    void aBatchThatMustWaitWhenItHasArrivedIsChargedOnce() {
+        limit(1, 2);
+        MemoryRecords big = large(600_000);
+        ProduceRequestData request = request(big, big, big, big, big);
+        request.topicData().forEach(topic -> topic.partitionData().forEach(each -> each.setIndex(0)));
+        ByteBuf bytes = client.encode(request, 13);
+        write(bytes.readSlice(3 * big.sizeInBytes() + 10_000), new Random(1));
+        long chargedBytes = client.socket.receivedBytes();
+        Runnable relieve = rig.node.crowd();
+        rig.node.time.pass(500);
+        write(bytes, new Random(1));
+        assertThat(client.isClosed()).isFalse();
+        assertThat(client.socket.receivedBytes()).isLessThan(chargedBytes + 70_000);
+
+        relieve.run();
+        changeLimit(1_000, false);
+        rig.node.time.pass(500);
+        write(bytes, new Random(1));
+        assertThat(outcomes()).containsExactly(0, 10, 20, 30, 40);
+        assertThat(client.socket.receivedBytes()).isZero();
     }
 
     @Test

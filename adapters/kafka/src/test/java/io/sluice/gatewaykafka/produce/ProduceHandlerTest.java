@@ -235,6 +235,7 @@ class ProduceHandlerTest extends ProduceFixture {
         send(7, 10, 0);
         send(7, 1, 10, 10, 11);
         assertThat(outcomes()).containsExactly("MESSAGE_TOO_LARGE", RETRY, 0, 1);
+        assertThat(rig.events()).contains("the batch is too large: raise the topic's max.message.bytes of 300");
     }
 
     @Test

@@ -23,6 +23,11 @@ public interface AdapterClient {
 
     default void heartbeatDue() {}
 
+    /** See {@link ClientLink#awaitsRenewal}. */
+    default boolean awaitsRenewal() {
+        return false;
+    }
+
     /** See {@link ClientLink#isStoring}. */
     default boolean isStoring() {
         return false;

@@ -222,6 +222,11 @@ public final class AdapterSession {
         }
 
         @Override
+        public boolean awaitsRenewal() {
+            return !ended && client.awaitsRenewal();
+        }
+
+        @Override
         public boolean isStoring() {
             return !ended && client.isStoring();
         }
