@@ -41,6 +41,7 @@ public final class ChargedInflow implements Inflow {
     private final long slowNs;
     private final Waiter waiter = this::tryAgain;
     private long frameBytes;
+    private long arrivedBytes;
     private long chargedBytes;
     private long heldBytes;
     private long begunNs;
@@ -69,6 +70,7 @@ public final class ChargedInflow implements Inflow {
         if (!memory.isJoined()) {
             return true;
         }
+        arrivedBytes = partBytes;
         if (frameBytes == 0) {
             begunNs = nowNs.getAsLong();
         }
@@ -92,6 +94,7 @@ public final class ChargedInflow implements Inflow {
 
     private boolean charge(long partBytes, long wholeBytes) {
         frameBytes = wholeBytes;
+        arrivedBytes = partBytes;
         if (tryToCharge(partBytes)) {
             return true;
         }
@@ -117,7 +120,11 @@ public final class ChargedInflow implements Inflow {
 
     @Override
     public int mostReadBytes() {
-        return whole || !memory.received().isShortOf(READS_AHEAD * READ_BYTES) ? READ_BYTES : SMALL_READ_BYTES;
+        // What is read beyond the end of a frame has no grant either.
+        long grantedBytes = whole ? frameBytes - arrivedBytes : 0;
+        return grantedBytes >= READ_BYTES || !memory.received().isShortOf(READS_AHEAD * READ_BYTES)
+                ? READ_BYTES
+                : (int) Math.max(SMALL_READ_BYTES, grantedBytes);
     }
 
     @Override

@@ -71,6 +71,15 @@ final class InflowTest {
     }
 
     @Test
+    void whileMemoryIsShortLittleIsReadBeyondTheEndOfAFrame() {
+        Client first = new Client(1);
+        first.inflow.readFrames(2048, MB);
+        halfFrames(114);
+        first.inflow.readMore(MB - 10_000, MB);
+        assertThat(first.inflow.mostReadBytes()).isEqualTo(10_000);
+    }
+
+    @Test
     void aTenantThatCameFirstKeepsItsConnectionsWhenOthersFillTheRest() {
         for (long tenant : new long[] {1, 2, 3, 4, 1}) {
             for (int i = 0; i < 60; i++) {

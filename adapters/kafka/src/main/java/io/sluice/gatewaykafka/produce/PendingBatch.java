@@ -30,7 +30,7 @@ final class PendingBatch {
     /** Bounds the answer. */
     private static final int MOST_BLAMED = 1_000;
     /** Batches are hashed many at a time, and without a rate. */
-    private static final long MOST_HASHED_GROWTH = 16;
+    static final long MOST_HASHED_GROWTH = 16;
 
     private static final XXHash64 HASH = XXHashFactory.safeInstance().hash64();
 
@@ -188,8 +188,13 @@ final class PendingBatch {
                 : null;
     }
 
-    /** One for each record. None if the client would not retry by them, or the batch is broken or inflates too much. */
-    long[] hashes(RecordDecoder decoder, int maxBytes, long seed) {
+    /**
+     * One for each record. None if the client would not retry by them, or the batch is broken or inflates too much.
+     *
+     * @param spareBytes by how much more than usual it may inflate. {@link #inflatedBytes} then tells how much it did
+     */
+    long[] hashes(RecordDecoder decoder, int maxBytes, long spareBytes, long seed) {
+        inflatedBytes = 0;
         if (isIdempotent() || isCut() || !call.wantsAnswer()) {
             return new long[0];
         }
@@ -197,10 +202,12 @@ final class PendingBatch {
             return hashes(content, count, seed);
         }
         try {
-            int mostBytes = (int) Math.min(maxBytes, MOST_HASHED_GROWTH * bytes());
+            int mostBytes = (int) Math.min(maxBytes, MOST_HASHED_GROWTH * bytes() + spareBytes);
             ProducedBatch decoded = decoder.decode(content.duplicate(), mostBytes, RecordDecoder.CREATE_TIME);
+            inflatedBytes = decoded.messages().remaining() - bytes();
             return hashes(decoded.messages(), decoded.count(), seed);
         } catch (BadBatch e) {
+            inflatedBytes = e.inflatedBytes();
             return new long[0];
         }
     }

@@ -41,6 +41,9 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     /** librdkafka buffers 100,000 records by default. */
     private static final int MOST_HASHES = 250_000;
 
+    /** The batches of one refusal may together inflate by so much more than each may alone. */
+    private static final int SPARE_HASHED_BYTES = 32 << 20;
+
     /** A client that was let in may write to so many partitions, also if its tenant lacks heap. */
     private static final int ASSURED_LANES = 64;
 
@@ -76,6 +79,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private long lastNumber;
     private int lastEpoch;
     private int hashCount;
+    private long spareHashedBytes;
 
     private long waitingBytes;
     private long underWayBytes;
@@ -303,7 +307,11 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     }
 
     long[] hashes(PendingBatch batch) {
-        return batch.hashes(decoder, client.gateway().maxPublishBytes(), producerId);
+        long[] hashes = batch.hashes(decoder, client.gateway().maxPublishBytes(), spareHashedBytes, producerId);
+        long unusualBytes = batch.inflatedBytes() - PendingBatch.MOST_HASHED_GROWTH * batch.bytes();
+        spareHashedBytes = Math.max(0, spareHashedBytes - Math.max(0, unusualBytes));
+        client.worked(batch.inflatedBytes());
+        return hashes;
     }
 
     /** Returns whether there is room for so many more in {@link RefusedRecords}. Less than 0 gives back. */
@@ -332,6 +340,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         boolean unread = last != null && last.isArriving() && !client.peer().isRead();
         if (busy.stream().anyMatch(lane -> mustGiveBack(lane.awaited(), nowNs))
                 || unread && mustGiveBack(last, nowNs)) {
+            spareHashedBytes = SPARE_HASHED_BYTES;
             refuseUntilNs = paused || heldUp ? nowNs + RetryBarrier.RETRY_NS : nowNs;
             calls.getLast().givenBack = calls.getLast().wantsAnswer();
             List.copyOf(busy).forEach(ProduceLane::giveBack);

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -259,6 +260,21 @@ class ProduceRatesTest extends ProduceFixture {
         sendNumbers(AdapterRig.NOW_MS, 2_710, 2_711);
         send(PLAIN, 20, 2_712, 2_732, 2_752);
         assertThat(outcomesAfter(1_000)).containsExactly(2_710, 2_712, 2_732, 2_752);
+    }
+
+    @Test
+    void batchesThatCompressVeryWellKeepTheirOrderToo() {
+        IntConsumer sendZeros = number -> client.send(request(MemoryRecords.withRecords(
+                Compression.gzip().build(),
+                new SimpleRecord(AdapterRig.NOW_MS + number, new byte[50_000]),
+                new SimpleRecord(AdapterRig.NOW_MS + number, new byte[50_001]))));
+        limit(1, 2);
+        send(PLAIN, 2_700, 0);
+        IntStream.of(1, 2, 3).forEach(sendZeros);
+        assertThat(outcomesAfter(26_000)).containsExactly(0, RETRY, RETRY, RETRY);
+        changeLimit(1_000, false);
+        IntStream.of(1, 3, 2, 3).forEach(sendZeros);
+        assertThat(outcomesAfter(500)).containsExactly(2_700, RETRY, 2_702, 2_704);
     }
 
     @Test
