@@ -14,6 +14,7 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ final class KafkaLogin {
     private boolean byCertificate;
     private boolean turnedAway;
     private boolean expired;
+    private long expiredNs;
 
     KafkaLogin(KafkaLink link) {
         this.link = link;
@@ -192,8 +194,10 @@ final class KafkaLogin {
      * that only when they need the connection again, and KafkaJS gives up if it closes meanwhile.
      */
     boolean expire() {
+        long nowNs = link.services().timers().nowNs();
+        expiredNs = expired ? expiredNs : nowNs;
         expired = mechanism == SaslMechanism.OAUTHBEARER && !byCertificate;
-        return expired;
+        return expired && TimeUnit.NANOSECONDS.toMillis(nowNs - expiredNs) < IDLE_MS;
     }
 
     /** Nothing but a renewal may be served then. */

@@ -271,7 +271,7 @@ final class KafkaLoginTest {
     @Test
     void anIdleBearerOutlastsItsTokenButIsServedOnlyAfterARenewal() {
         String secret = AdapterRig.KEY + "#.e30.signature";
-        List<KafkaRig.Client> bearers = List.of(rig.connect(), rig.connect());
+        List<KafkaRig.Client> bearers = List.of(rig.connect(), rig.connect(), rig.connect());
         bearers.forEach(client -> bear(client, bearer(BEARER, "{}"), 2));
         KafkaRig.Client plain = rig.logIn("acme", secret);
         rig.node.tenants.expired.add(secret);
@@ -284,6 +284,14 @@ final class KafkaLoginTest {
         bearers.get(1).send(BEAT);
         assertThat(bearers.get(1).isClosed()).isTrue();
         assertThat(served).hasSize(1);
+
+        bearers.get(2).socket.send(Unpooled.buffer().writeInt(1_000).writeInt(0));
+        for (int i = 0; i < 2; i++) {
+            assertThat(bearers.get(2).isClosed()).isFalse();
+            bearers.get(2).socket.send(Unpooled.buffer().writeByte(0));
+            rig.node.time.pass(KafkaLogin.IDLE_MS / 2);
+        }
+        assertThat(bearers.get(2).isClosed()).isTrue();
     }
 
     /** The rig takes any text behind the # of a key, so that secret can have the form of a JWT. */

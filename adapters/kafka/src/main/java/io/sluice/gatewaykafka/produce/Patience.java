@@ -10,7 +10,7 @@ enum Patience {
     /** It waits 10 s longer than its request says, but only 10 s for a write. */
     FRANZ_GO,
 
-    /** Its request states half of its timeout. */
+    /** The request of its Writer has no client id, and states half of its timeout. */
     KAFKA_GO,
 
     /**
@@ -25,6 +25,7 @@ enum Patience {
     private static final int MOST_MS = 48_000;
 
     private static final int FRANZ_GO_MS = 8_000;
+    private static final int KAFKA_GO_TIMEOUT_MS = 5_000;
     private static final int SARAMA_MS = 28_000;
 
     /** The default of the other clients that can be set not to ask for versions. */
@@ -38,7 +39,7 @@ enum Patience {
         return switch (software) {
             case "sarama" -> SARAMA;
             case "kgo" -> FRANZ_GO;
-            case "" -> client.clientId().isEmpty() || client.clientId().contains("kafka-go") ? KAFKA_GO : USUAL;
+            case "" -> client.clientId().isEmpty() && timeoutMs <= KAFKA_GO_TIMEOUT_MS ? KAFKA_GO : USUAL;
             default -> USUAL;
         };
     }

@@ -106,7 +106,8 @@ final class PendingBatch {
         return isDecoded() ? count : isCut() ? 0 : RecordDecoder.statedCount(content);
     }
 
-    private boolean isCut() {
+    /** Whether only its beginning was read. */
+    boolean isCut() {
         return !isDecoded() && bytes() < sentBytes;
     }
 

@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 /** Serves Produce for the clients of one event loop. */
 public final class ProduceHandler implements KafkaHandler {
     private final RecordDecoder decoder = new RecordDecoder();
+    private final HashAllowance allowance = new HashAllowance();
     private final ProducerIds ids;
 
     public ProduceHandler(ProducerIds ids) {
@@ -21,7 +22,7 @@ public final class ProduceHandler implements KafkaHandler {
         KafkaClient client = request.client();
         // Clients have no negative ids.
         ProducingClient owner =
-                client.state(ProducingClient.class, same -> new ProducingClient(same, decoder, ~ids.next()));
+                client.state(ProducingClient.class, same -> new ProducingClient(same, decoder, allowance, ~ids.next()));
         ProduceCall call = new ProduceCall(client, request.version());
         client.readBody(new ProduceBody(owner, call, client.mostFrameBytes()));
         return call.answer();

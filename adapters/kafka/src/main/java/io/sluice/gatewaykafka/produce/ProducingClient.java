@@ -41,9 +41,6 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     /** librdkafka buffers 100,000 records by default. */
     private static final int MOST_HASHES = 250_000;
 
-    /** The batches of one refusal may together inflate by so much more than each may alone. */
-    private static final int SPARE_HASHED_BYTES = 32 << 20;
-
     /** A client that was let in may write to so many partitions, also if its tenant lacks heap. */
     private static final int ASSURED_LANES = 64;
 
@@ -67,6 +64,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
 
     final KafkaClient client;
     private final RecordDecoder decoder;
+    private final HashAllowance allowance;
     private final Backlog.Share share;
     private final RequestAges ages;
     private final HeapCharge heap;
@@ -79,7 +77,6 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private long lastNumber;
     private int lastEpoch;
     private int hashCount;
-    private long spareHashedBytes;
 
     private long waitingBytes;
     private long underWayBytes;
@@ -94,7 +91,8 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private boolean sendScheduled;
     private boolean watching;
 
-    ProducingClient(KafkaClient client, RecordDecoder decoder, long producerId) {
+    ProducingClient(KafkaClient client, RecordDecoder decoder, HashAllowance allowance, long producerId) {
+        this.allowance = allowance;
         this.client = client;
         this.decoder = decoder;
         this.producerId = producerId;
@@ -307,9 +305,10 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     }
 
     long[] hashes(PendingBatch batch) {
-        long[] hashes = batch.hashes(decoder, client.gateway().maxPublishBytes(), spareHashedBytes, producerId);
-        long unusualBytes = batch.inflatedBytes() - PendingBatch.MOST_HASHED_GROWTH * batch.bytes();
-        spareHashedBytes = Math.max(0, spareHashedBytes - Math.max(0, unusualBytes));
+        long tenantId = client.principal().tenantId();
+        long spareBytes = allowance.leftBytes(tenantId, nowNs());
+        long[] hashes = batch.hashes(decoder, client.gateway().maxPublishBytes(), spareBytes, producerId);
+        allowance.use(tenantId, batch.inflatedBytes() - PendingBatch.MOST_HASHED_GROWTH * batch.bytes());
         client.worked(batch.inflatedBytes());
         return hashes;
     }
@@ -340,7 +339,6 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         boolean unread = last != null && last.isArriving() && !client.peer().isRead();
         if (busy.stream().anyMatch(lane -> mustGiveBack(lane.awaited(), nowNs))
                 || unread && mustGiveBack(last, nowNs)) {
-            spareHashedBytes = SPARE_HASHED_BYTES;
             refuseUntilNs = paused || heldUp ? nowNs + RetryBarrier.RETRY_NS : nowNs;
             calls.getLast().givenBack = calls.getLast().wantsAnswer();
             List.copyOf(busy).forEach(ProduceLane::giveBack);

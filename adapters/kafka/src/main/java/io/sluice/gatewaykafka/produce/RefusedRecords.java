@@ -52,7 +52,8 @@ final class RefusedRecords {
 
     /** The batch is refused on arrival. */
     void addLast(PendingBatch batch) {
-        addLast(hashesOrForget(batch));
+        // One that was skipped has no hashes, but those before it keep their order.
+        addLast(batch.isCut() ? new long[0] : hashesOrForget(batch));
     }
 
     private void addLast(long[] hashes) {

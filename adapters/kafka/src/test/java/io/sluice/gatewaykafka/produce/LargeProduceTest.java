@@ -157,6 +157,21 @@ class LargeProduceTest extends ProduceFixture {
     }
 
     @Test
+    void theBatchesBeforeASkippedOneKeepTheirOrder() {
+        limit(1, 2);
+        send(PLAIN, 2_700, 0);
+        send(PLAIN, 10, 2_700, 2_710, 2_720);
+        ByteBuf bytes = wide(13);
+        write(bytes.readSlice(batch.sizeInBytes() + 1_000), new Random(1));
+        rig.node.time.pass(24_500);
+        write(bytes, new Random(1));
+        assertThat(outcomesAfter(100)).hasSize(4 + BATCHES).startsWith(0, RETRY, RETRY, RETRY);
+        changeLimit(1_000, false);
+        send(PLAIN, 10, 2_700, 2_720, 2_710, 2_720);
+        assertThat(outcomesAfter(500)).containsExactly(2_700, RETRY, 2_710, 2_720);
+    }
+
+    @Test
     void bytesBehindTheLastBatchAreSkipped() {
         ByteBuf bytes = client.encode(request(records(PLAIN, 0, 0, 1)), 3).writeZero(2 * TestSettings.FRAME_BYTES);
         bytes.setInt(0, bytes.readableBytes() - Integer.BYTES);

@@ -136,17 +136,23 @@ class ProduceRatesTest extends ProduceFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"apache-kafka-java, 8000", "kgo, 18000", "'', 16000", "sarama, 28000"})
-    void eachClientIsRefusedJustBeforeItGivesUp(String software, int waitMs) {
-        client.clientId = "";
+    @CsvSource({
+        "apache-kafka-java, app, 10000, 8000",
+        "kgo, app, 10000, 18000",
+        "sarama, app, 10000, 28000",
+        "'', '', 5000, 8000",
+        "'', app (github.com/segmentio/kafka-go), 4000, 3200"
+    })
+    void eachClientIsRefusedJustBeforeItGivesUp(String software, String id, int timeoutMs, int waitMs) {
+        client.clientId = id;
         client.ask(
                 new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1"),
                 ApiVersionsResponseData.class);
         rig.node.tenants.gate(AdapterRig.ACME).publishWaitNs = 100_000_000_000L;
         rig.node.shards.hold();
-        sendAsSarama(1);
+        client.send(request(records(PLAIN, 0, 0, 1)).setTimeoutMs(timeoutMs));
         assertThat(outcomesAfter(waitMs - 100)).isEmpty();
-        assertThat(outcomesAfter(400)).containsExactly(RETRY, RETRY);
+        assertThat(outcomesAfter(400)).containsExactly(RETRY);
     }
 
     @ParameterizedTest

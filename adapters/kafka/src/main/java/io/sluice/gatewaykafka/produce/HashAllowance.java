@@ -1,0 +1,30 @@
+package io.sluice.gatewaykafka.produce;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * By how much the refused batches of a tenant may inflate for their hashes, beyond what each may alone. That work has
+ * no rate and takes no turns. <em>Confined to:</em> one event loop.
+ */
+final class HashAllowance {
+    private static final long BYTES_PER_SECOND = 8 << 20;
+
+    private final Map<Long, Long> usedBytes = new HashMap<>();
+    private long sinceNs;
+
+    long leftBytes(long tenantId, long nowNs) {
+        if (usedBytes.isEmpty() || nowNs - sinceNs >= TimeUnit.SECONDS.toNanos(1)) {
+            usedBytes.clear();
+            sinceNs = nowNs;
+        }
+        return Math.max(0, BYTES_PER_SECOND - usedBytes.getOrDefault(tenantId, 0L));
+    }
+
+    void use(long tenantId, long bytes) {
+        if (bytes > 0) {
+            usedBytes.merge(tenantId, bytes, Long::sum);
+        }
+    }
+}
