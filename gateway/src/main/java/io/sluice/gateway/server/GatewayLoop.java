@@ -2,6 +2,7 @@ package io.sluice.gateway.server;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.sluice.gateway.api.HttpIntake;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.link.Guard;
@@ -99,6 +100,14 @@ public final class GatewayLoop extends VerticleBase {
             accept(wire, protocol);
             wire.receive(read);
         }));
+        server.exceptionHandler(cause -> {
+            if (cause instanceof NotSslRecordException || cause.getCause() instanceof NotSslRecordException) {
+                own.reportRefusal(
+                        "",
+                        "port " + server.actualPort(),
+                        "A client came without TLS: turn that on in the client, for Kafka with SASL_SSL.");
+            }
+        });
         tcp.add(new Listener(port, server));
         return server.listen(orShared(port.port(), number), node.settings().host());
     }

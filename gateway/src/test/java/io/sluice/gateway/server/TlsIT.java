@@ -121,6 +121,22 @@ final class TlsIT {
     }
 
     @Test
+    void aClientWithoutTlsLeavesAnEvent() throws Exception {
+        try (TestGateway node = new TestGateway(vertx, TestSettings.impatient(certOf(), keyOf()), 1);
+                SocketClient plain = SocketClient.to(node.gateway.tcpPort())) {
+            plain.sendBytes(new byte[] {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0})
+                    .awaitEnd();
+            for (int left = 500;
+                    left > 0 && node.meters.events().find(null, any -> true, 1).isEmpty();
+                    left--) {
+                Thread.sleep(10);
+            }
+            assertThat(node.meters.events().find(null, any -> true, 10))
+                    .anyMatch(event -> event.text().contains("without TLS"));
+        }
+    }
+
+    @Test
     void handshakesThatStallAreClosed() throws Exception {
         try (TestGateway node = new TestGateway(vertx, TestSettings.impatient(certOf(), keyOf()), 1)) {
             byte[] halfHello = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xFC, 3, 3};

@@ -16,6 +16,8 @@ public final class TestGateway implements AutoCloseable {
     public final FakeTenants tenants = new FakeTenants().add(1, "acme").add(2, "beta");
     public final Gateway gateway;
 
+    public final NoMeters meters = new NoMeters();
+
     public TestGateway(Vertx vertx, GatewaySettings settings, int loops) throws Exception {
         this(vertx, settings, loops, List.of());
     }
@@ -38,7 +40,7 @@ public final class TestGateway implements AutoCloseable {
                         new FakeRoutingDoor(),
                         FakeTenants.KEYS,
                         shards,
-                        new NoMeters(),
+                        meters,
                         request -> request.response()
                                 .end("routes " + request.path() + " from "
                                         + request.remoteAddress().hostAddress()),

@@ -112,7 +112,8 @@ final class Quotas {
                     "storageBytes",
                     most,
                     stored,
-                    "consume, purge or raise the limit, or erase deleted queues for which messages wait");
+                    "consume, purge or raise the limit, or erase deleted queues for which messages wait;"
+                            + " a stream frees space only by its retention");
         }
         rules.observe(LimitName.MESSAGE_BYTES, largestBytes);
         // Without a largest message, the caller only asks whether there is room.

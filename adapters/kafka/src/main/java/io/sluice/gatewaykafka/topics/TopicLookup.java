@@ -160,9 +160,9 @@ public final class TopicLookup {
     }
 
     private static String verb(TopicAccess access) {
-        return (access == TopicAccess.DESCRIBE ? TopicAccess.CONSUME : access)
-                .name()
-                .toLowerCase(Locale.ROOT);
+        return access == TopicAccess.DESCRIBE
+                ? "publish or consume"
+                : access.name().toLowerCase(Locale.ROOT);
     }
 
     private static boolean isStream(QueueView queue) {
