@@ -5,8 +5,8 @@ import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
+import io.sluice.gatewaykafka.wire.CallLayout;
 import io.sluice.gatewaykafka.wire.KafkaApi;
-import io.sluice.gatewaykafka.wire.Layout;
 import io.vertx.core.AsyncResult;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +118,7 @@ final class AnswerLine {
     }
 
     /** For a request without a place, only while none is open. Returns the size. If it throws, nothing is sent. */
-    int write(Layout layout, int version, int correlationId, KafkaAnswer answer) {
+    int write(CallLayout layout, int version, int correlationId, KafkaAnswer answer) {
         boolean delivery = layout.key == KafkaApi.FETCH.key;
         ByteBuf buffer = output.begin();
         int start = buffer.writerIndex();

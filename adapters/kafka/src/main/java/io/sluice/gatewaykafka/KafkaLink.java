@@ -20,14 +20,14 @@ import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.link.RecordSender;
 import io.sluice.gatewaykafka.link.RequestCosts;
+import io.sluice.gatewaykafka.wire.CallLayout;
 import io.sluice.gatewaykafka.wire.CallRefusal;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.KafkaReader;
-import io.sluice.gatewaykafka.wire.Layout;
 import io.sluice.gatewaykafka.wire.Layouts;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
@@ -76,7 +76,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private final KafkaLogin login = new KafkaLogin(this);
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(2);
     private final List<Runnable> closeTasks = new ArrayList<>(0);
-    private final RequestBody body = new RequestBody(input::stop);
+    private final ArrivingBody body = new ArrivingBody(input::stop);
     private RecordSender sender = RecordSender.NONE;
     private @Nullable Departure departure;
     private @Nullable String software;
@@ -205,7 +205,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         int correlationId = header.int32();
         rename(Objects.requireNonNullElse(header.nullableString(), ""));
         KafkaApi api = KafkaApi.find(key);
-        Layout layout = Layouts.find(key);
+        CallLayout layout = Layouts.find(key);
         if (layout == null || !layout.versions.has(version) && api != KafkaApi.API_VERSIONS) {
             throw new MalformedRequest("version " + version + " of request " + (layout == null ? key : layout.name)
                     + " is not served: let the client ask for the versions, or set them to those of Kafka 2.1 to 4.2");
@@ -224,12 +224,12 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         }
     }
 
-    private void refuseCall(Layout layout, int version, int correlationId, ByteBuf frame) {
+    private void refuseCall(CallLayout layout, int version, int correlationId, ByteBuf frame) {
         String text = "the request " + layout.name + " is not served";
         loop.reportUnserved(principal().tenant(), layout.name, text);
         long startNs = loop.services.timers().nowNs();
         new KafkaReader(frame, layout.isFlexible(version)).tags();
-        RequestReader request = new RequestReader(frame, layout, version);
+        RequestFields request = new RequestFields(frame, layout, version);
         CallRefusal refusal = new CallRefusal(layout, request, KafkaError.UNSUPPORTED_VERSION, text + " by Sluice");
         worked(line.write(layout, version, correlationId, refusal::write));
         workedSince(startNs);
@@ -278,14 +278,14 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         KafkaApi api = place.api;
         try {
             new KafkaReader(frame, api.layout.isFlexible(place.version)).tags();
-            int entryCount = laterBytes > 0 ? 0 : RequestReader.check(frame, api.layout, place.version);
+            int entryCount = laterBytes > 0 ? 0 : RequestFields.check(frame, api.layout, place.version);
             // A Produce charges its batches itself.
             place.entryCount = api == KafkaApi.PRODUCE ? 0 : entryCount;
             body.begin(frame, laterBytes);
             if (loop.relay.takes(this, api)) {
                 return loop.relay.relay(this, api, version, frame);
             }
-            RequestReader fields = new RequestReader(frame, api.layout, place.version);
+            RequestFields fields = new RequestFields(frame, api.layout, place.version);
             return switch (api) {
                 case API_VERSIONS -> Future.succeededFuture(versions(version, fields));
                 case SASL_HANDSHAKE -> Future.succeededFuture(login.handshake(version, fields));
@@ -298,7 +298,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         }
     }
 
-    private KafkaAnswer versions(int version, RequestReader request) {
+    private KafkaAnswer versions(int version, RequestFields request) {
         String name = request.string("clientSoftwareName");
         software = name.substring(0, Math.min(name.length(), MOST_SOFTWARE_CHARS));
         return loop.versions(version, software);

@@ -6,7 +6,7 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.Credential;
@@ -66,7 +66,7 @@ final class KafkaLogin {
         return next == Step.BARE_TOKEN;
     }
 
-    KafkaAnswer handshake(int version, RequestReader body) {
+    KafkaAnswer handshake(int version, RequestFields body) {
         String wanted = body.string("mechanism");
         boolean known = SaslMechanism.NAMES.contains(wanted);
         KafkaError error = next != Step.NONE
@@ -82,7 +82,7 @@ final class KafkaLogin {
     }
 
     /** A failure is told at once, since KafkaJS and aiokafka would take the challenge of RFC 7628 for a success. */
-    Future<KafkaAnswer> authenticate(RequestReader body) {
+    Future<KafkaAnswer> authenticate(RequestFields body) {
         byte[] token = body.bytes("authBytes");
         if (next != Step.AUTHENTICATE) {
             link.finish();

@@ -8,7 +8,7 @@ import io.sluice.gatewaykafka.brokers.KafkaCluster;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.records.RecordDecoder;
 import io.sluice.gatewaykafka.relay.GroupRelay;
-import io.sluice.gatewaykafka.relay.NodeBus;
+import io.sluice.gatewaykafka.spi.NodeBus;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import java.util.List;

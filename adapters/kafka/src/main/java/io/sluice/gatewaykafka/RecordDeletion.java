@@ -10,7 +10,7 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.Verdict;
@@ -33,7 +33,7 @@ final class RecordDeletion implements KafkaHandler {
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
         KafkaClient client = request.client();
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         TopicLookup lookup = client.topics();
         // The shards have a timeout of their own, so that of the request is not read.
         List<Topic> topics = in.list("topics", () -> {

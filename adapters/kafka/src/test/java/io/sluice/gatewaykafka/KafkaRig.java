@@ -10,7 +10,7 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.relay.LossyBus;
-import io.sluice.gatewaykafka.relay.NodeBus;
+import io.sluice.gatewaykafka.spi.NodeBus;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.metrics.Event;
 import io.sluice.tenantmanager.api.QueueView;

@@ -2,8 +2,8 @@ package io.sluice.gatewaykafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gatewaykafka.wire.CallLayout;
 import io.sluice.gatewaykafka.wire.KafkaApi;
-import io.sluice.gatewaykafka.wire.Layout;
 import io.sluice.gatewaykafka.wire.Layouts;
 import java.util.List;
 import java.util.Random;
@@ -32,7 +32,7 @@ final class UnservedCallsTest {
         RandomRequests requests = new RandomRequests(new Random(1));
         int count = 0;
         for (ApiKeys api : ApiKeys.values()) {
-            Layout layout = Layouts.find(api.id);
+            CallLayout layout = Layouts.find(api.id);
             if (layout != null && KafkaApi.find(api.id) == null) {
                 for (int version = layout.versions.first(); layout.versions.has(version); version++) {
                     ApiMessage request = requests.next(ApiMessageType.fromApiKey(api.id), version);

@@ -7,7 +7,7 @@ import io.sluice.app.start.Endpoints;
 import io.sluice.config.SluiceConfig;
 import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gatewaykafka.ReportedCluster;
-import io.sluice.gatewaykafka.relay.NodeBus;
+import io.sluice.gatewaykafka.spi.NodeBus;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.vertx.core.eventbus.EventBus;

@@ -1,6 +1,6 @@
 package io.sluice.app.cluster;
 
-import io.sluice.gatewaykafka.relay.NodeBus;
+import io.sluice.gatewaykafka.spi.NodeBus;
 import io.vertx.core.eventbus.EventBus;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;

@@ -20,7 +20,14 @@ final class DocumentsTest {
             "TriggerAuthentication",
             "ConnectionException",
             "ProbableAccessDeniedError",
-            "ProbableAuthenticationError");
+            "ProbableAuthenticationError",
+            "GroupIdNotFoundException",
+            "SoftwareNameAndVersion",
+            "Net.ReadTimeout",
+            "Net.WriteTimeout",
+            "ProduceRequestTimeout",
+            "ClientID",
+            "WriteTimeout");
 
     @Test
     void linksLeadSomewhere() throws IOException {

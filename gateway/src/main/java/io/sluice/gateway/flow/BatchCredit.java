@@ -1,8 +1,8 @@
 package io.sluice.gateway.flow;
 
-import io.sluice.gateway.spi.BatchClaim;
-import io.sluice.gateway.spi.BatchClaim.Urgency;
 import io.sluice.gateway.spi.BatchPace;
+import io.sluice.gateway.spi.BatchPace.Claim;
+import io.sluice.gateway.spi.BatchPace.Claim.Urgency;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.api.PublishDebt;
@@ -23,7 +23,7 @@ public final class BatchCredit implements BatchPace {
     private final PublishDebt debt;
 
     /** Of the batch that was let through last, if it goes on credit. */
-    private @Nullable BatchClaim borrower;
+    private @Nullable Claim borrower;
 
     /** The limit for which a batch waits. */
     private @Nullable String awaited;
@@ -36,7 +36,7 @@ public final class BatchCredit implements BatchPace {
     }
 
     @Override
-    public boolean holdsBatch(QueueAddress queue, BatchClaim claim, int count, long bytes, Runnable retry) {
+    public boolean holdsBatch(QueueAddress queue, Claim claim, int count, long bytes, Runnable retry) {
         borrower = claim;
         if (claim.urgency == Urgency.LAST) {
             return false;
@@ -93,7 +93,7 @@ public final class BatchCredit implements BatchPace {
     }
 
     @Override
-    public long batchWaitMs(QueueAddress queue, BatchClaim claim) {
+    public long batchWaitMs(QueueAddress queue, Claim claim) {
         Pace pace = isPaused() ? flow.publishPace : rules.publishPause(queue);
         return Math.max(pace == null ? 0 : pace.waitMs(), claim.borrowed ? msOf(debt.owed(debt.mark())) : 0);
     }

@@ -8,7 +8,7 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.queue.topic.TopicLine;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -32,7 +32,7 @@ public record OfflineConsumerGroups(List<ShardMachine> shards) {
             if (group.held()) {
                 group.presences().changeConsumerGroups((id, stored) -> {
                     kept.addAll(stored.withoutMembers(id).keySet());
-                    return Map.of();
+                    return new LinkedHashMap<>();
                 });
             } else {
                 group.presences().changeConsumerGroups((id, stored) -> stored.withoutMembers(id));
@@ -44,7 +44,7 @@ public record OfflineConsumerGroups(List<ShardMachine> shards) {
 
     /** Moves each offset beyond its partition's end to that end. No group may be moving. Returns lines for people. */
     public List<String> clampOffsets(List<DefinedStream> streams) {
-        Map<StreamKey, DefinedStream> byKey = new HashMap<>();
+        Map<StreamKey, DefinedStream> byKey = new LinkedHashMap<>();
         streams.forEach(stream -> byKey.put(new StreamKey(stream.homeGroupId(), stream.lastingId()), stream));
         Map<Long, Long> ends = endsByQueueId();
         List<String> lines = new ArrayList<>();
@@ -70,7 +70,7 @@ public record OfflineConsumerGroups(List<ShardMachine> shards) {
     }
 
     private static Map<String, String> clamp(StoredConsumerGroup stored, ToLongFunction<CommittedOffset> endOf) {
-        Map<String, String> change = new HashMap<>();
+        Map<String, String> change = new LinkedHashMap<>();
         for (CommittedOffset old : stored.offsets()) {
             long end = endOf.applyAsLong(old);
             if (old.offset() > end) {
@@ -91,7 +91,7 @@ public record OfflineConsumerGroups(List<ShardMachine> shards) {
 
     /** As Kafka counts, from 0. */
     private Map<Long, Long> endsByQueueId() {
-        Map<Long, Long> ends = new HashMap<>();
+        Map<Long, Long> ends = new LinkedHashMap<>();
         forEachGroup((shard, group) -> {
             for (Queue queue : group.queues().all()) {
                 TopicLine line =

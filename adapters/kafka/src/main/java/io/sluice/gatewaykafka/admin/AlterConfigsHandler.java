@@ -6,7 +6,7 @@ import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ final class AlterConfigsHandler implements KafkaHandler {
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         List<Altered> asked =
                 in.list("resources", () -> new Altered(ConfigOwner.read(in), ConfigEdit.read(in, incremental)));
         boolean validateOnly = in.bool("validateOnly");

@@ -3,7 +3,7 @@ package io.sluice.gatewaykafka.admin;
 import io.sluice.gatewaykafka.topics.ConfigKind;
 import io.sluice.gatewaykafka.topics.KafkaConfig;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +19,7 @@ record ConfigEdit(String key, int operation, @Nullable String value) {
     private static final int APPEND = 2;
     private static final int SUBTRACT = 3;
 
-    static List<ConfigEdit> read(RequestReader in, boolean incremental) {
+    static List<ConfigEdit> read(RequestFields in, boolean incremental) {
         return in.list(
                 "configs",
                 () -> new ConfigEdit(

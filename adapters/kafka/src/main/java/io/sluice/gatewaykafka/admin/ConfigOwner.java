@@ -2,14 +2,14 @@ package io.sluice.gatewaykafka.admin;
 
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 
 /** The topic or broker whose configs a request means. The broker without a name stands for all. */
 record ConfigOwner(int type, String name) implements Comparable<ConfigOwner> {
     private static final int TOPIC = 2;
     private static final int BROKER = 4;
 
-    static ConfigOwner read(RequestReader in) {
+    static ConfigOwner read(RequestFields in) {
         return new ConfigOwner(in.int32("resourceType"), in.string("resourceName"));
     }
 

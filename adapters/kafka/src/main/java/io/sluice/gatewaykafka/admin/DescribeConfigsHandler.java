@@ -8,7 +8,7 @@ import io.sluice.gatewaykafka.topics.KafkaConfig;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ final class DescribeConfigsHandler implements KafkaHandler {
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         List<Described> asked =
                 in.list("resources", () -> new Described(ConfigOwner.read(in), in.strings("configurationKeys")));
         boolean synonyms = in.bool("includeSynonyms");

@@ -10,7 +10,7 @@ import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.vertx.core.Future;
@@ -55,7 +55,7 @@ final class LogDirsCall {
         return new LogDirsCall(request.client()).run(request.body());
     }
 
-    private Future<KafkaAnswer> run(RequestReader in) {
+    private Future<KafkaAnswer> run(RequestFields in) {
         List<Wanted> wanted = in.nullableList("topics", () -> new Wanted(in.string("topic"), in.numbers("partitions")));
         TopicLookup topics = client.topics();
         if (!FormatFeature.STREAM_SIZES.isIn(client.node().directory().version())) {

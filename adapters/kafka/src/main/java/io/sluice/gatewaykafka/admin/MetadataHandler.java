@@ -9,7 +9,7 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicConfigs;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class MetadataHandler implements KafkaHandler {
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         int version = request.version();
         List<NamedTopic> asked = in.nullableList("topics", () -> readTopic(in, version));
         boolean mayCreate = in.bool("allowAutoTopicCreation");
@@ -62,7 +62,7 @@ final class MetadataHandler implements KafkaHandler {
     }
 
     /** An id counts before a name. A topic with neither is answered as invalid. */
-    private static NamedTopic readTopic(RequestReader in, int version) {
+    private static NamedTopic readTopic(RequestFields in, int version) {
         UUID id = in.uuid("topicId");
         return NamedTopic.of(in.nullableString("name"), version >= BY_ID ? id : KafkaTopic.NO_ID);
     }

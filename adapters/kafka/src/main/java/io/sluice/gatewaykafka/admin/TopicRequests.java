@@ -10,7 +10,7 @@ import io.sluice.gatewaykafka.topics.TopicConfigs;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.Partitions;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class TopicRequests {
     }
 
     Future<KafkaAnswer> create(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         List<WantedTopic> asked = in.list(
                 "topics",
                 () -> new WantedTopic(
@@ -135,7 +135,7 @@ final class TopicRequests {
     }
 
     Future<KafkaAnswer> grow(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         List<WantedGrowth> asked = in.list(
                 "topics",
                 () -> new WantedGrowth(
@@ -154,7 +154,7 @@ final class TopicRequests {
     }
 
     Future<KafkaAnswer> delete(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         List<NamedTopic> asked =
                 new ArrayList<>(in.list("topics", () -> NamedTopic.of(in.nullableString("name"), in.uuid("topicId"))));
         in.strings("topicNames").forEach(name -> asked.add(new NamedTopic(name, KafkaTopic.NO_ID)));

@@ -10,7 +10,7 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.QueueAddress;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class FetchCall {
         return new FetchCall(request).run(request.body());
     }
 
-    private Future<KafkaAnswer> run(RequestReader in) {
+    private Future<KafkaAnswer> run(RequestFields in) {
         int maxWaitMs = in.int32("maxWaitMs");
         int minBytes = in.int32("minBytes");
         int maxBytes = in.int32("maxBytes");
@@ -65,7 +65,7 @@ public final class FetchCall {
     }
 
     /** Of a partition that is named twice, the last mention counts. */
-    private Map<Integer, FetchedPartition> readTopic(RequestReader in) {
+    private Map<Integer, FetchedPartition> readTopic(RequestFields in) {
         Map<Integer, FetchedPartition> partitions = in.has("topic")
                 ? byName.computeIfAbsent(in.string("topic"), name -> new LinkedHashMap<>())
                 : byId.computeIfAbsent(in.uuid("topicId"), id -> new LinkedHashMap<>());

@@ -2,7 +2,7 @@ package io.sluice.gatewaykafka.fetch;
 
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 
 /**
  * One partition of a Fetch, from the request to the answer. Offsets are Kafka's. <em>Confined to:</em> one event loop.
@@ -22,7 +22,7 @@ final class FetchedPartition {
     int recordsBytes;
 
     /** The epochs of leaders are ignored: any node serves any partition, and no confirmed record is taken back. */
-    FetchedPartition(RequestReader in) {
+    FetchedPartition(RequestFields in) {
         index = in.int32("partition");
         offset = in.int64("fetchOffset");
         maxBytes = in.int32("partitionMaxBytes");

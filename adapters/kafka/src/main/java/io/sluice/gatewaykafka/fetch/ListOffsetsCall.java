@@ -9,7 +9,7 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.QueueAddress;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class ListOffsetsCall {
         long offset = -1;
         long timestampMs = -1;
 
-        Listed(RequestReader in) {
+        Listed(RequestFields in) {
             index = in.int32("partitionIndex");
             wantedMs = in.int64("timestamp");
         }
@@ -75,7 +75,7 @@ public final class ListOffsetsCall {
         return new ListOffsetsCall(request).run(request.body());
     }
 
-    private Future<KafkaAnswer> run(RequestReader in) {
+    private Future<KafkaAnswer> run(RequestFields in) {
         in.list("topics", () -> readTopic(in));
         TopicLookup lookup = client.topics();
         topics.forEach((name, partitions) -> partitions
@@ -84,7 +84,7 @@ public final class ListOffsetsCall {
         return client.gateway().core.streams().find(searches).map(this::answer);
     }
 
-    private Map<Integer, Listed> readTopic(RequestReader in) {
+    private Map<Integer, Listed> readTopic(RequestFields in) {
         Map<Integer, Listed> partitions = topics.computeIfAbsent(in.string("name"), name -> new LinkedHashMap<>());
         for (Listed partition : in.list("partitions", () -> new Listed(in))) {
             if (partitions.put(partition.index, partition) != null) {

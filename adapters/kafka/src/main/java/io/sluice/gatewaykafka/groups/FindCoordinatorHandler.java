@@ -9,7 +9,7 @@ import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.GroupForm;
 import io.sluice.tenantmanager.api.GroupView;
 import io.vertx.core.Future;
@@ -31,7 +31,7 @@ final class FindCoordinatorHandler implements KafkaHandler {
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         int keyType = in.int32("keyType");
         List<String> keys = in.strings("coordinatorKeys");
         return find(request.client(), keyType).map(found -> out -> write(out, keys, found));
@@ -45,9 +45,9 @@ final class FindCoordinatorHandler implements KafkaHandler {
             return Future.succeededFuture(
                     refusal(KafkaError.INVALID_REQUEST, "only consumer groups have a coordinator"));
         } else if (!GroupCoordinators.permits(client)) {
-            return Future.succeededFuture(refusal(
-                    KafkaError.GROUP_AUTHORIZATION_FAILED,
-                    "the key needs the permission consume:" + client.group() + "/TOPIC"));
+            String reason = "the key needs the permission consume:" + client.group() + "/TOPIC";
+            client.report("a consumer group was refused: " + reason);
+            return Future.succeededFuture(refusal(KafkaError.GROUP_AUTHORIZATION_FAILED, reason));
         } else if (client.tenant().groups().containsKey(client.group())
                 || !client.principal().permissions().mayManage(client.group(), "*")) {
             return Future.succeededFuture(coordinator(client));

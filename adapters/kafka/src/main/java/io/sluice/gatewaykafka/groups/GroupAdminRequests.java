@@ -14,7 +14,7 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
@@ -50,7 +50,7 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
     }
 
     Future<KafkaAnswer> describe(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         List<String> ids = in.strings("groups");
         int operations = in.bool("includeAuthorizedOperations") ? OPERATIONS : OPERATIONS_NOT_ASKED;
         return callEach(request.client(), ids, Description::of, error -> new Description(error, "", "", "", List.of()))

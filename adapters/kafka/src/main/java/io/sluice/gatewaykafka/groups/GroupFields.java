@@ -4,13 +4,13 @@ import io.netty.buffer.ByteBufUtil;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 
 /** What the requests about consumer groups and their answers share. */
 final class GroupFields {
     private GroupFields() {}
 
-    static MemberIdentity readIdentity(RequestReader in) {
+    static MemberIdentity readIdentity(RequestFields in) {
         String memberId = in.string("memberId");
         String instanceId = in.nullableString("groupInstanceId");
         return new MemberIdentity(memberId, instanceId == null ? null : kept(instanceId));

@@ -14,7 +14,7 @@ import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -31,7 +31,7 @@ record MemberRequests(GroupCoordinators coordinators) {
     private static final int MAX_PROTOCOLS = 32;
 
     Future<KafkaAnswer> join(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         KafkaClient client = request.client();
         boolean takesOffer = request.version() >= TAKES_OFFERED_ID;
         String groupId = in.string("groupId");
@@ -69,7 +69,7 @@ record MemberRequests(GroupCoordinators coordinators) {
         return out.put("protocolType", protocol.type()).put("protocolName", protocol.name());
     }
 
-    private static Map<String, ByteBuffer> readNamedBytes(RequestReader in, String list, String name, String bytes) {
+    private static Map<String, ByteBuffer> readNamedBytes(RequestFields in, String list, String name, String bytes) {
         Map<String, ByteBuffer> all = new LinkedHashMap<>();
         in.list(list, () -> Map.entry(GroupFields.kept(in.string(name)), ByteBuffer.wrap(in.bytes(bytes))))
                 .forEach(each -> all.putIfAbsent(each.getKey(), each.getValue()));
@@ -77,7 +77,7 @@ record MemberRequests(GroupCoordinators coordinators) {
     }
 
     Future<KafkaAnswer> sync(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         String groupId = in.string("groupId");
         int generation = in.int32("generationId");
         MemberIdentity who = GroupFields.readIdentity(in);
@@ -97,7 +97,7 @@ record MemberRequests(GroupCoordinators coordinators) {
     }
 
     Future<KafkaAnswer> heartbeat(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         String groupId = in.string("groupId");
         int generation = in.int32("generationId");
         MemberIdentity who = GroupFields.readIdentity(in);
@@ -111,7 +111,7 @@ record MemberRequests(GroupCoordinators coordinators) {
     }
 
     Future<KafkaAnswer> leave(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         String groupId = in.string("groupId");
         List<MemberIdentity> leavers = in.has("members")
                 ? in.list("members", () -> GroupFields.readIdentity(in))

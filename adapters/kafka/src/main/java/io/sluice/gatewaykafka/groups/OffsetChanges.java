@@ -12,7 +12,7 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
     private record CheckedTopic(TopicName name, List<CheckedPartition> partitions) {}
 
     Future<KafkaAnswer> commit(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         String groupId = in.string("groupId");
         int generation = in.int32("generationIdOrMemberEpoch");
         MemberIdentity who = GroupFields.readIdentity(in);
@@ -55,7 +55,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
     }
 
     private static CheckedTopic readCommits(KafkaRequest request, TopicLookup lookup, List<CommittedOffset> accepted) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         KafkaNode node = request.client().node();
         TopicName name = TopicName.read(in, lookup);
         TopicLookup.Found found = find(name, lookup);
@@ -101,7 +101,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
     }
 
     Future<KafkaAnswer> delete(KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         String groupId = in.string("groupId");
         TopicLookup lookup = request.client().topics();
         Map<String, List<String>> names = new HashMap<>();
@@ -117,7 +117,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
 
     /** @param accepted gets the names of the offsets' entries, by topic */
     private static CheckedTopic readDeletions(
-            RequestReader in, TopicLookup lookup, Map<String, List<String>> accepted) {
+            RequestFields in, TopicLookup lookup, Map<String, List<String>> accepted) {
         TopicName name = TopicName.read(in, lookup);
         AskedPartitions asked = new AskedPartitions(name, in.list("partitions", () -> in.int32("partitionIndex")));
         TopicLookup.Found found = find(name, lookup);

@@ -13,7 +13,7 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.KafkaNames;
 import io.sluice.tenantmanager.api.QueueView;
@@ -80,7 +80,7 @@ final class OffsetFetchCall {
     }
 
     static Future<KafkaAnswer> handle(GroupCoordinators coordinators, KafkaRequest request) {
-        RequestReader in = request.body();
+        RequestFields in = request.body();
         TopicLookup lookup = request.client().topics();
         List<Asked> groups = in.has("groups") ? in.list("groups", () -> read(in, lookup)) : List.of(read(in, lookup));
         OffsetFetchCall call = new OffsetFetchCall(coordinators, request, in.bool("requireStable"));
@@ -89,7 +89,7 @@ final class OffsetFetchCall {
                 .map(fetched -> out -> call.write(out, fetched));
     }
 
-    private static Asked read(RequestReader in, TopicLookup lookup) {
+    private static Asked read(RequestFields in, TopicLookup lookup) {
         return new Asked(
                 in.string("groupId"),
                 in.nullableList(

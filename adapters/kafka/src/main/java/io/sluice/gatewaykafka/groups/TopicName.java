@@ -2,7 +2,7 @@ package io.sluice.gatewaykafka.groups;
 
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param id null if the request has names
  */
 record TopicName(@Nullable String name, @Nullable UUID id) {
-    static TopicName read(RequestReader in, TopicLookup lookup) {
+    static TopicName read(RequestFields in, TopicLookup lookup) {
         if (!in.has("topicId")) {
             return new TopicName(in.string("name"), null);
         }

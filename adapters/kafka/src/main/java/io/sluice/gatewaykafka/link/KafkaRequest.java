@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.link;
 
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 
 /**
  * One request of a client that has logged in.
@@ -8,4 +8,4 @@ import io.sluice.gatewaykafka.wire.RequestReader;
  * @param version one that its {@link KafkaApi} has
  * @param body well-formed, and valid only during {@link KafkaHandler#handle}
  */
-public record KafkaRequest(KafkaClient client, int version, RequestReader body) {}
+public record KafkaRequest(KafkaClient client, int version, RequestFields body) {}

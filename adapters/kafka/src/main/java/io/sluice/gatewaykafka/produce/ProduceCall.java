@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.produce;
 
-import io.sluice.gateway.spi.BatchClaim;
+import io.sluice.gateway.spi.BatchPace.Claim;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
@@ -24,7 +24,7 @@ final class ProduceCall {
     private static final int SKIPPED_BYTES_PER_MS = 8_000;
 
     final int version;
-    final BatchClaim claim = new BatchClaim();
+    final Claim claim = new Claim();
 
     /** Whether it was overdue while it was still arriving. The rest of its batches are refused then. */
     boolean givenBack;
@@ -35,7 +35,7 @@ final class ProduceCall {
     private final KafkaClient client;
     private final List<List<PendingBatch>> topics = new ArrayList<>(1);
     private final Promise<Void> done = Promise.promise();
-    private Patience patience = Patience.USUAL;
+    private ClientPatience patience = ClientPatience.USUAL;
     private boolean transactional;
     private int acks;
     private int timeoutMs;
@@ -54,7 +54,7 @@ final class ProduceCall {
         transactional = inTransaction;
         acks = askedAcks;
         timeoutMs = askedTimeoutMs;
-        patience = Patience.of(client, timeoutMs);
+        patience = ClientPatience.of(client, timeoutMs);
     }
 
     /** Returns by how much {@link #heapBytes} has grown. */
@@ -100,7 +100,7 @@ final class ProduceCall {
 
     /** Whether a refusal that other clients retry may cost this one its records. */
     boolean fearsRefusal() {
-        return patience == Patience.SARAMA;
+        return patience == ClientPatience.SARAMA;
     }
 
     /**
@@ -110,7 +110,7 @@ final class ProduceCall {
      * @param writing whether it may be blocked in a write
      */
     boolean isOverdue(long nowNs, long progressNs, boolean writing) {
-        long sinceNs = patience == Patience.SARAMA && progressNs - sentNs > 0 ? progressNs : sentNs;
+        long sinceNs = patience == ClientPatience.SARAMA && progressNs - sentNs > 0 ? progressNs : sentNs;
         long waitMs = patience.waitMs(timeoutMs, writing);
         waitMs -= Math.min(waitMs / 2, unreadBytes / SKIPPED_BYTES_PER_MS);
         return wantsAnswer() && nowNs - sinceNs >= TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -196,7 +196,7 @@ final class ProduceCall {
         // Time that sarama waits by itself does not count for its timeouts.
         out.put(
                 "throttleTimeMs",
-                Math.min(fearsRefusal() ? BatchClaim.Urgency.OVERDUE.mostDebtMs : MOST_THROTTLE_MS, waitMs));
+                Math.min(fearsRefusal() ? Claim.Urgency.OVERDUE.mostDebtMs : MOST_THROTTLE_MS, waitMs));
     }
 
     /** Clients use the log's start only with {@code UNKNOWN_PRODUCER_ID}, which is never answered. */

@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.produce;
 
-import io.sluice.gateway.spi.BatchClaim;
+import io.sluice.gateway.spi.BatchPace.Claim;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterAppender;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
@@ -120,7 +120,7 @@ final class ProduceLane {
         }
     }
 
-    long rateWaitMs(BatchClaim claim) {
+    long rateWaitMs(Claim claim) {
         return address == null ? 0 : owner.appender.rateWaitMs(address, claim);
     }
 

@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.produce;
 
 import io.sluice.gateway.spi.Backlog;
-import io.sluice.gateway.spi.BatchClaim;
+import io.sluice.gateway.spi.BatchPace.Claim;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Refusal;
@@ -85,7 +85,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private long answeredNs;
     private boolean neverRepeats;
     private long pausedNs;
-    private BatchClaim.@Nullable Urgency hurry;
+    private Claim.@Nullable Urgency hurry;
     private boolean paused;
     private boolean heldUp;
     private boolean sendScheduled;
@@ -116,7 +116,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
 
     @Override
     public void hurry(boolean stops) {
-        hurry = stops ? BatchClaim.Urgency.LAST : BatchClaim.Urgency.OVERDUE;
+        hurry = stops ? Claim.Urgency.LAST : Claim.Urgency.OVERDUE;
         sendSoon();
     }
 
@@ -358,7 +358,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         long sinceNs = calls.getLast().isArriving() ? calls.getLast().sentNs() : paused ? pausedNs : answeredNs;
         sinceNs = sinceNs - answeredNs < 0 ? sinceNs : answeredNs;
         if (call.fearsRefusal() && call.isOverdue(nowNs + RESCUE_NS, sinceNs, writing)) {
-            call.claim.urgency = BatchClaim.Urgency.OVERDUE;
+            call.claim.urgency = Claim.Urgency.OVERDUE;
             sendSoon();
         }
         return call.isOverdue(nowNs, sinceNs, writing);

@@ -3,6 +3,7 @@ package io.sluice.gatewaykafka.relay;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.spi.NodeBus;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import java.util.List;
 import java.util.Map;

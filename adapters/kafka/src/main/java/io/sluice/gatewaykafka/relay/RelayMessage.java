@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.relay;
 
+import io.sluice.gatewaykafka.spi.NodeBus;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

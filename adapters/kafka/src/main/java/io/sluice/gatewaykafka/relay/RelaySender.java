@@ -11,6 +11,7 @@ import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.relay.RelayMessage.CallId;
 import io.sluice.gatewaykafka.relay.RelayMessage.Kind;
+import io.sluice.gatewaykafka.spi.NodeBus;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
 import io.sluice.tenantmanager.api.GroupView;

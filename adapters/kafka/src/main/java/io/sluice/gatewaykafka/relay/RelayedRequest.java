@@ -10,7 +10,7 @@ import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.wire.KafkaApi;
-import io.sluice.gatewaykafka.wire.RequestReader;
+import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Principal;
 import io.vertx.core.Future;
@@ -47,7 +47,7 @@ record RelayedRequest(
 
     /** Gives the request to its handler on this node. */
     Future<KafkaAnswer> serve(Map<KafkaApi, KafkaHandler> handlers, KafkaClient client) {
-        RequestReader reader = new RequestReader(Unpooled.wrappedBuffer(body), api.layout, version);
+        RequestFields reader = new RequestFields(Unpooled.wrappedBuffer(body), api.layout, version);
         try {
             return Objects.requireNonNull(handlers.get(api)).handle(new KafkaRequest(client, version, reader));
         } catch (RuntimeException e) {
@@ -57,7 +57,7 @@ record RelayedRequest(
 
     /** Of all its arrays. */
     int entryCount() {
-        return RequestReader.check(Unpooled.wrappedBuffer(body), api.layout, version);
+        return RequestFields.check(Unpooled.wrappedBuffer(body), api.layout, version);
     }
 
     int firstPieceBytes() {

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the body of an answer by the names of its {@link Layout}. Name the fields in the order of the table. Those in
- * between get their defaults, and one that this version lacks is left out. Where this version allows no null, it is
+ * Writes the body of an answer by the names of its {@link CallLayout}. Name the fields in the order of the table. Those
+ * in between get their defaults, and one that this version lacks is left out. Where this version allows no null, it is
  * written as empty. Throws {@link MalformedRequest} if the answer cannot be written.
  */
 public final class AnswerWriter {
@@ -18,7 +18,7 @@ public final class AnswerWriter {
     private boolean verbatim;
 
     /** @param maxBytes no string, array or field of bytes may begin beyond them */
-    public AnswerWriter(ByteBuf buffer, Layout layout, int version, int maxBytes) {
+    public AnswerWriter(ByteBuf buffer, CallLayout layout, int version, int maxBytes) {
         this.out = new KafkaWriter(buffer, layout.isFlexible(version), maxBytes);
         this.target = buffer;
         this.cursor = new FieldCursor(layout.answer, version, this::writeDefault);

@@ -8,16 +8,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers any call with one error, by its {@link Layout} alone. Where the answer has an error for each of its entries
- * rather than for the whole, it repeats the entries of the request.
+ * Answers any call with one error, by its {@link CallLayout} alone. Where the answer has an error for each of its
+ * entries rather than for the whole, it repeats the entries of the request.
  */
 public final class CallRefusal {
-    private final Layout layout;
+    private final CallLayout layout;
     private final Map<String, Object> request;
     private final KafkaError error;
     private final String message;
 
-    public CallRefusal(Layout layout, RequestReader in, KafkaError error, String message) {
+    public CallRefusal(CallLayout layout, RequestFields in, KafkaError error, String message) {
         this.layout = layout;
         this.request = read(layout.request, in);
         this.error = error;
@@ -25,7 +25,7 @@ public final class CallRefusal {
     }
 
     /** The names, numbers and arrays of a structure. */
-    private static Map<String, Object> read(List<Field> fields, RequestReader in) {
+    private static Map<String, Object> read(List<Field> fields, RequestFields in) {
         Map<String, Object> values = new LinkedHashMap<>();
         for (Field field : fields) {
             String name = field.name();

@@ -3,7 +3,7 @@ package io.sluice.gatewaykafka.wire;
 import java.util.List;
 
 /**
- * One line of a {@link Layout}. Immutable.
+ * One line of a {@link CallLayout}. Immutable.
  *
  * @param type of the field, or of its entries
  * @param fallback the default of a number; 1 for true

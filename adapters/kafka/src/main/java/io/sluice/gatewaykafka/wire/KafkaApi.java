@@ -45,7 +45,7 @@ public enum KafkaApi {
     public final int key;
     public final int minVersion;
     public final int maxVersion;
-    public final Layout layout;
+    public final CallLayout layout;
 
     KafkaApi(int key, int minVersion, int maxVersion) {
         this.key = key;

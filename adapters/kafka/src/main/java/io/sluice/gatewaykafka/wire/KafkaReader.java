@@ -23,7 +23,7 @@ public final class KafkaReader {
         this(in, false);
     }
 
-    /** @param flexible see {@link Layout#isFlexible} */
+    /** @param flexible see {@link CallLayout#isFlexible} */
     public KafkaReader(ByteBuf in, boolean flexible) {
         this.in = in;
         this.flexible = flexible;

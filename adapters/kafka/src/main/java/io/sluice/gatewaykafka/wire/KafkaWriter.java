@@ -13,7 +13,7 @@ final class KafkaWriter {
     private final int maxBytes;
 
     /**
-     * @param flexible see {@link Layout#isFlexible}
+     * @param flexible see {@link CallLayout#isFlexible}
      * @param maxBytes no string, array or field of bytes may begin beyond them
      */
     KafkaWriter(ByteBuf out, boolean flexible, int maxBytes) {

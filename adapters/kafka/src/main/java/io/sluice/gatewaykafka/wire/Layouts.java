@@ -37,27 +37,27 @@ public final class Layouts {
     private static final Pattern FIELD =
             Pattern.compile(" +(\\w+) (\\S+)(?: (\\d\\S*))?( null(?: (\\d\\S*))?)?(?: = (\\S+))?");
     private static final String INDENT = "  ";
-    private static final Map<Integer, Layout> BY_KEY = load("records", "groups", "topics", "unserved");
+    private static final Map<Integer, CallLayout> BY_KEY = load("records", "groups", "topics", "unserved");
 
     private Layouts() {}
 
     /** Null for a call that no broker takes from clients. */
-    public static @Nullable Layout find(int key) {
+    public static @Nullable CallLayout find(int key) {
         return BY_KEY.get(key);
     }
 
-    static Collection<Layout> all() {
+    static Collection<CallLayout> all() {
         return BY_KEY.values();
     }
 
-    private static Map<Integer, Layout> load(String... tables) {
-        Map<Integer, Layout> layouts = new HashMap<>();
+    private static Map<Integer, CallLayout> load(String... tables) {
+        Map<Integer, CallLayout> layouts = new HashMap<>();
         for (String table : tables) {
             Deque<String> lines = lines(table + ".txt");
             while (!lines.isEmpty()) {
                 Matcher call = match(CALL, lines.remove());
                 List<Field> parts = fields(lines, INDENT);
-                Layout layout = new Layout(
+                CallLayout layout = new CallLayout(
                         call.group(1),
                         Integer.parseInt(call.group(2)),
                         Versions.parse(call.group(3)),

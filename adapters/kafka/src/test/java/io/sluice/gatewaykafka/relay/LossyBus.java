@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.relay;
 
 import static java.util.Objects.requireNonNull;
 
+import io.sluice.gatewaykafka.spi.NodeBus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -35,7 +35,7 @@ final class LayoutsTest {
 
     @Test
     void fieldsThatAreNotNamedGetKafkasDefaults() {
-        for (Layout layout : Layouts.all()) {
+        for (CallLayout layout : Layouts.all()) {
             ApiMessageType reference = ApiMessageType.fromApiKey((short) layout.key);
             for (short version = (short) layout.versions.first(); layout.versions.has(version); version++) {
                 ByteBuf written = Unpooled.buffer();

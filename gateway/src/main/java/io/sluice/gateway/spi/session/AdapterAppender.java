@@ -1,8 +1,8 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.Batch;
-import io.sluice.gateway.spi.BatchClaim;
 import io.sluice.gateway.spi.BatchPace;
+import io.sluice.gateway.spi.BatchPace.Claim;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.Refusal;
@@ -109,7 +109,7 @@ public final class AdapterAppender {
     }
 
     /** Whether credit and rates allow a batch now. If not, the listener will be told. @param bytes an estimate */
-    public boolean isReady(QueueAddress partition, BatchClaim claim, int count, long bytes) {
+    public boolean isReady(QueueAddress partition, Claim claim, int count, long bytes) {
         BatchPace pace = core.batchPace();
         if (pace == null) {
             return false;
@@ -122,7 +122,7 @@ public final class AdapterAppender {
     }
 
     /** For how long a rate would hold a further request like that one back. */
-    public long rateWaitMs(QueueAddress partition, BatchClaim claim) {
+    public long rateWaitMs(QueueAddress partition, Claim claim) {
         BatchPace pace = core.batchPace();
         return pace == null ? 0 : pace.batchWaitMs(partition, claim);
     }

@@ -6,14 +6,14 @@ import io.sluice.gatewaykafka.link.BodyPieces;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the body of a connection's latest request to its {@link BodyPieces}: at once, or as it arrives. */
-final class RequestBody {
+final class ArrivingBody {
     private final Runnable stopInput;
     private ByteBuf arrived = Unpooled.EMPTY_BUFFER;
     private int leftBytes;
     private @Nullable BodyPieces pieces;
 
     /** @param stopInput runs if the body is refused */
-    RequestBody(Runnable stopInput) {
+    ArrivingBody(Runnable stopInput) {
         this.stopInput = stopInput;
     }
 

@@ -1,4 +1,4 @@
-package io.sluice.gatewaykafka.relay;
+package io.sluice.gatewaykafka.spi;
 
 import java.util.function.Consumer;
 

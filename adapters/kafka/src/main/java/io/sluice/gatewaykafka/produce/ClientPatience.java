@@ -3,7 +3,7 @@ package io.sluice.gatewaykafka.produce;
 import io.sluice.gatewaykafka.link.KafkaClient;
 
 /** For how long a request may wait, so that its answer comes just before its client gives up. */
-enum Patience {
+enum ClientPatience {
     /** The request's timeout is the client's own, and runs from the time of sending. */
     USUAL,
 
@@ -31,7 +31,7 @@ enum Patience {
     /** The default of the other clients that can be set not to ask for versions. */
     private static final int USUAL_TIMEOUT_MS = 30_000;
 
-    static Patience of(KafkaClient client, int timeoutMs) {
+    static ClientPatience of(KafkaClient client, int timeoutMs) {
         String software = client.software();
         if (software == null) {
             return timeoutMs < USUAL_TIMEOUT_MS || client.clientId().equals("sarama") ? SARAMA : USUAL;

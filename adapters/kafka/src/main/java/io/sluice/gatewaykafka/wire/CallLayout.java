@@ -3,7 +3,7 @@ package io.sluice.gatewaykafka.wire;
 import java.util.List;
 
 /** The fields of one call in all its versions. Immutable. */
-public final class Layout {
+public final class CallLayout {
     /** As Kafka names the call. */
     public final String name;
 
@@ -13,7 +13,7 @@ public final class Layout {
     final List<Field> answer;
     private final Versions flexible;
 
-    Layout(String name, int key, Versions versions, Versions flexible, List<Field> request, List<Field> answer) {
+    CallLayout(String name, int key, Versions versions, Versions flexible, List<Field> request, List<Field> answer) {
         this.name = name;
         this.key = key;
         this.versions = versions;

@@ -8,23 +8,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the body of a request by the names of its {@link Layout}. Name the fields in the order of the table. Those in
- * between are skipped, and one that this version lacks has its default. Throws {@link MalformedRequest}.
+ * Reads the body of a request by the names of its {@link CallLayout}. Name the fields in the order of the table. Those
+ * in between are skipped, and one that this version lacks has its default. Throws {@link MalformedRequest}.
  */
-public final class RequestReader {
+public final class RequestFields {
     private static final UUID NO_ID = new UUID(0, 0);
 
     private final KafkaReader in;
     private final FieldCursor cursor;
 
-    public RequestReader(ByteBuf body, Layout layout, int version) {
+    public RequestFields(ByteBuf body, CallLayout layout, int version) {
         this.in = new KafkaReader(body, layout.isFlexible(version));
         this.cursor = new FieldCursor(layout.request, version, this::skip);
     }
 
     /** Checks a whole body, without moving its buffer. Returns the number of entries in all its arrays. */
-    public static int check(ByteBuf body, Layout layout, int version) {
-        RequestReader reader = new RequestReader(body.duplicate(), layout, version);
+    public static int check(ByteBuf body, CallLayout layout, int version) {
+        RequestFields reader = new RequestFields(body.duplicate(), layout, version);
         reader.cursor.passRest();
         return reader.in.entryCount();
     }
