@@ -10,16 +10,19 @@ import java.util.concurrent.TimeUnit;
  */
 final class HashAllowance {
     private static final long BYTES_PER_SECOND = 8 << 20;
+    private static final long BURST_BYTES = 32 << 20;
 
     private final Map<Long, Long> usedBytes = new HashMap<>();
     private long sinceNs;
 
     long leftBytes(long tenantId, long nowNs) {
-        if (usedBytes.isEmpty() || nowNs - sinceNs >= TimeUnit.SECONDS.toNanos(1)) {
-            usedBytes.clear();
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNs - sinceNs);
+        if (usedBytes.isEmpty() || seconds > 0) {
+            usedBytes.replaceAll((tenant, bytes) -> bytes - seconds * BYTES_PER_SECOND);
+            usedBytes.values().removeIf(bytes -> bytes <= 0);
             sinceNs = nowNs;
         }
-        return Math.max(0, BYTES_PER_SECOND - usedBytes.getOrDefault(tenantId, 0L));
+        return Math.max(0, BURST_BYTES - usedBytes.getOrDefault(tenantId, 0L));
     }
 
     void use(long tenantId, long bytes) {

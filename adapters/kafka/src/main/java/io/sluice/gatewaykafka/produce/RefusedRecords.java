@@ -26,6 +26,9 @@ final class RefusedRecords {
     private long progressNs;
     private int refusedCount;
 
+    /** A batch was skipped, and has no hashes. Only the order of those before it can be checked. */
+    private boolean endsEarly;
+
     RefusedRecords(ProducingClient owner) {
         this.owner = owner;
     }
@@ -52,14 +55,14 @@ final class RefusedRecords {
 
     /** The batch is refused on arrival. */
     void addLast(PendingBatch batch) {
-        // One that was skipped has no hashes, but those before it keep their order.
-        addLast(batch.isCut() ? new long[0] : hashesOrForget(batch));
+        endsEarly |= batch.isCut();
+        addLast(endsEarly ? new long[0] : hashesOrForget(batch));
     }
 
     private void addLast(long[] hashes) {
         refusedCount++;
         for (long hash : hashes) {
-            if (!passed.contains(hash)) {
+            if (!endsEarly && !passed.contains(hash)) {
                 owed.add(hash);
             }
         }
@@ -114,5 +117,6 @@ final class RefusedRecords {
         passed.trim();
         owner.chargeHashes(-chargedCount);
         chargedCount = 0;
+        endsEarly = false;
     }
 }
