@@ -60,7 +60,7 @@ public final class TopicLookup {
             return new Found(
                     null,
                     KafkaError.TOPIC_AUTHORIZATION_FAILED,
-                    "the key needs the permission " + verb(access) + ":" + group + "/" + queue);
+                    "the key needs the permission " + verb(access, ":" + group + "/" + queue));
         }
         QueueView first = queue(queue);
         if (tenant == null || home == null || first == null) {
@@ -87,7 +87,7 @@ public final class TopicLookup {
                 : new Found(
                         null,
                         KafkaError.TOPIC_AUTHORIZATION_FAILED,
-                        "the key needs the permission " + verb(access) + " for the topic with that id");
+                        "the key needs the permission " + verb(access, "") + " for the topic with that id");
     }
 
     public Found find(String name, int partition, TopicAccess access) {
@@ -159,10 +159,10 @@ public final class TopicLookup {
         };
     }
 
-    private static String verb(TopicAccess access) {
+    private static String verb(TopicAccess access, String scope) {
         return access == TopicAccess.DESCRIBE
-                ? "publish or consume"
-                : access.name().toLowerCase(Locale.ROOT);
+                ? "publish" + scope + " or consume" + scope
+                : access.name().toLowerCase(Locale.ROOT) + scope;
     }
 
     private static boolean isStream(QueueView queue) {

@@ -161,14 +161,22 @@ class LargeProduceTest extends ProduceFixture {
         limit(1, 2);
         send(PLAIN, 2_700, 0);
         send(PLAIN, 10, 2_700, 2_710, 2_720);
-        ByteBuf bytes = wide(13);
+        ProduceRequestData request = request(Collections.nCopies(BATCHES, batch).toArray(MemoryRecords[]::new));
+        // Only the skipped rest is for the first partition.
+        request.topicData()
+                .forEach(topic -> topic.partitionData().forEach(each -> each.setIndex(each.index() == 5 ? 0 : 1)));
+        ByteBuf bytes = client.encode(request, 13);
         write(bytes.readSlice(batch.sizeInBytes() + 1_000), new Random(1));
         rig.node.time.pass(24_500);
         write(bytes, new Random(1));
         assertThat(outcomesAfter(100)).hasSize(4 + BATCHES).startsWith(0, RETRY, RETRY, RETRY);
+        send(PLAIN, 10, 5_000);
+        assertThat(outcomesAfter(100)).containsExactly(RETRY);
         changeLimit(1_000, false);
         send(PLAIN, 10, 2_700, 2_720, 2_710, 2_720);
-        assertThat(outcomesAfter(500)).containsExactly(2_700, RETRY, 2_710, 2_720);
+        client.send(request(batch));
+        send(PLAIN, 10, 5_000);
+        assertThat(outcomesAfter(500)).containsExactly(2_700, RETRY, 2_710, 2_720, 2_730, 2_740);
     }
 
     @Test
