@@ -14,8 +14,10 @@ import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import io.sluice.queuegroups.machine.move.DetachedGroup;
 import io.sluice.queuegroups.machine.move.GroupCapture;
+import io.sluice.queuegroups.shard.seal.EntrySealer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 
 /** Batches with stamps, in two groups of two shards. An outcome is a first offset or an error code. */
@@ -125,6 +128,32 @@ class StampsTest {
             assertThat(outcome(three(0, 0, same -> same))).isEqualTo(1L);
         }
         assertThat(two.of(1).stats(QUEUE).ready()).isEqualTo(4);
+    }
+
+    @Test
+    void aRepeatIsRecognizedWhileEncryptionIsOnAndAfterItIsSwitched() {
+        keepDigests();
+        ShardCommand stored = three(0, 0, same -> same);
+        assertThat(List.of(sealed(stored), sealed(stored), sealed(three(0, 0, same -> same))))
+                .containsOnly(1L);
+        assertThat(outcome(three(0, 0, same -> same))).isEqualTo(1L);
+        assertThat(List.of(outcome(three(3, 0, same -> same)), sealed(three(3, 0, same -> same))))
+                .containsOnly(4L);
+        assertThat(two.of(1).stats(QUEUE).ready()).isEqualTo(6);
+    }
+
+    /** The outcome in an encrypted entry. */
+    private Object sealed(ShardCommand command) {
+        EntrySealer sealer = new EntrySealer(() -> true, tenant -> new SecretKeySpec(new byte[32], "HmacSHA256"));
+        ByteBuffer entry = ByteBuffer.allocate(10_000);
+        ShardEntryWriter writer = new ShardEntryWriter(entry);
+        sealer.begin();
+        assertThat(sealer.admits(command) && writer.tryAdd(command)).isTrue();
+        int bytes = writer.finish(two.of(1).nowMs).remaining();
+        ShardEvent event = Harness.only(
+                        two.of(1).applyEntry(sealer.seal(entry.clear().position(bytes))), ShardEvent.class)
+                .get(0);
+        return event instanceof ShardEvent.Confirmed confirmed ? confirmed.firstOffset() : event;
     }
 
     @Test

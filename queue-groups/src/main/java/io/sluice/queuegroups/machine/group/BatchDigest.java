@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * It leaves out the timestamps of Kafka's records, which a client or the gateway may set anew for a retry.
  */
 final class BatchDigest {
-    /** Of a batch that was stored before digests were kept. No batch has this digest. */
+    /** Of a batch in a sealed entry, or from before digests were kept. No batch has this digest. */
     static final int NONE = 0;
 
     /** Read of the fields before a record's timestamp, and again of those behind it. */

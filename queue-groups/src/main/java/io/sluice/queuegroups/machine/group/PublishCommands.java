@@ -90,7 +90,7 @@ final class PublishCommands {
                         publish.sections().get(0).queueId(),
                         stamp,
                         known,
-                        producers.stamps.digestOf(publish.messages()));
+                        producers.stamps.digestOf(publish.messages(), command.entry()));
         repeat(client, producer, first, first + known - 1, knownOffset);
         if (first + known <= last) {
             Outcomes outcomes = new Outcomes(context, producers, client, producer, first + known);

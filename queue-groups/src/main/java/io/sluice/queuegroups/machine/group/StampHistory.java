@@ -49,10 +49,11 @@ final class StampHistory {
         return placeOf(stamp, count) >= 0;
     }
 
-    /** The first offset of that batch, or 0 if it is not among these. One without a digest matches every digest. */
+    /** The first offset of that batch, or 0 if it is not among these. Without a digest, the stamp decides. */
     long offsetOf(Stamp stamp, int count, int digest) {
         int place = placeOf(stamp, count);
-        boolean same = place >= 0 && (digestAt(place) == digest || digestAt(place) == BatchDigest.NONE);
+        boolean same = place >= 0
+                && (digestAt(place) == digest || digestAt(place) == BatchDigest.NONE || digest == BatchDigest.NONE);
         return same ? batches[place + 1] : 0;
     }
 

@@ -35,7 +35,7 @@ final class StampedBatches {
             return;
         }
         long queueId = queue.definition().queueId();
-        int digest = stamps.digestOf(messages);
+        int digest = stamps.digestOf(messages, entry);
         long knownOffset = stamps.offsetOf(queueId, stamp, count, digest);
         if (knownOffset != 0) {
             outcomes.confirmAt(count, knownOffset);

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
@@ -60,8 +61,11 @@ final class Stamps implements IdleProducers {
         return histories.get(new Key(queueId, stamp.producerId()));
     }
 
-    int digestOf(ByteBuffer messages) {
-        return context.shard().has(FormatFeature.BATCH_DIGESTS) ? BatchDigest.of(messages) : BatchDigest.NONE;
+    /** A sealed entry has none: its checksums are encrypted, and differ in each attempt. */
+    int digestOf(ByteBuffer messages, ByteBuffer entry) {
+        return context.shard().has(FormatFeature.BATCH_DIGESTS) && !ShardEntry.isSealed(entry)
+                ? BatchDigest.of(messages)
+                : BatchDigest.NONE;
     }
 
     /** The first offset of a batch that is stored and remembered; else 0. */
