@@ -132,14 +132,15 @@ public final class ConsoleFiles {
         return List.copyOf(files.keySet());
     }
 
-    /** Browsers need no comments, types or indentation. Lines keep their numbers, for the messages of errors. */
+    /** Browsers need no comments, types or spaces. Lines keep their numbers, for the messages of errors. */
     private static byte[] trimmed(String name, byte[] body) {
-        return name.endsWith(".js")
-                ? FOR_READERS
-                        .matcher(new String(body, UTF_8))
-                        .replaceAll(found -> found.group().replaceAll("[^\n]+", ""))
-                        .getBytes(UTF_8)
-                : body;
+        if (!name.endsWith(".js")) {
+            return body;
+        }
+        String bare = FOR_READERS
+                .matcher(new String(body, UTF_8))
+                .replaceAll(found -> found.group().replaceAll("[^\n]+", ""));
+        return ScriptSpaces.removed(bare).getBytes(UTF_8);
     }
 
     private static ConsoleFile file(String name, byte[] body) {
