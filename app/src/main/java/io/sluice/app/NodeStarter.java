@@ -380,6 +380,7 @@ final class NodeStarter {
         tenants.chargePages(gateway.pageMemory());
         tenants.showClients(gateway.clients());
         tenants.showTraces(gateway.traces());
+        tenants.showOwners();
         if (!ports.kafka().isEmpty()) {
             parts.add("lag", tenants.watchLag(config.metrics().maxQueueSeries()));
         }

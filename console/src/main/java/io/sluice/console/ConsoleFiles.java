@@ -67,6 +67,7 @@ public final class ConsoleFiles {
             "pages/names.js",
             "pages/now.js",
             "pages/onboarding.js",
+            "pages/ownership.js",
             "pages/partitions.js",
             "pages/placement.js",
             "pages/plans.js",

@@ -142,6 +142,8 @@ public enum FormatFeature {
     OVER_RATE_RESET(5),
     /** A stream confirms a batch as a repeat only if its messages have the digest of the stored ones. */
     BATCH_DIGESTS(5),
+    /** A tenant can name its owner and its contact. */
+    TENANT_OWNERS(5),
     /** A node relays requests to the coordinator of a consumer group, so nodes may share an address for Kafka. */
     GROUP_RELAY(5),
     /** Control entries and shards check again what a change was allowed to do. */

@@ -145,7 +145,8 @@ public final class ControlSeed {
                 keys,
                 groups,
                 tenant.createdMs(),
-                tenant.changedMs());
+                tenant.changedMs(),
+                null);
     }
 
     private GroupRecord record(Item.Group group) throws IOException {

@@ -40,6 +40,7 @@ import io.sluice.tenantmanager.rest.access.Access;
 import io.sluice.tenantmanager.rest.access.BodyCharge;
 import io.sluice.tenantmanager.rest.access.OperationCharge;
 import io.sluice.tenantmanager.rest.identity.SignInRoutes;
+import io.sluice.tenantmanager.rest.monitoring.OwnerSeries;
 import io.sluice.tenantmanager.rest.rabbit.ManagementRoutes;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ChangeRequests;
@@ -259,6 +260,11 @@ public final class TenantManager implements AutoCloseable {
     /** Writes usage records until the result is closed. The data shards must be open for that time. */
     public AutoCloseable recordUsage() {
         return usage.collect();
+    }
+
+    /** Shows the owners and contacts of tenants in the metrics. */
+    public void showOwners() {
+        OwnerSeries.show(parts.meters(), control.state());
     }
 
     /** Shows the lag of so many consumer groups in the metrics, until the result is closed. */

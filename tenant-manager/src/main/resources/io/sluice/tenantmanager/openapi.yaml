@@ -160,7 +160,7 @@ paths:
       description: >-
         As `putTenant` with `exact=true`, for a tenant's key. It needs `manage:GROUP/*` for each group, and
         `manage:keys` if a key is new or changes. Settings and limits stay, and the body may only repeat them.
-        It must have no `limitRules`.
+        It must have no `limitRules`. A change of `owner` or `contact` needs `manage:*/*`.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
@@ -3548,6 +3548,16 @@ components:
           minimum: 0
           maximum: 65535
           description: Number of the shard that the group goes to.
+    Owner:
+      type: string
+      maxLength: 200
+      description: >-
+        The team that answers for the tenant, in one line. A request without it leaves it, also with `exact=true`.
+        An empty text takes it away. Answers have it only if it is set. Needs format version 5.
+    Contact:
+      type: string
+      maxLength: 200
+      description: How to reach the owner, such as an address or a channel. The rules of `owner` apply.
     TenantPut:
       type: object
       additionalProperties: false
@@ -3555,6 +3565,10 @@ components:
         displayName:
           type: string
           maxLength: 200
+        owner:
+          $ref: "#/components/schemas/Owner"
+        contact:
+          $ref: "#/components/schemas/Contact"
         plan:
           $ref: "#/components/schemas/Name"
         limits:
@@ -3587,6 +3601,10 @@ components:
         displayName:
           type: string
           maxLength: 200
+        owner:
+          $ref: "#/components/schemas/Owner"
+        contact:
+          $ref: "#/components/schemas/Contact"
         plan:
           $ref: "#/components/schemas/Name"
         limits:
@@ -4576,6 +4594,10 @@ components:
           description: 12 digits that name the tenant to clients of AWS protocols.
         displayName:
           type: string
+        owner:
+          $ref: "#/components/schemas/Owner"
+        contact:
+          $ref: "#/components/schemas/Contact"
         plan:
           $ref: "#/components/schemas/Name"
         weight:

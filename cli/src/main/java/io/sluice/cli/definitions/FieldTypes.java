@@ -25,6 +25,8 @@ final class FieldTypes {
     private static final Set<String> TEXTS = Set.of(
             "name",
             "displayName",
+            "owner",
+            "contact",
             "plan",
             "group",
             "nodes",

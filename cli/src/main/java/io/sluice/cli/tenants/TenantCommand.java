@@ -68,7 +68,8 @@ public final class TenantCommand extends CommandGroup {
                                 new TableColumn(
                                         "STATUS", row -> row.path("suspended").asBoolean() ? "suspended" : "active"),
                                 TableColumn.time("CREATED", "created"),
-                                TableColumn.of("NAME", "displayName")));
+                                TableColumn.of("NAME", "displayName"),
+                                TableColumn.of("OWNER", "owner")));
     }
 
     @Command(description = "Show a tenant.")
@@ -197,6 +198,12 @@ public final class TenantCommand extends CommandGroup {
         @Option(names = "--display-name", paramLabel = "TEXT")
         private @Nullable String displayName;
 
+        @Option(names = "--owner", paramLabel = "TEXT", description = "the team that answers for it; '' for none")
+        private @Nullable String owner;
+
+        @Option(names = "--contact", paramLabel = "TEXT", description = "how to reach the owner; '' for none")
+        private @Nullable String contact;
+
         @Option(names = "--plan", description = "free, standard, unlimited or one of yours")
         private @Nullable String plan;
 
@@ -227,6 +234,12 @@ public final class TenantCommand extends CommandGroup {
             DefinitionFiles.withoutFigures(body);
             if (displayName != null) {
                 body.put("displayName", displayName);
+            }
+            if (owner != null) {
+                body.put("owner", owner);
+            }
+            if (contact != null) {
+                body.put("contact", contact);
             }
             if (plan != null) {
                 body.put("plan", plan);

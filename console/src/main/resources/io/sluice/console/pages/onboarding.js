@@ -10,7 +10,7 @@ const PAUSE_MS = 300;
 
 const draft = {
   name: "", plan: "standard", queues: "orders/created", dead: true, key: "app", publish: true, consume: true,
-  manage: false,
+  manage: false, owner: "", contact: "",
 };
 let preview;
 let problem;
@@ -34,6 +34,10 @@ export function onboarding() {
     <div class="columns">
       <form class="stack" @submit=${submit} @input=${changed}>
         <label>Name <input name="name" .value=${draft.name} required autofocus autocomplete="off"></label>${at("name")}
+        <label>Owner, for alarms (optional)
+          <input name="owner" .value=${draft.owner} maxlength="200" autocomplete="off"></label>${at("owner")}
+        <label>Contact (optional)
+          <input name="contact" .value=${draft.contact} maxlength="200" autocomplete="off"></label>${at("contact")}
         <fieldset><legend>Plan</legend>
           ${(plans.data?.plans ?? []).map(({ plan }) => html`<label class="choice">
             <input type="radio" name="plan" value=${plan} ?checked=${plan === draft.plan}> ${plan}</label>`)}
@@ -59,7 +63,7 @@ export function onboarding() {
 function created({ tenant, name, key }) {
   const another = () => {
     made = preview = undefined;
-    draft.name = "";
+    draft.name = draft.owner = draft.contact = "";
     location.hash = `tenant/${tenant.tenant}`;
   };
   return html`<div class="title"><h1>${tenant.tenant} is ready</h1></div>
@@ -101,6 +105,8 @@ function body() {
   const permissions = ["publish", "consume", "manage"].filter((verb) => draft[verb]).map((verb) => `${verb}:*/*`);
   return {
     plan: draft.plan,
+    owner: draft.owner.trim() || undefined,
+    contact: draft.contact.trim() || undefined,
     groups: [...groups].map(([name, queues]) => ({ name, queues })),
     keys: permissions.length > 0 ? [{ name: draft.key, permissions }] : [],
   };
@@ -109,7 +115,7 @@ function body() {
 /** The problem at the field that caused it. */
 function at(field) {
   const where = problem?.field || "name";
-  const mine = where.startsWith(field) || (field === "name" && !/^(groups|keys)/.test(where));
+  const mine = where.startsWith(field) || (field === "name" && !/^(groups|keys|owner|contact)/.test(where));
   return problem && mine ? html`<p class="problem" role="alert">${problem.message}</p>` : nothing;
 }
 

@@ -16,6 +16,7 @@ import { finding } from "./finding.js";
 import { ownHistory } from "./history.js";
 import { keys } from "./keys.js";
 import { limits } from "./limits.js";
+import { ownership } from "./ownership.js";
 import { placement } from "./placement.js";
 import { sessions } from "./sessions.js";
 import { definition } from "./definition.js";
@@ -47,6 +48,7 @@ export function tenant({ path: [name, tab = "", group, queue], query }) {
       <span class="faint">plan ${data.plan}</span>
       ${changesAll() ? actions(data) : nothing}
     </div>
+    ${ownership(data)}
     ${ui.trouble("tenant")}
     <nav class="tabs" aria-label="About ${name}">
       ${tabs.map(([key, text]) => html`

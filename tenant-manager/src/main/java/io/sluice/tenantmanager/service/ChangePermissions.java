@@ -63,7 +63,9 @@ record ChangePermissions(ControlState state, boolean force) {
         } else if (command instanceof ControlCommand.PutGroup put) {
             return ofGroup(key, tenant, put.group());
         } else if (command instanceof ControlCommand.PutTenant put && namesNoSetting(put)) {
-            String denied = first(put.groups().stream().map(group -> ofGroup(key, tenant, group)));
+            String denied = first(Stream.of(
+                    put.namesOwnership() ? manage(key, ALL, ALL) : null,
+                    first(put.groups().stream().map(group -> ofGroup(key, tenant, group)))));
             return denied != null ? denied : first(put.keys().stream().map(spec -> ofKey(key, tenant, spec)));
         } else if (command instanceof KeepingCommand.RetireItem retire) {
             return ofQueues(key, tenant, retire.forGood());

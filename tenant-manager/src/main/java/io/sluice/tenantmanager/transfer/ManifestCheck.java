@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
+import io.sluice.tenantmanager.control.tenants.Ownership;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantKeys;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -24,6 +25,7 @@ final class ManifestCheck {
     static void run(TenantManifest manifest, int format) {
         TenantRecord tenant = manifest.tenant();
         require(Names.isValid(tenant.name()) && tenant.displayName() != null, "name");
+        require(Ownership.problem(tenant.owner()) == null && Ownership.problem(tenant.contact()) == null, "owner");
         require(tenant.weight() >= 1 && tenant.weight() <= Bounds.MAX_WEIGHT, "weight");
         require(tenant.account() >= Bounds.FIRST_ACCOUNT && tenant.account() <= Bounds.LAST_ACCOUNT, "account");
         require(

@@ -34,7 +34,18 @@ public final class Commands {
 
     public static ControlCommand tenant(String name, GroupSpec... groups) {
         return new ControlCommand.PutTenant(
-                name, null, null, LimitPatch.NOTHING, null, List.of(groups), List.of(), false, 3, Bounds.FIRST_ACCOUNT);
+                name,
+                null,
+                null,
+                LimitPatch.NOTHING,
+                null,
+                List.of(groups),
+                List.of(),
+                false,
+                3,
+                Bounds.FIRST_ACCOUNT,
+                null,
+                null);
     }
 
     public static GroupSpec group(String name, QueueSpec... queues) {
@@ -96,7 +107,9 @@ public final class Commands {
                         List.of(key(pick(random, NAMES))),
                         random.nextInt(5) == 0,
                         3,
-                        Bounds.LAST_ACCOUNT - random.nextInt(2));
+                        Bounds.LAST_ACCOUNT - random.nextInt(2),
+                        null,
+                        null);
         };
     }
 

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.ImportStep;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Amount;
 import io.sluice.tenantmanager.control.limits.Bounds;
@@ -15,6 +16,7 @@ import io.sluice.tenantmanager.control.limits.LimitPatch;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.Ownership;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.HashSet;
 import java.util.List;
@@ -158,11 +160,35 @@ class ControlMachineTest {
                 List.of(new ControlCommand.KeySpec("app", "cd".repeat(32), List.of("consume:*/*"))),
                 false,
                 1,
-                Bounds.FIRST_ACCOUNT));
+                Bounds.FIRST_ACCOUNT,
+                null,
+                null));
         assertThat(put.createdKeys()).isEmpty();
         Key key = state.tenant("acme").keys().get("app");
         assertThat(key.secret().hash()).isEqualTo("ab".repeat(32));
         assertThat(key.permissions()).containsExactly("consume:*/*");
+    }
+
+    @Test
+    void anOwnerNeedsFormat5AlsoInAnImportAndLeavesNoTraceWhenItIsTakenAway() throws Exception {
+        done(Commands.tenant("acme"));
+        TenantRecord plain = state.tenant("acme");
+        TenantRecord owned = plain.withOwnership(new Ownership("Team", ""), plain.changedMs());
+        ControlCommand put = new ControlCommand.PutTenant(
+                "acme", null, null, LimitPatch.NOTHING, null, List.of(), List.of(), true, 1, 1, null, "#pay");
+
+        assertThat(put.since()).isEqualTo(5);
+        assertThat(new ImportStep.BeginImport("copy", owned, "n1", 1).since()).isEqualTo(5);
+        assertThat(EntryCodec.mapper().writeValueAsString(put))
+                .contains("\"contact\":\"#pay\"")
+                .doesNotContain("owner");
+        String stored = EntryCodec.mapper().writeValueAsString(owned.withIdentity(9, 9, "copy"));
+        assertThat(stored).contains("\"ownership\":{\"contact\":\"\",\"owner\":\"Team\"}");
+        assertThat(EntryCodec.mapper().readValue(stored, TenantRecord.class).owner())
+                .isEqualTo("Team");
+        assertThat(EntryCodec.mapper().writeValueAsString(owned.withOwnership(Ownership.NONE, plain.changedMs())))
+                .isEqualTo(EntryCodec.mapper().writeValueAsString(plain))
+                .doesNotContain("owner");
     }
 
     @Test
@@ -196,7 +222,18 @@ class ControlMachineTest {
     void boundsHoldWithoutALimit() {
         LimitPatch unlimited = new LimitPatch(false, Map.of(), List.of(), null);
         done(new ControlCommand.PutTenant(
-                "acme", null, "unlimited", unlimited, null, List.of(), List.of(), false, 1, Bounds.FIRST_ACCOUNT));
+                "acme",
+                null,
+                "unlimited",
+                unlimited,
+                null,
+                List.of(),
+                List.of(),
+                false,
+                1,
+                Bounds.FIRST_ACCOUNT,
+                null,
+                null));
         for (int i = 0; i < Bounds.FEW_KEYS_PER_TENANT; i++) {
             done(new ControlCommand.AddKey("acme", Commands.key("k" + i), null));
         }

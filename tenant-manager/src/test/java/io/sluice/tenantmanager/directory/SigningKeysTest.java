@@ -50,7 +50,9 @@ class SigningKeysTest {
                 List.of(),
                 false,
                 1,
-                Bounds.FIRST_ACCOUNT));
+                Bounds.FIRST_ACCOUNT,
+                null,
+                null));
     }
 
     private long id(String tenant) {

@@ -51,7 +51,9 @@ class TenantDirectoryTest {
                 List.of(new ControlCommand.KeySpec("app", hash, permissions)),
                 false,
                 1,
-                Bounds.FIRST_ACCOUNT);
+                Bounds.FIRST_ACCOUNT,
+                null,
+                null);
     }
 
     private AuthResult.Refused refused(String tenant, String key) {

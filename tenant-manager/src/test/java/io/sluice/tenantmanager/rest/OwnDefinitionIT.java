@@ -71,6 +71,30 @@ class OwnDefinitionIT {
     }
 
     @Test
+    void ownerAndContactStayUntilARequestNamesThem() throws Exception {
+        assertThat(server.get(ACME).json().fieldNames()).doesNotContain("owner", "contact");
+        server.put(ACME, "{'owner':'Payments <b>','contact':'#pay\\\\'}");
+        server.put(ACME + "?exact=true", "{'weight':2}");
+
+        assertThat(server.get(ACME + "/definition").json().getMap())
+                .containsEntry("owner", "Payments <b>")
+                .containsEntry("contact", "#pay\\");
+        assertThat(server.get("/tenants").json().encode()).contains("\"owner\":\"Payments <b>\"");
+        assertThat(server.get(ACME + "/metrics").raw().body())
+                .contains("sluice_tenant_owner{tenant=\"acme\",owner=\"Payments <b>\",contact=\"#pay\\\\\"} 1\n");
+
+        String team = key("team", "'manage:g/*'");
+        assertThat(define(team, "'owner':'Payments <b>'")).isEqualTo(200);
+        assertThat(define(team, "'owner':'Others'")).isEqualTo(403);
+        String all = key("all", "'manage:*/*'");
+        for (String bad : List.of("a\\nb", "\\u001b[2J", "\\u009b", "\\u202e", "x".repeat(201))) {
+            assertThat(define(all, "'contact':'" + bad + "'")).as(bad).isEqualTo(400);
+        }
+        assertThat(define(all, "'owner':''")).isEqualTo(200);
+        assertThat(server.get(ACME).json().fieldNames()).contains("contact").doesNotContain("owner");
+    }
+
+    @Test
     void aViewersDryRunChangesNothing() throws Exception {
         String viewer = "Bearer "
                 + server.post("/operators", "{'name':'ann','role':'viewer'}")

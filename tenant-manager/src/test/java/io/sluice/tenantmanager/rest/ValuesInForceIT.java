@@ -88,7 +88,18 @@ class ValuesInForceIT {
                 new RequestReader(new KeyMaterial()).limits(new JsonObject("{\"limits\":{\"overRate\":null}}"), false);
         assertThat(new ControlCommand.PutPlan("strict", reset).since()).isEqualTo(5);
         assertThat(new ControlCommand.PutTenant(
-                                "acme", null, null, reset.withRules(null), null, List.of(), List.of(), true, 1, 1)
+                                "acme",
+                                null,
+                                null,
+                                reset.withRules(null),
+                                null,
+                                List.of(),
+                                List.of(),
+                                true,
+                                1,
+                                1,
+                                null,
+                                null)
                         .since())
                 .isEqualTo(5);
     }

@@ -50,7 +50,9 @@ class ControlServiceTest {
                             List.of(),
                             false,
                             1,
-                            Bounds.FIRST_ACCOUNT));
+                            Bounds.FIRST_ACCOUNT,
+                            null,
+                            null));
 
             assertThat(awaited.get(WAIT_S, TimeUnit.SECONDS)).isEqualTo(index);
         }

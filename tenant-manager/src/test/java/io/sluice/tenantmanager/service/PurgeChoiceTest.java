@@ -18,7 +18,19 @@ class PurgeChoiceTest {
 
     private static DeletedTenant deleted(String name, long atMs, long messages, long bytes) {
         TenantRecord tenant = new TenantRecord(
-                atMs, atMs, name, "", "free", LimitSettings.NONE, 1, false, new TreeMap<>(), new TreeMap<>(), 0, 0);
+                atMs,
+                atMs,
+                name,
+                "",
+                "free",
+                LimitSettings.NONE,
+                1,
+                false,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                0,
+                0,
+                null);
         return new DeletedTenant(
                 tenant,
                 atMs,

@@ -47,7 +47,9 @@ class SecretUpkeepTest {
                 List.of(),
                 false,
                 1,
-                Bounds.FIRST_ACCOUNT));
+                Bounds.FIRST_ACCOUNT,
+                null,
+                null));
         long id = Objects.requireNonNull(state.tenant("acme")).id();
         String before = new SigningSecrets(ClusterKeys.parse(OLD)).seal(id, ID, "secret");
         apply(new ControlCommand.AddKey(

@@ -40,6 +40,7 @@ public interface ControlCommand {
      * @param mustExist refused where the tenant does not exist
      * @param shardCount number of data shards, for the placement of new groups
      * @param account at random, for a tenant that is new; the next one that is free if another has it
+     * @param owner empty to take it away, as {@code contact}
      */
     record PutTenant(
             String tenant,
@@ -51,12 +52,18 @@ public interface ControlCommand {
             List<KeySpec> keys,
             boolean mustExist,
             int shardCount,
-            long account)
+            long account,
+            @Nullable String owner,
+            @Nullable String contact)
             implements ControlCommand {
+        public boolean namesOwnership() {
+            return owner != null || contact != null;
+        }
+
         @Override
         public int since() {
             return Math.max(
-                    limits.since(),
+                    Math.max(limits.since(), namesOwnership() ? FormatFeature.TENANT_OWNERS.since() : 1),
                     groups.stream().mapToInt(GroupSpec::since).max().orElse(1));
         }
 

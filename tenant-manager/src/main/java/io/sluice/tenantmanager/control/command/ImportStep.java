@@ -29,7 +29,9 @@ public sealed interface ImportStep extends ControlCommand {
 
         @Override
         public int since() {
-            return LimitRule.since(tenant.limits().allRules());
+            return Math.max(
+                    LimitRule.since(tenant.limits().allRules()),
+                    tenant.ownership() == null ? 1 : FormatFeature.TENANT_OWNERS.since());
         }
     }
 

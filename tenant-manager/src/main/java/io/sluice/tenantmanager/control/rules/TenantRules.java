@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.Ownership;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.Collection;
 import java.util.List;
@@ -52,7 +53,8 @@ public final class TenantRules {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 pending.timeMs(),
-                pending.timeMs());
+                pending.timeMs(),
+                null);
     }
 
     private static @Nullable Refused settings(ChangeSet pending, TenantRecord base, ControlCommand.PutTenant put) {
@@ -78,6 +80,23 @@ public final class TenantRules {
                 && weight == base.weight()
                 && limits.equals(base.limits());
         pending.tenant = same ? base : base.withSettings(displayName, plan, limits, weight, pending.timeMs());
+        return ownership(pending, pending.tenant, put);
+    }
+
+    private static @Nullable Refused ownership(ChangeSet pending, TenantRecord base, ControlCommand.PutTenant put) {
+        Ownership before = new Ownership(base.owner(), base.contact());
+        Ownership after = before.with(put.owner(), put.contact());
+        String problem = Ownership.problem(after.owner());
+        if (problem != null) {
+            return Refused.invalid("owner", "the owner " + problem);
+        }
+        problem = Ownership.problem(after.contact());
+        if (problem != null) {
+            return Refused.invalid("contact", "the contact " + problem);
+        }
+        differ(pending, "owner", before.owner(), after.owner());
+        differ(pending, "contact", before.contact(), after.contact());
+        pending.tenant = after.equals(before) ? base : base.withOwnership(after, pending.timeMs());
         return null;
     }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits its own settings, which go over its plan's
  * @param weight share in the fair append, 1–100
  * @param groups by name, with the siblings that hold {@link Partitions}
+ * @param ownership null unless it names an owner or a contact, so that older formats can read the record
  */
 public record TenantRecord(
         long id,
@@ -36,10 +37,22 @@ public record TenantRecord(
         Map<String, Key> keys,
         SortedMap<String, GroupRecord> groups,
         long createdMs,
-        long changedMs) {
+        long changedMs,
+        @Nullable Ownership ownership) {
     public TenantRecord {
+        ownership = Ownership.NONE.equals(ownership) ? null : ownership;
         keys = TenantKeys.of(keys);
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+    }
+
+    /** Empty if it names none. */
+    public String owner() {
+        return ownership == null ? "" : ownership.owner();
+    }
+
+    /** Empty if it names none. */
+    public String contact() {
+        return ownership == null ? "" : ownership.contact();
     }
 
     public TenantKeys keyTable() {
@@ -121,22 +134,63 @@ public record TenantRecord(
 
     public TenantRecord withName(String other) {
         return new TenantRecord(
-                id, account, other, displayName, plan, limits, weight, suspended, keys, groups, createdMs, changedMs);
+                id,
+                account,
+                other,
+                displayName,
+                plan,
+                limits,
+                weight,
+                suspended,
+                keys,
+                groups,
+                createdMs,
+                changedMs,
+                ownership);
     }
 
     public TenantRecord withSuspended(boolean value, long nowMs) {
         return new TenantRecord(
-                id, account, name, displayName, plan, limits, weight, value, keys, groups, createdMs, nowMs);
+                id, account, name, displayName, plan, limits, weight, value, keys, groups, createdMs, nowMs, ownership);
+    }
+
+    public TenantRecord withOwnership(Ownership value, long nowMs) {
+        return new TenantRecord(
+                id, account, name, displayName, plan, limits, weight, suspended, keys, groups, createdMs, nowMs, value);
     }
 
     public TenantRecord withKeys(Map<String, Key> replaced, long nowMs) {
         return new TenantRecord(
-                id, account, name, displayName, plan, limits, weight, suspended, replaced, groups, createdMs, nowMs);
+                id,
+                account,
+                name,
+                displayName,
+                plan,
+                limits,
+                weight,
+                suspended,
+                replaced,
+                groups,
+                createdMs,
+                nowMs,
+                ownership);
     }
 
     public TenantRecord withGroups(SortedMap<String, GroupRecord> replaced, long nowMs) {
         return new TenantRecord(
-                id, account, name, displayName, plan, limits, weight, suspended, keys, replaced, createdMs, nowMs);
+                id,
+                account,
+                name,
+                displayName,
+                plan,
+                limits,
+                weight,
+                suspended,
+                keys,
+                replaced,
+                createdMs,
+                nowMs,
+                ownership);
     }
 
     /** For an import from format 4 on: each stream carries its {@link QueueRecord#lastingId}. */
@@ -170,7 +224,8 @@ public record TenantRecord(
                 keys,
                 groups,
                 createdMs,
-                nowMs);
+                nowMs,
+                ownership);
     }
 
     public TenantRecord withIdentity(long newId, long newAccount, String newName) {
@@ -186,6 +241,7 @@ public record TenantRecord(
                 keys,
                 groups,
                 createdMs,
-                changedMs);
+                changedMs,
+                ownership);
     }
 }

@@ -112,6 +112,9 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
                 text.add("limit", amount.value(), "limit", limit.label());
             }
         });
+        if (tenant.ownership() != null) {
+            text.add("tenant_owner", 1, "owner", tenant.owner(), "contact", tenant.contact());
+        }
         rows.forEach(row -> addQueue(text, row));
         named.forEach((queue, all) -> all.stream()
                 .filter(each -> !each.name().isEmpty())

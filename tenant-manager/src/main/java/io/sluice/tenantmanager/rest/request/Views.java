@@ -57,7 +57,7 @@ public final class Views {
     }
 
     public static JsonObject summary(TenantRecord tenant) {
-        return new JsonObject()
+        JsonObject view = new JsonObject()
                 .put("tenant", tenant.name())
                 .put("account", Long.toString(tenant.account()))
                 .put("displayName", tenant.displayName())
@@ -68,6 +68,15 @@ public final class Views {
                 .put("changed", time(tenant.changedMs()))
                 .put("groupCount", tenant.homeGroups().size())
                 .put("queueCount", tenant.queueCount());
+        return withOwnership(view, tenant);
+    }
+
+    /** Only texts that are set: a script that sends the answer back must work during an upgrade. */
+    public static JsonObject withOwnership(JsonObject view, TenantRecord tenant) {
+        if (!tenant.owner().isEmpty()) {
+            view.put("owner", tenant.owner());
+        }
+        return tenant.contact().isEmpty() ? view : view.put("contact", tenant.contact());
     }
 
     public static JsonObject limits(LimitSettings limits) {

@@ -28,6 +28,7 @@ final class TenantDeclarations {
         if (!tenant.displayName().isEmpty()) {
             json.put("displayName", tenant.displayName());
         }
+        Views.withOwnership(json, tenant);
         if (tenant.weight() != 1) {
             json.put("weight", tenant.weight());
         }
@@ -68,7 +69,7 @@ final class TenantDeclarations {
         return signing == null ? json : json.put("signing", JsonObject.of("group", signing.group()));
     }
 
-    /** The body with the defaults of the tenant's own settings. */
+    /** The body with the defaults of the tenant's own settings. Owner and contact have none: they stay. */
     static JsonObject complete(JsonObject body) {
         return JsonObject.of("displayName", "", "plan", Plan.DEFAULT, "weight", 1, "limits", new JsonObject())
                 .mergeIn(body);

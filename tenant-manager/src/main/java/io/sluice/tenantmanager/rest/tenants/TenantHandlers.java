@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.tenants;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.Usage;
 import io.sluice.tenantmanager.control.command.ControlCommand;
@@ -116,7 +117,9 @@ public final class TenantHandlers {
                 reader.keys(body),
                 false,
                 shards.count(),
-                material.account());
+                material.account(),
+                ownership(body, "owner"),
+                ownership(body, "contact"));
         changes.run(request, command, done -> onboarded(done, reader.keys()));
     }
 
@@ -146,8 +149,21 @@ public final class TenantHandlers {
                 keys,
                 true,
                 shards.count(),
-                material.account());
+                material.account(),
+                ifChanged(body, "owner", tenant.owner()),
+                ifChanged(body, "contact", tenant.contact()));
         changes.run(request, command, done -> onboarded(done, reader.keys()));
+    }
+
+    /** An empty text changes nothing in an older format, so it need not be refused there. */
+    private @Nullable String ownership(JsonObject body, String field) {
+        return FormatFeature.TENANT_OWNERS.isIn(state.cluster().version())
+                ? body.getString(field)
+                : ifChanged(body, field, "");
+    }
+
+    private static @Nullable String ifChanged(JsonObject body, String field, String present) {
+        return present.equals(body.getString(field)) ? null : body.getString(field);
     }
 
     /** Whether the key is new, or gets other permissions. */
@@ -169,7 +185,9 @@ public final class TenantHandlers {
                 reader.keys(new JsonObject()),
                 true,
                 shards.count(),
-                material.account());
+                material.account(),
+                ownership(body, "owner"),
+                ownership(body, "contact"));
         changes.run(request, command, this::now);
     }
 

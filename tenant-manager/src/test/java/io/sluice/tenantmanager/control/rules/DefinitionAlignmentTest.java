@@ -36,7 +36,19 @@ class DefinitionAlignmentTest {
                 .withQueue(new QueueRecord(QUEUE, "new", QueueOptions.DEFAULT, new TreeMap<>(), REVISION, true));
         Plan plan = state.plans().firstEntry().getValue();
         state.put(new TenantRecord(
-                        1, 1, "acme", "", plan.name(), plan.limits(), 1, false, new TreeMap<>(), new TreeMap<>(), 0, 0)
+                        1,
+                        1,
+                        "acme",
+                        "",
+                        plan.name(),
+                        plan.limits(),
+                        1,
+                        false,
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        0,
+                        0,
+                        null)
                 .withGroup(group, 0));
         state.cluster(ClusterMap.EMPTY.formed(List.of("n1", "n2", "n3"), 2, 3));
         MembershipReset.apply(

@@ -44,7 +44,18 @@ class EncryptionRulesTest {
     void onboardAndSwitchOn() {
         enter("a", false);
         apply(new ControlCommand.PutTenant(
-                "acme", null, null, LimitPatch.NOTHING, null, List.of(), List.of(), false, 1, Bounds.FIRST_ACCOUNT));
+                "acme",
+                null,
+                null,
+                LimitPatch.NOTHING,
+                null,
+                List.of(),
+                List.of(),
+                false,
+                1,
+                Bounds.FIRST_ACCOUNT,
+                null,
+                null));
         tenantId = state.tenant("acme").id();
         assertThat(ring("a").due(10)).isEmpty();
         apply(new SetEncryption(true));

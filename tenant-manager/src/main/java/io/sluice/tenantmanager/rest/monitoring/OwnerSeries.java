@@ -1,0 +1,26 @@
+package io.sluice.tenantmanager.rest.monitoring;
+
+import io.sluice.metrics.Meters;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.List;
+
+/** One series for each tenant that names an owner or a contact. Alarms take their labels from it. */
+public final class OwnerSeries {
+    private OwnerSeries() {}
+
+    /** Every node shows all of them, so that a change of leader does not change the labels of an alarm. */
+    public static void show(Meters meters, ControlState state) {
+        meters.table(
+                List.of(new Meters.Column("sluice_tenant_owner", "1, with the owner and the contact of a tenant")),
+                most -> state.tenants().values().stream()
+                        .filter(tenant -> tenant.ownership() != null)
+                        .map(OwnerSeries::row)
+                        .toList());
+    }
+
+    private static Meters.Row row(TenantRecord tenant) {
+        return new Meters.Row(
+                List.of("tenant", tenant.name(), "owner", tenant.owner(), "contact", tenant.contact()), List.of(1.0));
+    }
+}
