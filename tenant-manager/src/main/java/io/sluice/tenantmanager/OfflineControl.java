@@ -118,7 +118,11 @@ public final class OfflineControl {
         Stream<String> items = state.offboarding().items().all().stream()
                 .filter(item -> item.eraseMs() <= nowMs)
                 .map(item -> item.describe() + " of " + names.getOrDefault(item.tenantId(), "a deleted tenant"));
-        return Stream.concat(tenants, items).toList();
+        Stream<String> keys = state.offboarding().keys().all().stream()
+                .filter(kept -> kept.eraseMs() <= nowMs)
+                .map(kept ->
+                        "key " + kept.key().name() + " of " + names.getOrDefault(kept.tenantId(), "a deleted tenant"));
+        return Stream.concat(Stream.concat(tenants, items), keys).toList();
     }
 
     /** The time since the last entry does not count towards grace periods. */
@@ -127,6 +131,7 @@ public final class OfflineControl {
         List.copyOf(state.offboarding().kept().values())
                 .forEach(kept -> state.offboarding().keep(kept.keptLonger(awayMs)));
         state.offboarding().items().keepLonger(awayMs);
+        state.offboarding().keys().keepLonger(awayMs);
     }
 
     /** After {@link #resetMembership}. Returns whether the version was lower. */

@@ -593,7 +593,8 @@ paths:
       summary: Revoke a key and close its connections
       description: >-
         Where the answer was lost, send the request again. `NOT_FOUND` then says that the key is gone. Keys that were
-        made or rotated with it stay valid, and the answer names them.
+        made or rotated with it stay valid, and the answer names them. Without `keep` or `keepMs` the revocation is
+        final, and also ends the grace period of each kept key of that name.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Key"
@@ -602,9 +603,41 @@ paths:
           description: Revoke these keys as well, and those that were made with them.
           schema:
             type: boolean
+        - name: keep
+          in: query
+          description: Keep it for undeletion for 7 days. Before format version 5 it is final, with a warning.
+          schema:
+            type: boolean
+        - name: keepMs
+          in: query
+          description: Keep it for undeletion for so long. Before format version 5 the request is refused.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 31536000000
       responses:
         "200":
           $ref: "#/components/responses/KeyRevoked"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/keys/{key}/undelete:
+    post:
+      operationId: undeleteKey
+      x-permission: keys
+      summary: Bring a kept key back with its secrets; a key must be allowed to make it
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Key"
+        - $ref: "#/components/parameters/DeletionId"
+        - $ref: "#/components/parameters/DryRun"
+        - name: replace
+          in: query
+          description: Revoke the key that has its name now, and keep that one for 7 days.
+          schema:
+            type: boolean
+      responses:
+        "200":
+          $ref: "#/components/responses/DeletionEnded"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/keys/{key}/rotate:
@@ -829,7 +862,7 @@ paths:
     get:
       operationId: listDeleted
       x-permission: tenant
-      summary: Queues and groups that can be undeleted, the newest first
+      summary: Queues, groups and keys that can be undeleted, the newest first
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Limit"
@@ -843,7 +876,7 @@ paths:
     delete:
       operationId: eraseDeleted
       x-permission: tenant
-      summary: Erase a deleted queue or group now; a key must be allowed to manage it
+      summary: Erase a deleted queue, group or key now; a key must be allowed to manage it
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
@@ -4472,7 +4505,7 @@ components:
             type: string
             description: The command that undoes it, if there is one.
     DeletedItem:
-      description: A queue or group in its grace period.
+      description: A queue, group or key in its grace period.
       type: object
       required: [id, kind, group, deleted, deletedBy, keptUntil]
       properties:
@@ -4480,8 +4513,16 @@ components:
           type: string
         kind:
           type: string
-          enum: [queue, group]
+          enum: [queue, group, key]
+        key:
+          type: string
+        permissions:
+          description: Of a key.
+          type: array
+          items:
+            type: string
         group:
+          description: Empty for a key.
           type: string
         queue:
           type: string
@@ -5000,6 +5041,8 @@ components:
               $ref: "#/components/schemas/Name"
             revoked:
               const: true
+            kept:
+              $ref: "#/components/schemas/DeletedItem"
             made:
               description: Keys that were made or rotated with it and are still valid.
               type: array

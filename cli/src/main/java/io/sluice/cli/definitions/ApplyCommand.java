@@ -142,6 +142,9 @@ public final class ApplyCommand implements Runnable {
         if (dryRun) {
             warn(step, step.preview());
         }
+        if (answer.at("/kept/kind").asText().equals("key")) {
+            line.withArray("hints").add(UndeleteHints.ofPrunedKey(step.name(), answer.path("kept")));
+        }
         ArrayNode keys = line.putArray("keys");
         for (JsonNode key : answer.has("signing") ? List.of(answer) : answer.path("keys")) {
             if (key.has("key")) {

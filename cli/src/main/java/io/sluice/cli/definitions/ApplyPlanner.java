@@ -137,11 +137,11 @@ final class ApplyPlanner {
             preview(path, unsigned, before);
         }
         for (JsonNode key : signingKeys) {
-            steps.add(new Step(
-                    "tenant",
-                    name,
-                    change("create", "signing key " + key.path("name").asText()),
-                    () -> api.post(AdminApi.path("tenants", name, "keys"), key)));
+            ObjectNode made = change("create", "signing key " + key.path("name").asText());
+            if (!before.isMissingNode()) {
+                hints.addTo(made, name, true);
+            }
+            steps.add(new Step("tenant", name, made, () -> api.post(AdminApi.path("tenants", name, "keys"), key)));
         }
         if (rulesWait) {
             ObjectNode whole = GivenNames.resolve(definition(tenant), before);

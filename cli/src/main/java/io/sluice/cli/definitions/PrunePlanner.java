@@ -1,6 +1,7 @@
 package io.sluice.cli.definitions;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.definitions.ApplyPlanner.Step;
 import io.sluice.cli.terminal.CliException;
@@ -54,7 +55,23 @@ final class PrunePlanner {
         }
         for (String key : keys) {
             String path = AdminApi.path("tenants", tenant, "keys", key);
-            steps.add(new Step("tenant", tenant, ApplyPlanner.change("delete", "key " + key), () -> api.delete(path)));
+            steps.add(new Step("tenant", tenant, ApplyPlanner.change("delete", "key " + key), () -> retire(key, path)));
+        }
+    }
+
+    /** Revokes a key with a grace period, unless the node is of a release that has none. */
+    private JsonNode retire(String key, String path) {
+        try {
+            return requests.api().delete(ApplyPlanner.with(path, "keep=true"));
+        } catch (CliException e) {
+            if (!e.isInvalid() || !String.valueOf(e.getMessage()).contains("no parameter 'keep'")) {
+                throw e;
+            }
+            ObjectNode answer = (ObjectNode) requests.api().delete(path);
+            answer.withArray("warnings")
+                    .add("the revocation of key " + key
+                            + " is final, since this node's release has no grace period for keys");
+            return answer;
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tells where a file makes something anew whose deleted namesake could still come back with its messages. */
+/** Tells where a file makes something anew whose deleted namesake could still come back. */
 final class UndeleteHints {
     private final AdminApi api;
     private @Nullable JsonNode deletedTenants;
@@ -22,7 +22,7 @@ final class UndeleteHints {
         Set<String> made = new HashSet<>();
         for (JsonNode change : preview.path("changes")) {
             if (change.path("op").asText().equals("create")) {
-                made.add(change.path("what").asText());
+                made.add(change.path("what").asText().replaceFirst("^signing key ", "key "));
             }
         }
         if (made.isEmpty()) {
@@ -33,7 +33,12 @@ final class UndeleteHints {
             String kind = deleted.path("kind").asText("tenant");
             String name = (kind.equals("queue") ? deleted.path("group").asText() + "/" : "")
                     + deleted.path(kind).asText();
-            if (made.remove(kind + " " + name)) {
+            if (kind.equals("key") && made.remove("key " + name)) {
+                preview.withArray("hints")
+                        .add("key " + name + " is made anew, with another secret. The deleted one is kept until "
+                                + deleted.path("keptUntil").asText() + ": `sluice key undelete " + tenant + " " + name
+                                + "` brings it back, with --replace once its name is taken");
+            } else if (made.remove(kind + " " + name)) {
                 preview.withArray("hints")
                         .add(kind + " " + name + " is made anew and empty. The deleted one is kept until "
                                 + deleted.path("keptUntil").asText() + ": `sluice " + kind + " undelete "
@@ -41,6 +46,11 @@ final class UndeleteHints {
                                 + "` brings it back, with --as NAME once its name is taken");
             }
         }
+    }
+
+    static String ofPrunedKey(String tenant, JsonNode kept) {
+        return "kept until " + kept.path("keptUntil").asText() + "; way back: sluice key undelete " + tenant + " "
+                + kept.path("key").asText();
     }
 
     private JsonNode deletedTenants() {

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
+import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.Durations;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
@@ -23,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Keys of a tenant. */
-@Command(name = "key", description = "Make, rotate and revoke keys.")
+@Command(name = "key", description = "Make, rotate, revoke and undelete keys.")
 public final class KeyCommand extends CommandGroup {
     private static final String KEY = "[TENANT] KEY";
     private static final long MAX_OLD_VALID_MS = TimeUnit.DAYS.toMillis(30);
@@ -146,8 +148,8 @@ public final class KeyCommand extends CommandGroup {
 
     @Command(
             description =
-                    "Revoke a key, or one of its two secrets while it is rotated. Connections that were opened with it"
-                            + " are closed.")
+                    "Revoke a key for good, or one of its two secrets while it is rotated. Connections that were opened"
+                            + " with it are closed.")
     void revoke(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = KEY, hideParamSyntax = true) List<String> words,
@@ -166,6 +168,23 @@ public final class KeyCommand extends CommandGroup {
             String which = secret.name().toLowerCase(Locale.ROOT);
             admin.done(admin.api().delete(path(key) + "/secrets/" + which), "ended the " + which + " secret of " + key);
         }
+    }
+
+    @Command(description = "Bring back a key that `apply --prune` has revoked, with its secret.")
+    void undelete(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0..1", arity = "1..2", paramLabel = KEY, hideParamSyntax = true) List<String> words,
+            @Option(
+                            names = "--replace",
+                            description = "revoke the key that has its name now, and keep that one for 7 days")
+                    boolean replace,
+            @Option(names = "--id", paramLabel = "ID", description = "which one of `deleted list`; else the last one")
+                    @Nullable
+                    Long id,
+            @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN) boolean dryRun) {
+        TenantItem key = admin.item(words);
+        String chosen = DropOptions.with(DropOptions.with(path(key) + "/undelete", "id", id), "replace", replace);
+        admin.done(admin.api().post(DropOptions.with(chosen, "dryRun", dryRun), null), "undeleted " + key);
     }
 
     private static String accessKeyId(JsonNode key) {

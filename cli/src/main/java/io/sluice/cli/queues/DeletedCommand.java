@@ -16,9 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sluice deleted}. */
-@Command(
-        name = "deleted",
-        description = "Deleted queues and groups, which `queue undelete` and `group undelete` bring back.")
+@Command(name = "deleted", description = "Deleted queues and groups, and pruned keys, which `undelete` brings back.")
 public final class DeletedCommand extends CommandGroup {
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.of("ID", "id"),
@@ -53,7 +51,7 @@ public final class DeletedCommand extends CommandGroup {
     }
 
     private static String name(JsonNode item) {
-        return Printer.plain(item.path("group").asText()
+        return Printer.plain(item.path("key").asText(item.path("group").asText())
                 + (item.has("queue")
                         ? "/" + item.path("alias").asText(item.path("queue").asText())
                         : ""));

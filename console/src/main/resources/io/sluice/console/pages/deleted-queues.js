@@ -1,22 +1,28 @@
-// Deleted queues and groups of a tenant, while they can be brought back.
+// Deleted queues, groups and keys of a tenant, while they can be brought back.
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { all, call, mayWith, withQuery } from "../api.js";
+import { all, call, may, mayWith, withQuery } from "../api.js";
 import { bytes, count, time } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 
 /**
  * @typedef {{id: string, group: string, queue?: string, alias?: string, deleted: string, deletedBy: string,
- *   keptUntil: string, messages?: number, bytes?: number}} Deleted
+ *   keptUntil: string, key?: string, messages?: number, bytes?: number}} Deleted
  */
 
 const FORM = "deleted queues";
 const SHOWN = 20;
 
 /** @param {Deleted} row */
-const nameOf = ({ group, queue, alias }) => (queue ? `${group}/${alias || queue}` : `group ${group}`);
+function nameOf({ group, queue, alias, key }) {
+  if (key) return `key ${key}`;
+  return queue ? `${group}/${alias || queue}` : `group ${group}`;
+}
+
+/** @param {Deleted} row */
+const mayChange = (row) => (row.key ? may("manage:keys") : mayWith("manage", `${row.group}/${row.queue ?? "*"}`));
 
 /** @param {string} tenant @param {string} find part of a name */
 export function deletedQueues(tenant, find) {
@@ -31,17 +37,31 @@ export function deletedQueues(tenant, find) {
     ["Stored", (row) => bytes(row.bytes), "number wide"],
     ["Deleted", (row) => `${time(row.deleted)} by ${row.deletedBy}`, "wide"],
     ["Kept at most until", (row) => time(row.keptUntil), "wide"],
-    ["", (row) => (mayWith("manage", `${row.group}/${row.queue ?? "*"}`) ? buttons(tenant, row) : nothing)],
+    ["", (row) => (mayChange(row) ? buttons(tenant, row) : nothing)],
   ];
-  return rows.length === 0 ? nothing : html`<h2>Deleted queues and groups</h2> ${ui.trouble(FORM)}
+  return rows.length === 0 ? nothing : html`<h2>Kept for undeletion</h2> ${ui.trouble(FORM)}
     ${ui.table(columns, rows.slice(0, SHOWN))}
     ${rows.length > SHOWN ? html`<p class="faint">The newest ${SHOWN}. Filter to see others.</p>` : nothing}`;
+}
+
+/** @param {string} tenant @param {Deleted} row */
+async function undeleteKey(tenant, row) {
+  let replace = false;
+  const choose = (/** @type {{target: HTMLInputElement}} */ event) => (replace = event.target.checked);
+  const text = html`<p>Its secret is valid again.</p>
+    <label class="choice"><input type="checkbox" @change=${choose}>
+      If another key has its name, revoke that one and keep it for undeletion</label>`;
+  if (!(await ui.confirm({ title: `Undelete ${nameOf(row)}?`, action: "Undelete", text, typed: "" }))) return;
+  await call("POST", withQuery(`tenants/${tenant}/keys/${row.key}/undelete`, { id: row.id, replace: `${replace}` }));
+  await reload();
+  ui.tell(`The ${nameOf(row)} is back.`, undefined);
 }
 
 /** @param {string} tenant @param {Deleted} row */
 function buttons(tenant, row) {
   const { id, group, queue } = row;
   const undelete = ui.act(FORM, async () => {
+    if (row.key) return undeleteKey(tenant, row);
     let as = "";
     const enter = (/** @type {{target: HTMLInputElement}} */ event) => (as = event.target.value);
     const text = html`<p>Its messages, subscriptions and bindings return.</p>
@@ -54,7 +74,7 @@ function buttons(tenant, row) {
     ui.tell(`${as || nameOf(row)} is back.`, undefined);
   });
   const erase = ui.act(FORM, async () => {
-    const text = `This destroys its messages (${count(row.messages)}). It cannot be undone.`;
+    const text = `This destroys its ${row.key ? "secret" : `messages (${count(row.messages)})`}. It cannot be undone.`;
     if (!(await ui.confirm({ title: `Erase ${nameOf(row)}?`, action: "Erase", text, typed: "erase" }))) return;
     await call("DELETE", `tenants/${tenant}/deleted/${id}`);
     await reload();

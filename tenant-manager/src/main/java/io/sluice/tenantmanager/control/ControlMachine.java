@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.command.EncryptionCommand;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.ImportStep;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
@@ -23,6 +24,7 @@ import io.sluice.tenantmanager.control.rules.GroupRules;
 import io.sluice.tenantmanager.control.rules.IdentityRules;
 import io.sluice.tenantmanager.control.rules.ImportRules;
 import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.rules.KeptKeyRules;
 import io.sluice.tenantmanager.control.rules.KeyRules;
 import io.sluice.tenantmanager.control.rules.LimitRuleChanges;
 import io.sluice.tenantmanager.control.rules.MoveRules;
@@ -160,6 +162,8 @@ public final class ControlMachine {
             return KeyRules.revoke(pending, revoke);
         } else if (command instanceof ControlCommand.ExpireKey expire) {
             return KeyRules.expire(pending, expire);
+        } else if (command instanceof KeptKeyCommand kept) {
+            return KeptKeyRules.decide(pending, kept);
         } else if (command instanceof ControlCommand.RotateKey rotate) {
             return KeyRules.rotate(pending, rotate);
         } else if (command instanceof ControlCommand.EndSecret end) {

@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -39,7 +40,7 @@ public final class DefinitionHeap {
     private final HeapAccount account;
     /** By name; confined to the apply thread. */
     private final Map<String, Charge> charges = new HashMap<>();
-    /** For the records of deleted queues and groups; confined to the apply thread. */
+    /** For the records of deleted queues, groups and keys; confined to the apply thread. */
     private long keptCharge;
 
     private record Charge(long tenantId, long bytes) {}
@@ -65,7 +66,8 @@ public final class DefinitionHeap {
 
     /** These tenants have changed, come or gone. Called on the apply thread. */
     public void count(Collection<String> names) {
-        long keptNow = state.offboarding().items().heapBytes();
+        long keptNow = state.offboarding().items().heapBytes()
+                + state.offboarding().keys().heapBytes();
         account.charge(HeapAccount.KEPT, HeapUse.QUEUES, keptNow - keptCharge);
         keptCharge = keptNow;
         for (String name : names) {
@@ -118,6 +120,7 @@ public final class DefinitionHeap {
                 || command instanceof ControlCommand.PutGroup
                 || command instanceof ControlCommand.PutQueue
                 || command instanceof KeepingCommand.UndeleteItem
+                || command instanceof KeptKeyCommand.UndeleteKey
                 || command instanceof ControlCommand.AddDeviceKeys
                 || command instanceof ControlCommand.AddKey;
     }

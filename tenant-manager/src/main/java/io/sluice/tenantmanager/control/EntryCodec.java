@@ -20,6 +20,7 @@ import io.sluice.tenantmanager.control.command.EncryptionCommand;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.ImportStep;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
@@ -55,6 +56,9 @@ public final class EntryCodec {
         IMPORT_KEYS(ImportStep.ImportKeys.class),
         REVOKE_KEY(ControlCommand.RevokeKey.class),
         EXPIRE_KEY(ControlCommand.ExpireKey.class),
+        RETIRE_KEY(KeptKeyCommand.RetireKey.class),
+        UNDELETE_KEY(KeptKeyCommand.UndeleteKey.class),
+        ERASE_KEYS(KeptKeyCommand.EraseKeys.class),
         ROTATE_KEY(ControlCommand.RotateKey.class),
         END_SECRET(ControlCommand.EndSecret.class),
         SEAL_SECRET(ControlCommand.SealSecret.class),

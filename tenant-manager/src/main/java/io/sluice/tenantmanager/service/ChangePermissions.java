@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
@@ -20,8 +21,10 @@ import io.sluice.tenantmanager.control.rules.KeepingRules;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.KeptKey;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +56,8 @@ record ChangePermissions(ControlState state, boolean force) {
             return ofItems(tenant, List.of(undelete.id()), item -> ofReturn(key, tenant, item, undelete));
         } else if (command instanceof KeepingCommand.EraseItems erase) {
             return ofItems(tenant, erase.ids(), item -> ofItem(key, tenant, item));
+        } else if (command instanceof KeptKeyCommand kept) {
+            return ofKeptKeys(key, tenant, kept);
         }
         return Refused.forbidden(ofQueues(key, tenant, command));
     }
@@ -147,6 +152,28 @@ record ChangePermissions(ControlState state, boolean force) {
                 RoutingAccess.deniedAnew(key, group, to.queue(), QueueOptions.DEFAULT, options)));
     }
 
+    /** Who undeletes or erases a key must be allowed to make it, and to revoke the key that it replaces. */
+    private @Nullable Refused ofKeptKeys(Principal key, TenantRecord tenant, KeptKeyCommand command) {
+        List<Long> ids = List.of();
+        List<String> permissions = new ArrayList<>();
+        if (command instanceof KeptKeyCommand.RetireKey retire) {
+            permissions.addAll(permissionsOf(tenant, retire.key()));
+        } else if (command instanceof KeptKeyCommand.UndeleteKey undelete) {
+            ids = List.of(undelete.id());
+            permissions.addAll(undelete.replace() ? permissionsOf(tenant, undelete.key()) : List.of());
+        } else {
+            ids = ((KeptKeyCommand.EraseKeys) command).ids();
+        }
+        for (long id : ids) {
+            KeptKey kept = state.offboarding().keys().of(tenant.id()).get(id);
+            if (kept == null) {
+                return KeepingRules.notKept();
+            }
+            permissions.addAll(kept.key().permissions());
+        }
+        return Refused.forbidden(GrantedKeys.denied(key, permissions));
+    }
+
     private @Nullable String ofLogins(Principal key, TenantRecord tenant, ControlCommand command) {
         ClientTrust trust = state.identities().trustOf(tenant.name());
         if (command instanceof ControlCommand.AddKey add) {
@@ -154,11 +181,15 @@ record ChangePermissions(ControlState state, boolean force) {
         } else if (command instanceof ControlCommand.AddDeviceKeys add) {
             return GrantedKeys.denied(key, add.permissions());
         } else if (command instanceof ControlCommand.RotateKey rotate) {
-            return GrantedKeys.denied(key, permissionsOf(tenant, rotate.key(), false));
+            return GrantedKeys.denied(key, permissionsOf(tenant, rotate.key()));
         } else if (command instanceof ControlCommand.EndSecret end) {
-            return GrantedKeys.denied(key, permissionsOf(tenant, end.key(), false));
+            return GrantedKeys.denied(key, permissionsOf(tenant, end.key()));
         } else if (command instanceof ControlCommand.RevokeKey revoke) {
-            return GrantedKeys.denied(key, permissionsOf(tenant, revoke.key(), revoke.made()));
+            return GrantedKeys.denied(
+                    key,
+                    state.offboarding().keys().endedBy(tenant, revoke.key(), revoke.made()).stream()
+                            .flatMap(each -> each.permissions().stream())
+                            .toList());
         } else if (command instanceof IdentityCommand.PutTrust put) {
             return first(Stream.of(trust, put.trust()).map(each -> GrantedKeys.denied(key, permissionsOf(each))));
         } else if (command instanceof IdentityCommand.RevokeLogin) {
@@ -168,13 +199,12 @@ record ChangePermissions(ControlState state, boolean force) {
     }
 
     private static @Nullable String ofKey(Principal key, TenantRecord tenant, KeySpec spec) {
-        return first(Stream.of(spec.permissions(), permissionsOf(tenant, spec.name(), false))
+        return first(Stream.of(spec.permissions(), permissionsOf(tenant, spec.name()))
                 .map(permissions -> GrantedKeys.denied(key, permissions)));
     }
 
-    private static List<String> permissionsOf(TenantRecord tenant, String name, boolean withAllItMade) {
+    private static List<String> permissionsOf(TenantRecord tenant, String name) {
         return Stream.ofNullable(tenant.keys().get(name))
-                .flatMap(known -> withAllItMade ? tenant.withAllItMade(known).stream() : Stream.of(known))
                 .flatMap(each -> each.permissions().stream())
                 .toList();
     }

@@ -3,9 +3,11 @@ package io.sluice.tenantmanager.service;
 import io.sluice.config.HeapAccount;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
+import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
@@ -21,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases deleted queues and groups by {@link EraseChoice} while this node leads the control shard. Safe for any thread.
+ * Erases deleted queues and groups by {@link EraseChoice}, and keys by {@link KeyEraseChoice}, while this node leads
+ * the control shard. Safe for any thread.
  */
 public final class ItemEraser implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ItemEraser.class);
@@ -86,7 +89,8 @@ public final class ItemEraser implements AutoCloseable {
     }
 
     private void look() {
-        if (!leads || control.state().offboarding().items().isEmpty() || !busy.compareAndSet(false, true)) {
+        Offboarding kept = control.state().offboarding();
+        if (!leads || (kept.items().isEmpty() && kept.keys().isEmpty()) || !busy.compareAndSet(false, true)) {
             return;
         }
         parts.vertx()
@@ -106,7 +110,7 @@ public final class ItemEraser implements AutoCloseable {
                 .forEach(each -> batches.computeIfAbsent(
                                 new Batch(each.getKey().tenantId(), each.getValue()), any -> new ArrayList<>())
                         .add(each.getKey()));
-        List<ControlCommand> commands = new ArrayList<>();
+        List<ControlCommand> commands = keyCommands(tenants);
         batches.forEach((batch, items) -> {
             TenantRecord tenant = tenants.get(batch.tenantId);
             for (int from = 0; tenant != null && from < items.size(); from += MOST_A_COMMAND) {
@@ -114,6 +118,20 @@ public final class ItemEraser implements AutoCloseable {
                         tenant, items.subList(from, Math.min(items.size(), from + MOST_A_COMMAND)), batch.reason));
             }
         });
+        return commands;
+    }
+
+    private List<ControlCommand> keyCommands(Map<Long, TenantRecord> tenants) {
+        List<ControlCommand> commands = new ArrayList<>();
+        long heapBytes = parts.heap().capacityBytes() / HEAP_PARTS_ALWAYS_KEPT;
+        KeyEraseChoice.of(control.state().offboarding().keys().all(), control.nowMs(), heapBytes)
+                .forEach((tenantId, byReason) -> byReason.forEach((reason, ids) -> {
+                    TenantRecord tenant = tenants.get(tenantId);
+                    if (tenant != null && commands.size() < MOST_A_COMMAND) {
+                        List<Long> some = ids.stream().limit(MOST_AT_ONCE).toList();
+                        commands.add(new KeptKeyCommand.EraseKeys(tenant.name(), tenantId, some, reason));
+                    }
+                }));
         return commands;
     }
 
@@ -146,7 +164,8 @@ public final class ItemEraser implements AutoCloseable {
         HeapAccount heap = parts.heap();
         // The account learns of a deletion, and of an erasure, a moment later than control.
         long keptBytes = Math.max(
-                heap.heldBytes(HeapAccount.KEPT),
+                heap.heldBytes(HeapAccount.KEPT)
+                        - control.state().offboarding().keys().heapBytes(),
                 items.stream().mapToLong(EraseChoice::heapBytes).sum());
         long spareBytes = heap.uncrowdedBytes() - Math.max(0, heap.usedBytes() - keptBytes);
         return EraseChoice.of(

@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.LimitRule;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.KeptKey;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.vertx.core.Context;
@@ -112,6 +113,9 @@ final class SecretUpkeep implements AutoCloseable {
                     key.secrets().forEach(secret -> sealAnew(tenant, key, secret, sealed));
                 }
             }
+            keptKeys(tenant)
+                    .takeWhile(key -> sealed.size() < SEALED_AT_ONCE)
+                    .forEach(key -> key.secrets().forEach(secret -> sealAnew(tenant, key, secret, sealed)));
         }
         if (nextMs < Long.MAX_VALUE) {
             lookIn(Math.min(nextMs - now, LONGEST_WAIT_MS));
@@ -125,9 +129,14 @@ final class SecretUpkeep implements AutoCloseable {
                 .forEach(command -> perform(command, "a deleted tenant's secret is encrypted with the new key"));
     }
 
+    private Stream<Key> keptKeys(TenantRecord tenant) {
+        return state.offboarding().keys().of(tenant.id()).values().stream().map(KeptKey::key);
+    }
+
     private Stream<ControlCommand> sealKept(TenantRecord tenant) {
         List<SealSecret> due = new ArrayList<>();
-        tenant.keys().values().forEach(key -> key.secrets().forEach(secret -> sealAnew(tenant, key, secret, due)));
+        Stream.concat(tenant.keys().values().stream(), keptKeys(tenant))
+                .forEach(key -> key.secrets().forEach(secret -> sealAnew(tenant, key, secret, due)));
         return due.stream()
                 .map(seal -> new OffboardingCommand.SealKeptSecret(
                         tenant.name(), tenant.account(), seal.key(), seal.id(), seal.sealed()));

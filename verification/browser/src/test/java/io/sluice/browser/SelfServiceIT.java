@@ -132,7 +132,7 @@ class SelfServiceIT {
         browser.fitsAPhone("delete");
         browser.press("amqp/" + ALIAS);
         browser.agree();
-        browser.sees("Deleted queues and groups");
+        browser.sees("Kept for undeletion");
         browser.sees("amqp/" + ALIAS + " 57");
         browser.fitsAPhone("deleted");
         browser.click("Undelete…");

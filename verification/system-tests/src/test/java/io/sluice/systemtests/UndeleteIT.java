@@ -138,6 +138,53 @@ class UndeleteIT {
         assertThat(depth()).isEqualTo(3);
     }
 
+    private String makeKey(String name, String permissions) throws IOException {
+        return admin("POST", "/keys", "{'name':'" + name + "','permissions':[" + permissions + "]}")
+                .getString("key");
+    }
+
+    private String runWith(String secret, String words) throws Exception {
+        Cli.Ended ended = new Cli(dir, node.local(), shop.name(), secret)
+                .withoutAdminToken()
+                .call(words);
+        return ended.out() + ended.err();
+    }
+
+    @Test
+    void aPrunedKeyReturnsOnlyByAnUndeletion() throws Exception {
+        String secret = makeKey("worker", "'publish:*/*'");
+        String weak = makeKey("weak", "'manage:keys'");
+        Path file = dir.resolve("tenant.yml");
+        String text = "tenant: " + shop.name() + "\nkeys: [{name: weak, permissions: ['manage:keys']},"
+                + " {name: %s, permissions: ['publish:*/*']}]";
+        String apply = "apply --prune --confine -f " + file;
+
+        Files.writeString(file, text.formatted("wroker"));
+        assertThat(run(apply)).contains("way back: sluice key undelete " + shop.name() + " worker");
+        assertThat(run("deleted list")).containsPattern("key +worker");
+        Files.writeString(file, text.formatted("worker"));
+        assertThat(run(apply)).contains("key worker is made anew, with another secret");
+        assertThat(runWith(secret, "key list")).contains("not right");
+
+        assertThat(runWith(weak, "key undelete worker --replace")).contains("does not have itself");
+        assertThat(runWith(weak, "key revoke wroker")).contains("does not have itself");
+        assertThat(run("key undelete worker")).contains("--replace");
+        assertThat(run("key undelete worker --replace")).contains("undeleted");
+        assertThat(run("key undelete worker --replace")).contains("is valid");
+        assertThat(runWith(secret, "key list")).contains("weak");
+        assertThat(admin("GET", "/audit", "").encode()).contains("undelete key");
+
+        String id = admin("DELETE", "/keys/worker?keep=true", "")
+                .getJsonObject("kept")
+                .getString("id");
+        assertThat(runWith(weak, "deleted erase --yes " + id)).contains("does not have itself");
+        assertThat(run("deleted erase --yes " + id)).contains("erased worker");
+        run("key revoke worker");
+        admin("DELETE", "/keys/weak?keepMs=1", "");
+        assertThat(run("key undelete worker")).contains("no deleted key");
+        Eventually.holds(() -> !admin("GET", "/deleted", "").encode().contains("weak"), () -> "it is still kept");
+    }
+
     @Test
     void quotasAreFreeAtOnceAndTheGracePeriodEnds() throws Exception {
         fill("{}", Message.of(new byte[10_000]));

@@ -55,7 +55,7 @@ public final class KeyRules {
         return store(pending, tenant, keys.values());
     }
 
-    private static @Nullable Refused store(ChangeSet pending, TenantRecord tenant, Collection<Key> changed) {
+    static @Nullable Refused store(ChangeSet pending, TenantRecord tenant, Collection<Key> changed) {
         TenantKeys keys = tenant.keyTable().with(changed);
         TenantKeys.Totals totals = keys.totals();
         int most = FormatFeature.DEVICE_KEYS.isIn(pending.state().cluster().version())
@@ -184,7 +184,7 @@ public final class KeyRules {
         pending.tenant = tenant.withKeys(tenant.keyTable().with(List.of(key)), pending.timeMs());
     }
 
-    private static Refused missing(@Nullable TenantRecord tenant, String tenantName, String key) {
+    static Refused missing(@Nullable TenantRecord tenant, String tenantName, String key) {
         return tenant == null
                 ? TenantRules.noTenant(tenantName)
                 : Refused.notFound("tenant '" + tenantName + "' has no key '" + key + "'");
@@ -212,13 +212,9 @@ public final class KeyRules {
             return Refused.conflict(
                     "", "tenant '" + tenant.name() + "' was replaced meanwhile: send the request again");
         }
-        if (tenant.keyTable().totals().signing() >= Bounds.SIGNING_KEYS_PER_TENANT) {
-            return tooMany(tenant, "too many signing keys", Bounds.SIGNING_KEYS_PER_TENANT);
-        }
-        if (!tenant.groups().containsKey(signing.group())) {
-            return Refused.invalid(
-                    "signing.group",
-                    "tenant '" + tenant.name() + "' has no group '" + signing.group() + "': make it first");
+        Refused refused = refuseSigning(tenant, signing.group());
+        if (refused != null) {
+            return refused;
         }
         replace(
                 pending,
@@ -228,11 +224,26 @@ public final class KeyRules {
         return null;
     }
 
+    /** Why the tenant cannot have one more signing key with that home group, or null. */
+    static @Nullable Refused refuseSigning(TenantRecord tenant, String group) {
+        if (tenant.keyTable().totals().signing() >= Bounds.SIGNING_KEYS_PER_TENANT) {
+            return tooMany(tenant, "too many signing keys", Bounds.SIGNING_KEYS_PER_TENANT);
+        }
+        if (!tenant.groups().containsKey(group)) {
+            return Refused.invalid(
+                    "signing.group", "tenant '" + tenant.name() + "' has no group '" + group + "': make it first");
+        }
+        return null;
+    }
+
     public static @Nullable Refused seal(ChangeSet pending, ControlCommand.SealSecret seal) {
         TenantRecord tenant = pending.state().tenant(seal.tenant());
         Key key = tenant == null ? null : tenant.keys().get(seal.key());
         if (tenant != null && key != null) {
             replace(pending, tenant, key.sealedAs(seal.id(), seal.sealed()));
+        }
+        if (tenant != null) {
+            KeptKeyRules.seal(pending, tenant.id(), seal.key(), seal.id(), seal.sealed());
         }
         return null;
     }
@@ -241,23 +252,36 @@ public final class KeyRules {
     public static @Nullable Refused expire(ChangeSet pending, ControlCommand.ExpireKey expire) {
         TenantRecord tenant = pending.state().tenant(expire.tenant());
         Key key = tenant == null ? null : tenant.keys().get(expire.key());
-        return key == null || key.expiresMs() > pending.timeMs()
-                ? null
-                : revoke(pending, new ControlCommand.RevokeKey(expire.tenant(), expire.key(), false));
+        if (tenant != null && key != null && key.expiresMs() <= pending.timeMs()) {
+            remove(pending, tenant, List.of(key));
+        }
+        return null;
     }
 
+    /** It is final, so it also ends the grace period of each kept key of that name. */
     public static @Nullable Refused revoke(ChangeSet pending, ControlCommand.RevokeKey revoke) {
         TenantRecord tenant = pending.state().tenant(revoke.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(revoke.tenant());
         }
-        Key key = tenant.keys().get(revoke.key());
-        if (key == null) {
+        Set<Key> ended = KeptKeyRules.keys(pending).endedBy(tenant, revoke.key(), revoke.made());
+        if (ended.isEmpty()) {
             return missing(tenant, tenant.name(), revoke.key());
         }
-        Set<Key> revoked = revoke.made() ? tenant.withAllItMade(key) : Set.of(key);
-        revoked.forEach(each -> pending.changes.add(Change.delete("key " + each.name())));
-        pending.tenant = tenant.withKeys(tenant.keyTable().without(revoked), pending.timeMs());
+        remove(
+                pending,
+                tenant,
+                ended.stream()
+                        .filter(key -> key.equals(tenant.keys().get(key.name())))
+                        .toList());
+        KeptKeyRules.keys(pending).of(tenant.id()).values().stream()
+                .filter(kept -> ended.contains(kept.key()))
+                .forEach(kept -> KeptKeyRules.erase(pending, kept, "revoked"));
         return null;
+    }
+
+    private static void remove(ChangeSet pending, TenantRecord tenant, List<Key> keys) {
+        keys.forEach(each -> pending.changes.add(Change.delete("key " + each.name())));
+        pending.tenant = tenant.withKeys(tenant.keyTable().without(keys), pending.timeMs());
     }
 }

@@ -79,6 +79,18 @@ public final class LimitRuleChanges {
                         List.of());
     }
 
+    /** Sets the rules of an undeleted key again, unless they have ended or others have their place. */
+    static @Nullable Refused restore(ChangeSet pending, List<LimitRule> rules) {
+        TenantRecord tenant = Objects.requireNonNull(pending.tenant);
+        Map<String, LimitRule> present = byName(tenant.limits().allRules());
+        List<LimitRule> missing = rules.stream()
+                .filter(rule -> !rule.hasEnded(pending.timeMs()) && !present.containsKey(rule.name()))
+                .filter(rule -> present.values().stream()
+                        .noneMatch(other -> other.isOfOperator() && other.slot().equals(rule.slot())))
+                .toList();
+        return change(pending, tenant, rule -> false, missing);
+    }
+
     /** Else a tenant could shed the rule by deleting its queue, and making it again. */
     private static boolean mayBeDormant(ChangeSet pending, LimitRule rule) {
         return rule.isOfOperator() && pending.state().has(FormatFeature.DORMANT_LIMIT_RULES);

@@ -124,6 +124,7 @@ public final class OffboardingRules {
             TreeMap<String, Key> keys = new TreeMap<>(tenant.keys());
             keys.computeIfPresent(seal.key(), (name, key) -> key.sealedAs(seal.id(), seal.sealed()));
             pending.offboarding.add(state -> state.keep(deleted.with(tenant.withKeys(keys, tenant.changedMs()))));
+            KeptKeyRules.seal(pending, tenant.id(), seal.key(), seal.id(), seal.sealed());
         }
     }
 }

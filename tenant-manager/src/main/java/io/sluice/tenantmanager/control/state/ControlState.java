@@ -5,6 +5,7 @@ import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.RecordBackup;
 import io.sluice.tenantmanager.control.identity.Identities;
+import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
@@ -14,6 +15,7 @@ import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
 import io.sluice.tenantmanager.control.tenants.Encryption;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.KeptKey;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.StagedTenant;
@@ -152,12 +154,13 @@ public final class ControlState {
         imports = changed;
     }
 
-    /** Goes through all keys, also those of tenants that may be undeleted. */
+    /** Goes through all keys, also those that may be undeleted, alone or with their tenant. */
     public boolean hasAccessKeyId(String id) {
-        return Stream.concat(
+        Stream<Key> ofTenants = Stream.concat(
                         tenants.values().stream(),
                         offboarding.kept().values().stream().map(DeletedTenant::record))
-                .flatMap(tenant -> tenant.keyTable().signing().stream())
+                .flatMap(tenant -> tenant.keyTable().signing().stream());
+        return Stream.concat(ofTenants, offboarding.keys().all().stream().map(KeptKey::key))
                 .anyMatch(key ->
                         key.signing() != null && key.signing().accessKeyId().equals(id));
     }
@@ -364,6 +367,10 @@ public final class ControlState {
                                 && (use.tenant().isEmpty() || tenants.containsKey(use.tenant())),
                         "role of shard " + shard));
         offboarding.kept().keySet().forEach(id -> check(ids.add(id), "deleted tenant is alive: " + id));
+        offboarding
+                .keys()
+                .all()
+                .forEach(kept -> check(ids.contains(kept.tenantId()), "tenant of kept key " + kept.id()));
         for (DeletedItem item : offboarding.items().all()) {
             check(ids.contains(item.tenantId()), "deleted " + item.describe() + " has no tenant");
             item.parts()

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protected tenants, deleted tenants, groups and queues in their grace period, and the receipts of purges.
+ * Protected tenants, deleted tenants, groups, queues and keys in their grace period, and the receipts of purges.
  *
  * <p><i>Confined to:</i> written by the apply thread alone; read by any thread.
  */
@@ -23,21 +23,27 @@ public final class Offboarding {
     public static final long DEFAULT_KEEP_MS = TimeUnit.DAYS.toMillis(7);
 
     private static final int MOST_RECEIPTS = 10_000;
-    private static final Stored EMPTY = new Stored(List.of(), Map.of(), Map.of(), List.of(), null);
+    private static final Stored EMPTY = new Stored(List.of(), Map.of(), Map.of(), List.of(), null, null);
 
     private final Set<Long> protectedIds = new ConcurrentSkipListSet<>();
     private final NavigableMap<Long, DeletedTenant> kept = new ConcurrentSkipListMap<>();
     private final Map<Long, Long> undeletedMs = new ConcurrentSkipListMap<>();
     private final NavigableMap<Long, PurgeReceipt> receipts = new ConcurrentSkipListMap<>();
     private final DeletedItems items = new DeletedItems();
+    private final DeletedKeys keys = new DeletedKeys();
 
-    /** The form in a snapshot. @param items null while there are none, as in the formats before them */
+    /** The form in a snapshot. @param items and what follows: null while there are none, as in earlier formats */
     public record Stored(
             List<Long> protectedIds,
             Map<Long, DeletedTenant> kept,
             Map<Long, Long> undeletedMs,
             List<PurgeReceipt> receipts,
-            @Nullable List<DeletedItem> items) {}
+            @Nullable List<DeletedItem> items,
+            @Nullable List<KeptKey> keys) {}
+
+    public DeletedKeys keys() {
+        return keys;
+    }
 
     public DeletedItems items() {
         return items;
@@ -94,6 +100,7 @@ public final class Offboarding {
     public void forget(long tenantId) {
         kept.remove(tenantId);
         undeletedMs.remove(tenantId);
+        keys.of(tenantId).values().forEach(keys::remove);
     }
 
     public void add(PurgeReceipt receipt) {
@@ -110,7 +117,8 @@ public final class Offboarding {
                 new TreeMap<>(kept),
                 new TreeMap<>(undeletedMs),
                 List.copyOf(receipts.values()),
-                items.isEmpty() ? null : items.all());
+                items.isEmpty() ? null : items.all(),
+                keys.isEmpty() ? null : keys.all());
         return image.equals(EMPTY) ? null : image;
     }
 
@@ -126,5 +134,6 @@ public final class Offboarding {
         receipts.clear();
         image.receipts().forEach(this::add);
         items.load(image.items());
+        keys.load(image.keys());
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,16 +112,16 @@ public record TenantRecord(
                 .orElse(part);
     }
 
-    /** The key, those that were made with it, those that were made with these, and so on. */
-    public Set<Key> withAllItMade(Key key) {
+    /** The makers, the living and kept keys that were made with them, those that were made with these, and so on. */
+    Set<Key> withAllTheyMade(Set<Key> makers, List<Key> kept) {
         Map<String, List<Key>> byMaker = new HashMap<>();
-        for (Key each : keys.values()) {
+        for (Key each : Stream.concat(keys.values().stream(), kept.stream()).toList()) {
             each.secrets()
                     .forEach(secret -> byMaker.computeIfAbsent(secret.madeBy(), any -> new ArrayList<>())
                             .add(each));
         }
         Set<Key> found = new LinkedHashSet<>();
-        ArrayDeque<Key> open = new ArrayDeque<>(List.of(key));
+        ArrayDeque<Key> open = new ArrayDeque<>(makers);
         while (!open.isEmpty()) {
             Key next = open.remove();
             if (found.add(next)) {

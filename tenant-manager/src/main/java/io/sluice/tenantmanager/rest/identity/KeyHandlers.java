@@ -1,15 +1,20 @@
 package io.sluice.tenantmanager.rest.identity;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.KeySpec;
 import io.sluice.tenantmanager.control.command.ControlCommand.SigningSpec;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
+import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.KeptKey;
+import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Pages;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
@@ -145,13 +150,32 @@ public final class KeyHandlers {
         String name = request.path("key");
         TenantRecord before = state.tenant(request.path("tenant"));
         Key key = before == null ? null : before.keys().get(name);
+        changes.run(request, revocation(request), done -> {
+            JsonObject answer = JsonObject.of("name", name, "revoked", true)
+                    .put("made", key == null ? new JsonArray() : madeBy(key, done));
+            KeptKey kept = before == null
+                    ? null
+                    : state.offboarding().keys().of(before.id()).get(done.index());
+            return kept == null ? answer : answer.put("kept", KeptKeyHandlers.view(kept));
+        });
+    }
+
+    /** A revocation is final unless the request asks for a grace period. */
+    private ControlCommand revocation(Request request) {
         boolean made = request.isTrue("made");
-        changes.run(
-                request,
-                new ControlCommand.RevokeKey(request.path("tenant"), name, made),
-                done -> new JsonObject()
-                        .put("name", name)
-                        .put("revoked", true)
-                        .put("made", key == null ? new JsonArray() : madeBy(key, done)));
+        boolean mustKeep = request.parameter("keepMs") != null;
+        if (mustKeep || request.isTrue("keep")) {
+            String needs = "needs format version " + FormatFeature.KEPT_KEYS.since();
+            if (made) {
+                throw Declined.invalid("made", "it is for a stolen key, and final: leave out keep and keepMs");
+            } else if (state.has(FormatFeature.KEPT_KEYS)) {
+                long keepMs = request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
+                return new KeptKeyCommand.RetireKey(request.path("tenant"), request.path("key"), keepMs);
+            } else if (mustKeep) {
+                throw Declined.invalid("keepMs", needs + ": finish the upgrade, or leave it out to revoke for good");
+            }
+            request.warn("the revocation of key " + request.path("key") + " is final, since a grace period " + needs);
+        }
+        return new ControlCommand.RevokeKey(request.path("tenant"), request.path("key"), made);
     }
 }

@@ -13,9 +13,11 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
+import io.sluice.tenantmanager.control.tenants.KeptKey;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.identity.KeptKeyHandlers;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Pages;
@@ -40,6 +42,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Deletes queues and groups with a grace period, and lists, undeletes and erases them. */
@@ -50,6 +53,7 @@ public final class DeletionHandlers {
     private final Surveys surveys;
     private final ExpiryReports expiry;
     private final ExpiryChanges holds;
+    private final KeptKeyHandlers keys;
 
     public DeletionHandlers(ControlService control, ChangeResponder changes, DataShards shards) {
         this.control = control;
@@ -58,6 +62,7 @@ public final class DeletionHandlers {
         this.surveys = new Surveys(state, shards);
         this.expiry = new ExpiryReports(shards, state);
         this.holds = new ExpiryChanges(state, shards);
+        this.keys = new KeptKeyHandlers(state, changes);
     }
 
     /** An empty name of a queue stands for the group. */
@@ -66,6 +71,7 @@ public final class DeletionHandlers {
         handlers.put("deleteQueue", request -> delete(request, request.path("queue")));
         handlers.put("undeleteGroup", request -> undelete(request, ""));
         handlers.put("undeleteQueue", request -> undelete(request, request.path("queue")));
+        handlers.put("undeleteKey", keys::undelete);
         handlers.put("listDeleted", this::list);
         handlers.put("eraseDeleted", this::erase);
     }
@@ -236,15 +242,27 @@ public final class DeletionHandlers {
 
     private void list(Request request) {
         TenantRecord tenant = request.tenant(state);
-        TreeMap<String, DeletedItem> newestFirst = new TreeMap<>();
-        itemsOf(tenant).forEach((id, item) -> newestFirst.put(Long.toString(Long.MAX_VALUE - id), item));
-        request.answer(200, Pages.byName(request, "deleted", newestFirst, item -> view(tenant, item)));
+        TreeMap<String, Supplier<JsonObject>> newestFirst = new TreeMap<>();
+        itemsOf(tenant)
+                .forEach((id, item) -> newestFirst.put(Long.toString(Long.MAX_VALUE - id), () -> view(tenant, item)));
+        state.offboarding()
+                .keys()
+                .of(tenant.id())
+                .forEach((id, key) ->
+                        newestFirst.put(Long.toString(Long.MAX_VALUE - id), () -> KeptKeyHandlers.view(key)));
+        request.answer(200, Pages.byName(request, "deleted", newestFirst, Supplier::get));
     }
 
     private void erase(Request request) {
         TenantRecord tenant = request.tenant(state);
         String id = request.path("id");
-        DeletedItem item = id.matches("[0-9]{1,18}") ? itemsOf(tenant).get(Long.parseLong(id)) : null;
+        long number = id.matches("[0-9]{1,18}") ? Long.parseLong(id) : -1;
+        KeptKey key = state.offboarding().keys().of(tenant.id()).get(number);
+        if (key != null) {
+            keys.erase(request, tenant, key);
+            return;
+        }
+        DeletedItem item = itemsOf(tenant).get(number);
         if (item == null) {
             request.refuse(
                     Problem.notFound("nothing is kept under the id " + id + ": `sluice deleted list` shows the ids"));

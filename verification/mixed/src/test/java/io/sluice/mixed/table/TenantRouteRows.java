@@ -103,7 +103,11 @@ final class TenantRouteRows {
                         "makeDeviceKeys",
                         1,
                         dice -> body("names", List.of("device" + dice.below(3)), "permissions", dice.permissions())),
-                anyones("revokeKey", 1, key),
+                anyones("revokeKey", 2, dice -> key.apply(dice).mergeIn(request(dice.flags("keep", 70), null), true)),
+                anyones(
+                        "undeleteKey",
+                        2,
+                        dice -> key.apply(dice).mergeIn(request(dice.flags("replace", 50), null), true)),
                 anyones(
                         "rotateKey",
                         3,

@@ -1,0 +1,108 @@
+package io.sluice.tenantmanager.control.rules;
+
+import io.sluice.tenantmanager.api.LimitScopes;
+import io.sluice.tenantmanager.control.command.ControlResult.Change;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeptKeyCommand;
+import io.sluice.tenantmanager.control.identity.Key;
+import io.sluice.tenantmanager.control.limits.LimitRule;
+import io.sluice.tenantmanager.control.tenants.DeletedKeys;
+import io.sluice.tenantmanager.control.tenants.KeptKey;
+import io.sluice.tenantmanager.control.tenants.Offboarding;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** How keys are revoked with a grace period, undeleted, and erased. */
+public final class KeptKeyRules {
+    private KeptKeyRules() {}
+
+    public static @Nullable Refused decide(ChangeSet pending, KeptKeyCommand command) {
+        if (command instanceof KeptKeyCommand.EraseKeys erase) {
+            return erase(pending, erase);
+        }
+        TenantRecord tenant = pending.state().tenant(command.tenant());
+        if (tenant == null) {
+            return TenantRules.noTenant(command.tenant());
+        }
+        if (command instanceof KeptKeyCommand.UndeleteKey undelete) {
+            return undelete(pending, tenant, undelete);
+        }
+        KeptKeyCommand.RetireKey retire = (KeptKeyCommand.RetireKey) command;
+        Key key = tenant.keys().get(retire.key());
+        if (key == null) {
+            return KeyRules.missing(tenant, tenant.name(), retire.key());
+        }
+        keep(pending, tenant, key, retire.keepMs());
+        return null;
+    }
+
+    static DeletedKeys keys(ChangeSet pending) {
+        return pending.state().offboarding().keys();
+    }
+
+    private static void keep(ChangeSet pending, TenantRecord tenant, Key key, long keepMs) {
+        List<LimitRule> rules = tenant.limits().allRules().stream()
+                .filter(rule -> !rule.isOfOperator() && rule.scope().equals(LimitScopes.KEY + key.name()))
+                .toList();
+        long nowMs = pending.timeMs();
+        KeptKey kept = new KeptKey(pending.index(), tenant.id(), key, rules, nowMs, pending.who(), nowMs + keepMs);
+        pending.offboarding.add(state -> state.keys().put(kept));
+        pending.changes.add(
+                Change.delete("key " + key.name() + " (kept until " + Instant.ofEpochMilli(kept.untilMs()) + ")"));
+        pending.tenant = tenant.withKeys(tenant.keyTable().without(List.of(key)), nowMs);
+    }
+
+    private static @Nullable Refused undelete(
+            ChangeSet pending, TenantRecord tenant, KeptKeyCommand.UndeleteKey undelete) {
+        KeptKey kept = keys(pending).of(tenant.id()).get(undelete.id());
+        if (kept == null || !kept.key().name().equals(undelete.key()) || kept.untilMs() <= pending.timeMs()) {
+            return KeepingRules.notKept();
+        }
+        Key key = kept.key();
+        pending.tenant = tenant;
+        Key successor = tenant.keys().get(key.name());
+        if (successor != null && !undelete.replace()) {
+            return Refused.conflict(
+                    "",
+                    "another key has the name '" + key.name() + "' now: --replace or ?replace=true revokes that one,"
+                            + " and keeps it for undeletion");
+        } else if (successor != null) {
+            keep(pending, tenant, successor, Offboarding.DEFAULT_KEEP_MS);
+        }
+        TenantRecord without = Objects.requireNonNull(pending.tenant);
+        Key.Signing signing = key.signing();
+        Refused refused = signing == null ? null : KeyRules.refuseSigning(without, signing.group());
+        Key.Secret old = key.old();
+        // A login does not check the end of an old secret, so it must not return even for a moment.
+        Key back = old != null && old.endsMs() <= pending.timeMs() ? key.withSecrets(key.secret(), null) : key;
+        refused = refused != null ? refused : KeyRules.store(pending, without, List.of(back));
+        pending.offboarding.add(state -> state.keys().remove(kept));
+        pending.changes.add(Change.create("key " + key.name() + " from deletion " + kept.id()));
+        return refused != null ? refused : LimitRuleChanges.restore(pending, kept.rules());
+    }
+
+    private static @Nullable Refused erase(ChangeSet pending, KeptKeyCommand.EraseKeys erase) {
+        List<KeptKey> found = erase.ids().stream()
+                .map(keys(pending).of(erase.tenantId())::get)
+                .filter(Objects::nonNull)
+                .toList();
+        found.forEach(kept -> erase(pending, kept, erase.reason()));
+        return found.isEmpty() ? KeepingRules.notKept() : null;
+    }
+
+    static void erase(ChangeSet pending, KeptKey kept, String reason) {
+        pending.offboarding.add(state -> state.keys().remove(kept));
+        pending.changes.add(Change.delete("deleted key " + kept.key().name() + " (" + reason + ")"));
+    }
+
+    /** Replaces the encrypted form of the secret with that id, if a kept key has it. */
+    static void seal(ChangeSet pending, long tenantId, String name, long secretId, String sealed) {
+        for (KeptKey kept : keys(pending).named(tenantId, name)) {
+            pending.offboarding.add(
+                    state -> state.keys().put(kept.with(kept.key().sealedAs(secretId, sealed))));
+        }
+    }
+}

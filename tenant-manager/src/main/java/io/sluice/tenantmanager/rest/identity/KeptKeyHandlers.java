@@ -1,0 +1,68 @@
+package io.sluice.tenantmanager.rest.identity;
+
+import io.sluice.tenantmanager.control.command.KeptKeyCommand;
+import io.sluice.tenantmanager.control.identity.Key;
+import io.sluice.tenantmanager.control.state.AuditRecord;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.KeptKey;
+import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
+import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.rest.request.Views;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/** Undeletes and erases the keys that were revoked with a grace period. */
+public record KeptKeyHandlers(ControlState state, ChangeResponder changes) {
+    public void undelete(Request request) {
+        TenantRecord tenant = request.tenant(state);
+        KeptKey kept = find(request, tenant);
+        String name = kept.key().name();
+        changes.run(
+                request,
+                new KeptKeyCommand.UndeleteKey(tenant.name(), kept.id(), name, request.isTrue("replace")),
+                done -> JsonObject.of("undeleted", view(kept)));
+    }
+
+    /** The last deletion of that name. Without an id no key replaces an older one, so a retry undoes nothing. */
+    private KeptKey find(Request request, TenantRecord tenant) {
+        String name = request.path("key");
+        long id = request.longParameter("id", 0);
+        Key living = tenant.keys().get(name);
+        return state.offboarding().keys().named(tenant.id(), name).stream()
+                .filter(kept ->
+                        id != 0 ? kept.id() == id : living == null || kept.key().createdMs() <= living.createdMs())
+                .reduce((earlier, later) -> later)
+                .orElseThrow(() -> Declined.notFound((id == 0 && living != null
+                                ? "key " + name + " is valid, and no earlier one of that name"
+                                : "no deleted key " + name + (id == 0 ? "" : " with id " + id))
+                        + " is kept: `sluice deleted list` shows what is, and the audit log what ended"));
+    }
+
+    public void erase(Request request, TenantRecord tenant, KeptKey kept) {
+        changes.run(
+                request,
+                new KeptKeyCommand.EraseKeys(tenant.name(), tenant.id(), List.of(kept.id()), PurgeReceipt.REQUESTED),
+                done -> JsonObject.of("erased", view(kept)));
+    }
+
+    /** Its row in the list of deletions. Released programs expect a group in each row. */
+    public static JsonObject view(KeptKey kept) {
+        return JsonObject.of(
+                        "id",
+                        Long.toString(kept.id()),
+                        "kind",
+                        "key",
+                        "group",
+                        "",
+                        "key",
+                        kept.key().name())
+                .put("permissions", new JsonArray(kept.key().permissions()))
+                .put("deleted", Views.time(kept.deletedMs()))
+                .put("deletedBy", kept.deletedBy().startsWith(AuditRecord.KEY) ? kept.deletedBy() : "operator")
+                .put("keptUntil", Views.time(kept.untilMs()));
+    }
+}
