@@ -8,7 +8,7 @@ import io.vertx.core.eventbus.EventBus;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The codecs of this package; registered once per Vert.x instance. */
+/** The codecs of this package. */
 public final class BusCodecs {
     private static final String COMMANDS = "sluice.commands";
     private static final String EVENTS = "sluice.events";
@@ -18,13 +18,15 @@ public final class BusCodecs {
 
     private BusCodecs() {}
 
+    /**
+     * The codecs stay as long as the bus, since questions and answers may be sent after the shards have closed. A
+     * second call replaces them.
+     */
     public static void register(EventBus bus) {
-        forms().forEach((name, form) -> bus.registerCodec(new LocalCodec<>(name, form)));
-    }
-
-    /** For an event bus that outlives the queue groups. */
-    public static void unregister(EventBus bus) {
-        forms().keySet().forEach(bus::unregisterCodec);
+        forms().forEach((name, form) -> {
+            bus.unregisterCodec(name);
+            bus.registerCodec(new LocalCodec<>(name, form));
+        });
     }
 
     static Map<String, LocalCodec.WireForm<?>> forms() {

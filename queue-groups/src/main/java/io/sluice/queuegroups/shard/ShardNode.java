@@ -109,7 +109,6 @@ public final class ShardNode implements QueueGroups {
                 .transform(done -> vertx.executeBlocking(() -> {
                     threads.close();
                     router.close();
-                    BusCodecs.unregister(vertx.eventBus());
                     return null;
                 }))
                 .mapEmpty();

@@ -13,6 +13,8 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.bus.BusCodecs;
+import io.sluice.queuegroups.bus.BusRouter;
 import io.sluice.queuegroups.bus.ShardAsk;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.ReplyException;
@@ -57,6 +59,21 @@ class QueueGroupsIT {
             assertThat(node.meters.count("t0/sluice_delivered_total")).isEqualTo(100);
             assertThat(node.meters.count("t0/sluice_acked_total")).isEqualTo(100);
         }
+    }
+
+    /** The tenant manager stops after the shards, and a worker may still be answering a question. */
+    @Test
+    void questionsAndAnswersThatOutliveTheShardsStillHaveTheirCodecs(Vertx vertx) throws Exception {
+        TestNode node = TestNode.start(vertx, folder, 1);
+        node.close();
+        UsagePage.Query query = UsagePage.Query.counts(0, 0, Long.MAX_VALUE);
+        vertx.eventBus()
+                .consumer(
+                        BusRouter.shardAddress(0, "n1"),
+                        late -> late.reply(UsagePage.empty(query), BusCodecs.forAnswer(ShardQuestion.USAGE)));
+
+        assertThat(TestNode.await(node.groups.router().ask(0, ShardQuestion.USAGE, query)))
+                .isEqualTo(UsagePage.empty(query));
     }
 
     @Test

@@ -97,7 +97,7 @@ final class MixedIT {
             return Optional.empty();
         }
         Finding finding = failure.finding();
-        WaitingFaults waiting = new WaitingFaults();
+        WaitingFaults waiting = WaitingFaults.listed();
         Optional<String> known = waiting.describe(finding);
         if (known.isPresent()) {
             LOG.warn("{} ends at a known fault: {}", name, known.get());

@@ -15,15 +15,18 @@ import java.util.regex.Pattern;
 final class WaitingFaults {
     private final Map<Pattern, String> descriptions = new LinkedHashMap<>();
 
-    WaitingFaults() throws IOException {
+    WaitingFaults(String text) {
+        List<String> lines = text.lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+        for (int i = 0; i < lines.size(); i += 2) {
+            descriptions.put(Pattern.compile(lines.get(i + 1).strip()), lines.get(i));
+        }
+    }
+
+    static WaitingFaults listed() throws IOException {
         try (InputStream in = WaitingFaults.class.getResourceAsStream("/waiting-faults.txt")) {
-            List<String> lines = new String(in.readAllBytes(), UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .toList();
-            for (int i = 0; i < lines.size(); i += 2) {
-                descriptions.put(Pattern.compile(lines.get(i + 1).strip()), lines.get(i));
-            }
+            return new WaitingFaults(new String(in.readAllBytes(), UTF_8));
         }
     }
 
