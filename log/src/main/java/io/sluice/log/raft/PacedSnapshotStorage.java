@@ -39,6 +39,7 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
     private final RaftOptions options;
     private final SnapshotThrottle receiving;
     private volatile Status newestCopy = Status.OK();
+    private volatile @Nullable TrimmingClient newestClient;
 
     PacedSnapshotStorage(String folder, RaftOptions options, SnapshotThrottle receiving) {
         super(folder, null, options);
@@ -74,7 +75,7 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
         if (fromEmpty) {
             return super.create(true);
         }
-        LocalSnapshotWriter writer = new CopyWriter(newestCopy);
+        LocalSnapshotWriter writer = new CopyWriter(newestCopy, newestClient);
         try {
             // JRaft's copier expects this folder to exist: it links the segments that this replica already has there.
             Files.createDirectories(temporary.resolve(PinnedSegments.FOLDER));
@@ -90,6 +91,8 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
     @SuppressWarnings("NullAway")
     public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copy) {
         LocalSnapshotCopier copier = new Copier();
+        TrimmingClient client = new TrimmingClient(copy.getRaftClientService());
+        copy.setRaftClientService(client);
         copier.setStorage(this);
         copier.setSnapshotThrottle(receiving);
         if (!copier.init(uri, copy)) {
@@ -97,6 +100,7 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
             return null;
         }
         newestCopy = copier;
+        newestClient = client;
         copier.start();
         return copier;
     }
@@ -135,10 +139,12 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
      */
     private final class CopyWriter extends LocalSnapshotWriter {
         private final Status copy;
+        private final @Nullable TrimmingClient client;
 
-        CopyWriter(Status copy) {
+        CopyWriter(Status copy, @Nullable TrimmingClient client) {
             super(temporary.toString(), PacedSnapshotStorage.this, options);
             this.copy = copy;
+            this.client = client;
         }
 
         /** The copier removes files while it iterates over their names. */
@@ -157,6 +163,14 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
         /** Leaves out a file whose copy was cancelled. False would count as a broken disk. */
         @Override
         public boolean addFile(String name, Message meta) {
+            try {
+                if (client != null && copy.isOk()) {
+                    client.complete(temporary, name);
+                }
+            } catch (IOException e) {
+                LOG.warn("cannot complete {} in {}: {}", name, temporary, e.toString());
+                return !copy.isOk();
+            }
             return !copy.isOk() || super.addFile(name, meta);
         }
 

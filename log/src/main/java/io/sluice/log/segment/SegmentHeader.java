@@ -33,11 +33,20 @@ record SegmentHeader(long sequence, long generation, int sizeBytes) {
         if (in.hasRemaining() || !isWhole(in)) {
             throw new DamagedLogException(path.toString(), 0, "its segment header is not what was written");
         }
-        if (in.getInt(4) != FORMAT_VERSION) {
+        if (!isKnown(in)) {
             throw new IOException(path + " has segment format " + in.getInt(4) + ", this version reads "
                     + FORMAT_VERSION + ": use the version that wrote it");
         }
-        return new SegmentHeader(in.getLong(8), in.getLong(16), in.getInt(24));
+        return of(in);
+    }
+
+    /** Checks nothing. */
+    static SegmentHeader of(ByteBuffer bytes) {
+        return new SegmentHeader(bytes.getLong(8), bytes.getLong(16), bytes.getInt(24));
+    }
+
+    static boolean isKnown(ByteBuffer bytes) {
+        return bytes.getInt(4) == FORMAT_VERSION;
     }
 
     static boolean isWhole(ByteBuffer bytes) {

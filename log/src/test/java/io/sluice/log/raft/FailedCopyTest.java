@@ -20,7 +20,15 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.sluice.log.segment.ArrivingSegment;
+import io.sluice.log.segment.LogRecord;
+import io.sluice.log.segment.RecordType;
+import io.sluice.log.segment.SegmentOptions;
+import io.sluice.log.segment.SegmentStore;
+import io.sluice.log.segment.TrimmedSegments;
+import io.sluice.log.spi.FileLayer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,12 +36,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** JRaft's copier fetches a snapshot of five segments from a leader that fails after two. */
+/** JRaft's copier fetches a snapshot of five segments from a leader, which may fail after two. */
 final class FailedCopyTest {
     private static final List<String> SEGMENTS =
             List.of("segments/a", "segments/b", "segments/c", "segments/d", "segments/e");
@@ -105,6 +116,63 @@ final class FailedCopyTest {
     void aFailureOfTheFollowersDiskStaysOne() throws Exception {
         Files.createFile(folder.resolve("follower/temp"));
         assertThat(copy(Integer.MAX_VALUE, answer -> {}).getRaftError()).isEqualTo(RaftError.EIO);
+    }
+
+    /** The leader is JRaft's own file service, as in every release. */
+    @Test
+    void aSegmentIsFetchedOnlyUpToItsSealAndArrivesWhole() throws Exception {
+        Path sent = sealedSegment(268_000);
+
+        try (SnapshotReader copied = copy(Integer.MAX_VALUE, answer -> {}).getReader()) {
+            assertThat(asked)
+                    .filteredOn(SEGMENTS.get(0)::equals)
+                    .as("parts of 128 kB")
+                    .hasSize(3);
+            assertThat(Files.mismatch(sent, Path.of(copied.getPath(), SEGMENTS.get(0))))
+                    .isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aSegmentWithADamagedRecordHeaderIsFetchedWholeForItsRepair() throws Exception {
+        Path sent = sealedSegment(1_000);
+        byte[] bytes = Files.readAllBytes(sent);
+        bytes[4096 + 9] ^= 1;
+        Files.write(sent, bytes);
+
+        try (SnapshotReader copied = copy(Integer.MAX_VALUE, answer -> {}).getReader()) {
+            assertThat(Files.mismatch(sent, Path.of(copied.getPath(), SEGMENTS.get(0))))
+                    .isEqualTo(-1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 40, 4_100})
+    void theSealIsFoundWhereverThePartsAreCut(int partBytes) throws Exception {
+        Path sent = sealedSegment(1_000);
+        byte[] bytes = Files.readAllBytes(sent);
+        ArrivingSegment segment = new ArrivingSegment();
+        long end = partBytes;
+
+        while (!segment.take(ByteBuffer.wrap(bytes, (int) end - partBytes, partBytes))) {
+            end += partBytes;
+        }
+
+        assertThat(end - TrimmedSegments.usedBytes(sent)).isBetween(0L, partBytes - 1L);
+    }
+
+    /** Makes the first file of the offered snapshot a real segment of 2 MB, with ten entries. */
+    private Path sealedSegment(int bodyBytes) throws IOException {
+        Path file = Path.of(offered.getPath(), SEGMENTS.get(0));
+        Files.delete(file);
+        SegmentOptions options = new SegmentOptions(2 << 20, 1, 0);
+        try (SegmentStore store = SegmentStore.open(FileLayer.disk(), folder.resolve("store"), options, fatal -> {})) {
+            store.append(LongStream.rangeClosed(1, 10)
+                    .mapToObj(index -> new LogRecord(index, 1, RecordType.DATA, ByteBuffer.allocate(bodyBytes / 10)))
+                    .toList());
+            store.link(store.upTo(10).get(0).name(), file);
+        }
+        return file;
     }
 
     private void assertNextCopyFetchesTheRest() throws Exception {

@@ -1,11 +1,23 @@
 package io.sluice.log.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import io.sluice.log.LogVerifier;
 import io.sluice.log.api.LogReport;
+import io.sluice.log.api.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -120,6 +132,43 @@ final class InstallTest {
             assertThat(kept).as("segments that were not sent again").hasSizeGreaterThanOrEqualTo(2);
             assertThat(group.fatal).isEmpty();
         }
+    }
+
+    /** On a busy machine a heartbeat can come later than the election timeout. */
+    @Test
+    void aCopyGoesOnWhenItsLeaderWasNotHeardForAMoment() throws Exception {
+        Logger logger = Loggers.of(PacedSnapshotStorage.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try (ReplicaGroup group = new ReplicaGroup(folder, ReplicaGroup.settings(MANY, MANY, 1_500_000))) {
+            String away = leaveBehind(group);
+            ListMachine leader = group.leader().machine();
+            long term = leader.ledTerm;
+            group.start(away);
+            Path temp = group.folder(away).resolve("snapshots/temp");
+            ReplicaGroup.await(() -> count(temp.resolve("segments")) >= 1);
+
+            missHeartbeats(away);
+
+            group.assertWhole(away);
+            assumeTrue(group.leader().machine().ledTerm == term, "an election does end a copy");
+            assertThat(List.copyOf(lines.list))
+                    .noneMatch(line -> line.getFormattedMessage().contains(temp.toString()));
+        } finally {
+            logger.detachAppender(lines);
+        }
+    }
+
+    /** Does what the election timer of a replica does when it has not heard its leader. */
+    private void missHeartbeats(String id) throws ReflectiveOperationException {
+        Node node = NodeManager.getInstance().getAllNodes().stream()
+                .filter(each -> each.getOptions().getSnapshotUri().startsWith(folder.resolve(id) + "/"))
+                .findFirst()
+                .orElseThrow();
+        Method forget = NodeImpl.class.getDeclaredMethod("resetLeaderId", PeerId.class, Status.class);
+        forget.setAccessible(true);
+        forget.invoke(node, PeerId.emptyPeer(), new Status(RaftError.ERAFTTIMEDOUT, "Lost connection from leader"));
     }
 
     @Test

@@ -1,0 +1,74 @@
+package io.sluice.log.segment;
+
+import io.sluice.log.spi.FileLayer;
+import io.sluice.log.spi.FileLayer.LogFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the record headers of a sealed segment while its bytes arrive, so that a copy can end at the seal. The rest
+ * of the file is padding, or old records of a recycled file.
+ *
+ * <p>After a header that it cannot read, it finds no seal, and the whole file is copied. Bodies are checked when the
+ * store adopts the segment. *Confined to:* one thread at a time.
+ */
+public final class ArrivingSegment {
+    /** The next header, as far as it has arrived. The first one is the segment's own. */
+    private final ByteBuffer partial = ByteBuffer.allocate(RecordCodec.HEADER_BYTES);
+
+    private @Nullable RecordCodec codec;
+    private long headerOffset;
+    private long arrivedBytes;
+    private boolean unreadable;
+    private int sealOffset = -1;
+
+    /** Reads the next bytes of the file; returns whether all up to the end of the seal have arrived. */
+    public boolean take(ByteBuffer bytes) {
+        long start = arrivedBytes;
+        arrivedBytes += bytes.remaining();
+        while (sealOffset < 0 && !unreadable && headerOffset + partial.position() < arrivedBytes) {
+            int from = (int) (headerOffset + partial.position() - start);
+            int count = Math.min(partial.remaining(), bytes.remaining() - from);
+            partial.put(bytes.slice(bytes.position() + from, count));
+            if (!partial.hasRemaining()) {
+                readHeader();
+                partial.clear();
+            }
+        }
+        return isSealed();
+    }
+
+    private void readHeader() {
+        if (codec == null) {
+            unreadable = !SegmentHeader.isWhole(partial) || !SegmentHeader.isKnown(partial);
+            codec = new RecordCodec(SegmentHeader.of(partial).generation());
+            headerOffset = SegmentHeader.BYTES;
+            return;
+        }
+        RecordHeader record = codec.get(partial, 0);
+        if (record == null || record.totalBytes() <= 0) {
+            unreadable = true;
+            return;
+        }
+        if (record.type() == RecordType.SEAL) {
+            sealOffset = (int) headerOffset;
+        }
+        headerOffset += record.totalBytes();
+    }
+
+    private boolean isSealed() {
+        return sealOffset >= 0 && arrivedBytes >= headerOffset;
+    }
+
+    /** Gives a copy that ended at the seal its size and trailer, and forces it. Leaves any other file as it is. */
+    public void complete(Path copy) throws IOException {
+        if (isSealed()) {
+            try (LogFile file = FileLayer.disk().open(copy, true)) {
+                SegmentTrailer.write(file, SegmentHeader.read(file, copy), sealOffset);
+                file.force();
+            }
+        }
+    }
+}
