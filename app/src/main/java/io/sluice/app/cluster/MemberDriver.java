@@ -124,7 +124,10 @@ public final class MemberDriver implements AutoCloseable {
                 tenants.settle(log, map)
                         .onFailure(later -> LOG.info("{} is settled, to be said again: {}", log, later.getMessage()));
             } else if (step.kind() != MemberRule.Kind.WAIT) {
-                LOG.info("log {}: {} {}", log, step.kind(), step.node());
+                // A promotion is refused every second until the learner has caught up, and is logged when it begins.
+                if (step.kind() != MemberRule.Kind.PROMOTE) {
+                    LOG.info("log {}: {} {}", log, step.kind(), step.node());
+                }
                 await(perform(membership, now, step));
             }
         } catch (ExecutionException | TimeoutException notNow) {

@@ -17,7 +17,7 @@ final class MemberRule {
         SETTLED,
         /** A replica is still on its way in, which it asks for itself, or none can take the leadership. */
         WAIT,
-        /** A replica that follows gets its vote. */
+        /** A learner gets its vote. The log refuses this until the learner has caught up. */
         PROMOTE,
         /** This node goes and leads: another one must first. */
         HAND_OVER,

@@ -32,7 +32,10 @@ public interface LogMembership {
     /** Lets a replica follow without a vote. */
     CompletionStage<Void> addLearner(LogMember learner);
 
-    /** Gives a replica that has caught up a vote, in the place of any older incarnation of its node. */
+    /**
+     * Gives a learner a vote, in the place of any older incarnation of its node. Until the learner has caught up, this
+     * changes nothing and fails with {@code NOT_CAUGHT_UP}: ask again.
+     */
     CompletionStage<Void> promote(LogMember member);
 
     /** Takes all replicas of a node out of the group; refused when too few of the remaining voters answer. */

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import io.sluice.log.api.LogMember;
 import io.sluice.log.api.LogReader;
 import io.sluice.log.api.LogStatus;
 import io.sluice.log.api.LogUnavailableException;
@@ -51,7 +52,11 @@ final class RaftLog implements ReplicatedLog {
         this.freeBytes = parts.freeBytes();
         this.maxEntryBytes = parts.maxEntryBytes();
         this.reader = new StoreReader(store, parts.repairs());
-        this.membership = new RaftMembership(name, node, this::appendNothing);
+        this.membership = new RaftMembership(
+                name,
+                node,
+                this::appendNothing,
+                new LearnerProgress(store::firstIndex, store::lastIndex, this::storedIndex));
     }
 
     /** What a log is made of besides consensus. */
@@ -131,6 +136,10 @@ final class RaftLog implements ReplicatedLog {
 
     void mute(boolean muted) {
         options().mute(muted);
+    }
+
+    private long storedIndex(LogMember replica) {
+        return options().storedIndex(Peers.peer(replica).getEndpoint());
     }
 
     private RaftNodeOptions options() {

@@ -268,7 +268,7 @@ public final class RaftLogNode implements LogNode {
         BackupFiles links = new BackupFiles(folder, store, repairs, backingUp);
         backups.put(name, new RaftBackup(options.clusterName(), log, node, adapter, links));
         disk.watch(log, store);
-        desk.opened(name, new ReplicaAdmission(log.membership(), store::lastIndex, () -> whereIs(log.leader())));
+        desk.opened(name, new ReplicaAdmission(log.membership(), () -> whereIs(log.leader())));
         failure.opened();
         LogMeters.register(meters, log);
         return log;

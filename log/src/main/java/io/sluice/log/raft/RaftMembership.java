@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * {@link LogMembership} on one JRaft node.
  *
- * <p>JRaft lets one change run at a time and refuses others; a replica that gets a vote must catch up before the change
- * is logged, and the change goes through a joint configuration, so two majorities never decide apart.
+ * <p>JRaft lets one change run at a time and refuses others. A change goes through a joint configuration, so two
+ * majorities never decide apart. Only a learner that has caught up gets a vote ({@link LearnerProgress}).
  */
 final class RaftMembership implements LogMembership {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMembership.class);
@@ -38,11 +38,13 @@ final class RaftMembership implements LogMembership {
     private final String log;
     private final Node node;
     private final Runnable appendNothing;
+    private final LearnerProgress progress;
     private volatile LogMembers expected = new LogMembers(List.of(), List.of());
     private CompletableFuture<Void> lastChange = CompletableFuture.completedFuture(null);
 
     /** @param appendNothing appends an entry that no machine sees */
-    RaftMembership(String log, Node node, Runnable appendNothing) {
+    RaftMembership(String log, Node node, Runnable appendNothing, LearnerProgress progress) {
+        this.progress = progress;
         this.appendNothing = appendNothing;
         this.log = log;
         this.node = node;
@@ -125,6 +127,9 @@ final class RaftMembership implements LogMembership {
     public CompletionStage<Void> addLearner(LogMember learner) {
         return guarded(() -> {
             LogConfiguration now = newest();
+            if (now.voters().contains(learner)) {
+                return CompletableFuture.completedFuture(null);
+            }
             Configuration wanted = new Configuration();
             now.voters().forEach(voter -> wanted.addPeer(Peers.peer(voter)));
             now.learners().stream()
@@ -142,11 +147,13 @@ final class RaftMembership implements LogMembership {
             if (now.voters().contains(member)) {
                 return CompletableFuture.completedFuture(null);
             }
+            if (!now.learners().contains(member) || !progress.hasCaughtUp(member)) {
+                throw new MembershipException(
+                        Reason.NOT_CAUGHT_UP, member + " gets a vote in log " + log + " once it has caught up");
+            }
             // JRaft counts only replicas towards a majority that it began to serve as voters: the learner goes first.
-            CompletableFuture<Void> ready = now.learners().contains(member)
-                    ? change("ending learner " + member, done -> node.removeLearners(List.of(Peers.peer(member)), done))
-                    : CompletableFuture.completedFuture(null);
-            return ready.thenCompose(none -> changeTo("a vote for " + member, with(newest(), member)));
+            return change("ending learner " + member, done -> node.removeLearners(List.of(Peers.peer(member)), done))
+                    .thenCompose(none -> changeTo("a vote for " + member, with(newest(), member)));
         });
     }
 

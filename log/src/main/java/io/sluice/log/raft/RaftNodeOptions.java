@@ -3,9 +3,11 @@ package io.sluice.log.raft;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.Utils;
 import io.sluice.log.rpc.RpcTransport;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,7 @@ final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
     private final RpcTransport transport;
     private final BooleanSupplier mayLead;
     private volatile @Nullable ReplicatorGroup replicators;
+    private volatile ToLongFunction<Endpoint> storedIndexes = peer -> 0;
     private volatile boolean muted;
 
     RaftNodeOptions(RpcTransport transport, BooleanSupplier mayLead) {
@@ -43,8 +46,14 @@ final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
     }
 
     @Override
-    public void replicators(ReplicatorGroup group) {
+    public void replicators(ReplicatorGroup group, ToLongFunction<Endpoint> stored) {
         replicators = group;
+        storedIndexes = stored;
+    }
+
+    /** The last entry that a replica has acknowledged to this one; 0 if none is known. */
+    long storedIndex(Endpoint replica) {
+        return storedIndexes.applyAsLong(replica);
     }
 
     /**

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,27 +20,23 @@ import org.slf4j.LoggerFactory;
  * The leader's side of a replica that wants to join: with each question of the replica it takes the next step, so that
  * a new leader goes on where the last one stopped, and nothing of it is kept.
  *
- * <p>Without a vote first; with one, in the place of the old incarnation, once it is nearly where the leader is. Only
+ * <p>Without a vote first; with one, in the place of the old incarnation, once it has caught up. Only
  * nodes that are members already, under an older incarnation, or that are {@linkplain RaftMembership#expect expected}
  * are let in. Safe for any thread.
  */
 final class ReplicaAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaAdmission.class);
     private static final LogConfiguration UNKNOWN = new LogConfiguration(List.of(), List.of());
-    /** So few entries that consensus brings them over while it changes the members. */
-    private static final long NEAR_ENTRIES = 1000;
 
     private final RaftMembership membership;
-    private final LongSupplier lastIndex;
     private final Supplier<String> leader;
     private final AtomicBoolean stepUnderWay = new AtomicBoolean();
     /** Was seen in its place while no change was under way. */
     private volatile @Nullable LogMember settled;
 
     /** @param leader where it is, for an asker that was away while that node was added */
-    ReplicaAdmission(RaftMembership membership, LongSupplier lastIndex, Supplier<String> leader) {
+    ReplicaAdmission(RaftMembership membership, Supplier<String> leader) {
         this.membership = membership;
-        this.lastIndex = lastIndex;
         this.leader = leader;
     }
 
@@ -49,15 +44,13 @@ final class ReplicaAdmission {
         try {
             LogConfiguration now = membership.newest();
             LogMember candidate = new LogMember(question.node(), question.incarnation());
-            return question.incarnation() == 0
-                    ? new Answer(own, Verdict.WAIT, "", now)
-                    : admit(own, now, candidate, question.lastIndex());
+            return question.incarnation() == 0 ? new Answer(own, Verdict.WAIT, "", now) : admit(own, now, candidate);
         } catch (MembershipException notLeader) {
             return new Answer(own, Verdict.NOT_LEADER, leader.get(), UNKNOWN);
         }
     }
 
-    private Answer admit(Stage own, LogConfiguration now, LogMember candidate, long candidateLastIndex) {
+    private Answer admit(Stage own, LogConfiguration now, LogMember candidate) {
         String node = candidate.node();
         int newest = now.newestIncarnation(node);
         boolean getsVote = now.hasVoter(node) || membership.expected().voters().contains(node);
@@ -75,12 +68,7 @@ final class ReplicaAdmission {
             step(candidate, this::checkSettled);
             return new Answer(own, candidate.equals(settled) ? Verdict.JOINED : Verdict.WAIT, "", now);
         }
-        boolean near = candidateLastIndex + NEAR_ENTRIES >= lastIndex.getAsLong() && candidateLastIndex > 0;
-        if (getsVote && near) {
-            step(candidate, membership::promote);
-        } else if (!follows) {
-            step(candidate, membership::addLearner);
-        }
+        step(candidate, follows ? membership::promote : membership::addLearner);
         return new Answer(own, Verdict.WAIT, "", now);
     }
 
@@ -94,9 +82,15 @@ final class ReplicaAdmission {
         }
         change.apply(candidate).whenComplete((none, failure) -> {
             stepUnderWay.set(false);
-            if (failure != null) {
+            if (failure != null && !isCatchingUp(failure)) {
                 LOG.info("{} could not join yet: {}", candidate, failure.getMessage());
             }
         });
+    }
+
+    /** The replica logs its progress itself. */
+    private static boolean isCatchingUp(Throwable failure) {
+        return failure.getCause() instanceof MembershipException refused
+                && refused.reason() == MembershipException.Reason.NOT_CAUGHT_UP;
     }
 }

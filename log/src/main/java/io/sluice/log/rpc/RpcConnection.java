@@ -79,6 +79,11 @@ final class RpcConnection {
         });
     }
 
+    /** The last entry that the peer has acknowledged. Heartbeats count, so it is known in an idle log too. */
+    long storedIndex() {
+        return storedIndex;
+    }
+
     private static long lastIndex(Message request) {
         return request instanceof AppendEntriesRequest append ? append.getPrevLogIndex() + append.getEntriesCount() : 0;
     }

@@ -2,6 +2,7 @@ package io.sluice.log.rpc;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.sluice.log.api.NameResolution;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -9,6 +10,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.SocketAddress;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * What all RPC connections of a node share.
@@ -63,8 +65,12 @@ public record RpcTransport(
     public interface Holder {
         RpcTransport transport();
 
-        /** Told, before anything is sent, who will replicate over the client. */
-        default void replicators(ReplicatorGroup group) {}
+        /**
+         * Told, before anything is sent, who will replicate over the client.
+         *
+         * @param storedIndexes the last entry that each peer has acknowledged over its present connection, or 0
+         */
+        default void replicators(ReplicatorGroup group, ToLongFunction<Endpoint> storedIndexes) {}
 
         /** Whether the replica must send neither entries, heartbeats nor requests for votes. */
         default boolean isMuted() {

@@ -80,7 +80,13 @@ final class VertxRpcClient implements RpcClient {
     @Override
     public void registerConnectEventListener(ReplicatorGroup replicatorGroup) {
         replicators = replicatorGroup;
-        holder().replicators(replicatorGroup);
+        holder().replicators(replicatorGroup, this::storedIndex);
+    }
+
+    private long storedIndex(Endpoint peer) {
+        CompletableFuture<RpcConnection> connection = connections.get(peer);
+        boolean open = connection != null && connection.isDone() && !connection.isCompletedExceptionally();
+        return open ? connection.join().storedIndex() : 0;
     }
 
     @Override

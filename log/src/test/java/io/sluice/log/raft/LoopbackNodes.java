@@ -33,6 +33,9 @@ final class LoopbackNodes implements AutoCloseable {
     final List<Throwable> fatal = new CopyOnWriteArrayList<>();
     /** How long each force takes longer, in ms, on which node. */
     final Map<String, Long> slow = new ConcurrentSkipListMap<>();
+    /** Each force on a node waits for its future. */
+    final Map<String, CompletableFuture<Void>> stalled = new ConcurrentSkipListMap<>();
+
     /** Nodes whose machines may not lead. */
     final List<String> stillStarting = new CopyOnWriteArrayList<>();
 
@@ -70,7 +73,7 @@ final class LoopbackNodes implements AutoCloseable {
                         SingleNodeTest.settings(256 << 10))
                 .withPeers(peers.subList(0, known))
                 .withReplace(replace)
-                .withFiles(SlowDisk.forcing(() -> slow.getOrDefault(id, 0L)));
+                .withFiles(SlowDisk.forcing(() -> forceDelayMs(id)));
         LogNode node = LogNodes.start(options, new NoMeters(), (name, cause) -> fatal.add(cause));
         nodes.put(id, node);
         node.onRemoved((log, why) -> removed.add(id));
@@ -88,6 +91,11 @@ final class LoopbackNodes implements AutoCloseable {
                     }
                 },
                 task -> new Thread(task, "open-" + id).start());
+    }
+
+    private long forceDelayMs(String id) {
+        stalled.getOrDefault(id, CompletableFuture.completedFuture(null)).join();
+        return slow.getOrDefault(id, 0L);
     }
 
     void startAll(String... ids) throws Exception {
@@ -187,6 +195,7 @@ final class LoopbackNodes implements AutoCloseable {
 
     @Override
     public void close() {
+        stalled.values().forEach(disk -> disk.complete(null));
         List.copyOf(nodes.keySet()).forEach(this::stop);
     }
 

@@ -11,6 +11,7 @@ import io.sluice.log.api.MembershipException;
 import io.sluice.log.api.MembershipException.Reason;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +64,14 @@ final class MembershipTest {
         }
     }
 
+    private void promote(LogMember learner) throws Exception {
+        ReplicaGroup.await(() -> membership()
+                .promote(learner)
+                .handle((done, notYet) -> notYet == null)
+                .toCompletableFuture()
+                .get(60, SECONDS));
+    }
+
     private boolean hasVote(String id) {
         try {
             return configuration().hasVoter(id);
@@ -98,6 +107,22 @@ final class MembershipTest {
         LoopbackNodes.await("n4 has all", () -> nodes.applied("n4").contains("with n4"));
         assertThat(nodes.applied("n4")).containsExactly("first", "with n4");
         assertThat(nodes.fatal).isEmpty();
+    }
+
+    @Test
+    void aNewcomerStaysALearnerUntilItHasStoredTheLog() throws Exception {
+        nodes.start("n4", false).get(30, SECONDS);
+        LogMember newcomer = nodes.log("n4").membership().self();
+        nodes.stalled.put("n4", new CompletableFuture<>());
+        Elections.outlast(
+                () -> membership().addLearner(newcomer).toCompletableFuture().get(60, SECONDS));
+
+        ReplicaGroup.await(() -> refusal(membership().promote(newcomer)) == Reason.NOT_CAUGHT_UP);
+        assertThat(configuration().learners()).containsExactly(newcomer);
+
+        nodes.stalled.get("n4").complete(null);
+        promote(newcomer);
+        assertThat(configuration().voters()).contains(newcomer);
     }
 
     @Test
@@ -177,10 +202,7 @@ final class MembershipTest {
         nodes.start("n4", false).get(30, SECONDS);
         nodes.append("restarted");
         LoopbackNodes.await("n4 follows again", () -> nodes.applied("n4").contains("restarted"));
-        Elections.outlast(() -> membership()
-                .promote(nodes.log("n4").membership().self())
-                .toCompletableFuture()
-                .get(60, SECONDS));
+        promote(nodes.log("n4").membership().self());
         nodes.append("as voter");
         LoopbackNodes.await("n4 has all", () -> nodes.applied("n4").contains("as voter"));
 

@@ -1,0 +1,50 @@
+package io.sluice.log.raft;
+
+import io.sluice.log.api.LogMember;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Tells the leader whether a learner may get its vote. Safe for any thread.
+ *
+ * <p>JRaft's own check comes too late and is too weak. The learner must be taken out before it, which ends a copy that
+ * is under way. And it passes any replica within 1,000 entries, which in a short log is an empty one.
+ */
+final class LearnerProgress {
+    /** So few entries that consensus brings them over while it changes the members. */
+    private static final long NEAR_ENTRIES = 1000;
+
+    private final LongSupplier firstIndex;
+    private final LongSupplier lastIndex;
+    private final ToLongFunction<LogMember> storedIndex;
+
+    /** The leader's last index at the first question about a learner. */
+    private final Map<LogMember, Long> dueIndexes = new ConcurrentHashMap<>();
+
+    /**
+     * @param firstIndex of the leader's log
+     * @param storedIndex the last entry that a replica has acknowledged
+     */
+    LearnerProgress(LongSupplier firstIndex, LongSupplier lastIndex, ToLongFunction<LogMember> storedIndex) {
+        this.firstIndex = firstIndex;
+        this.lastIndex = lastIndex;
+        this.storedIndex = storedIndex;
+    }
+
+    /**
+     * Whether the learner has every entry that the leader had at the first question, needs no snapshot, and is near the
+     * end of the log. After a yes, the next question counts as the first.
+     */
+    boolean hasCaughtUp(LogMember learner) {
+        long last = lastIndex.getAsLong();
+        long due = Math.min(last, dueIndexes.computeIfAbsent(learner, first -> last));
+        long stored = storedIndex.applyAsLong(learner);
+        boolean caughtUp = stored >= due && stored + 1 >= firstIndex.getAsLong() && stored + NEAR_ENTRIES >= last;
+        if (caughtUp) {
+            dueIndexes.remove(learner);
+        }
+        return caughtUp;
+    }
+}
