@@ -20,7 +20,6 @@ import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.backup.Backups;
 import io.sluice.tenantmanager.balance.ReplicaUpkeep;
-import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.identity.IdentityProviders;
@@ -64,6 +63,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +76,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TenantManager implements AutoCloseable {
     private static final int PROVIDERS_EVERY_MS = 250;
+    private static final long ENTER_AGAIN_MS = 10_000;
 
     private final ControlService control;
     private final AdmissionControl admission;
@@ -112,7 +113,7 @@ public final class TenantManager implements AutoCloseable {
                 parts.shards(),
                 id -> admission.usage(id).storageBytes());
         this.access = new Access(settings.token(), control);
-        this.samples = new Samples(parts.vertx(), parts.meters(), parts.cluster());
+        this.samples = new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid);
         this.usage = new UsageRecords(control, parts.shards());
         samples.onSample(usage::sampled);
         this.lists = new NodeLists(parts.vertx(), parts.cluster());
@@ -202,7 +203,29 @@ public final class TenantManager implements AutoCloseable {
      * @param newSecret whether the cluster's secret was lost, and this node has another one
      */
     public Future<String> enter(String node, List<String> nodes, int shardCount, int replicaCount, boolean newSecret) {
-        ControlCommand enter = new NodeCommand.EnterNode(
+        return control.proposeOwn(entry(node, nodes, shardCount, replicaCount, newSecret))
+                .map(TenantManager::refusal);
+    }
+
+    /**
+     * As {@link #enter}, but waits for a leader and for this node's replica, however long they take.
+     *
+     * @param waiting told the reason about every ten seconds
+     */
+    public Future<String> enterAtStart(
+            String node,
+            List<String> nodes,
+            int shardCount,
+            int replicaCount,
+            boolean newSecret,
+            Consumer<String> waiting) {
+        return control.enter(entry(node, nodes, shardCount, replicaCount, newSecret), ENTER_AGAIN_MS, waiting)
+                .map(TenantManager::refusal);
+    }
+
+    private NodeCommand.EnterNode entry(
+            String node, List<String> nodes, int shardCount, int replicaCount, boolean newSecret) {
+        return new NodeCommand.EnterNode(
                 node,
                 own.allowed(),
                 nodes,
@@ -210,8 +233,10 @@ public final class TenantManager implements AutoCloseable {
                 replicaCount,
                 parts.keys().ids(),
                 newSecret);
-        return control.proposeOwn(enter)
-                .map(result -> result instanceof ControlResult.Refused refused ? refused.message() : "");
+    }
+
+    private static String refusal(ControlResult result) {
+        return result instanceof ControlResult.Refused refused ? refused.message() : "";
     }
 
     /**

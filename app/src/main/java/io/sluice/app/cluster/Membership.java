@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.TenantManager;
 import io.sluice.tenantmanager.api.ClusterMap;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,30 +65,20 @@ public record Membership(String self, List<String> nodes) {
      */
     ClusterMap enter(TenantManager tenants, int shards, int replicas, boolean newSecret)
             throws IOException, StartRefused {
-        while (true) {
-            try {
-                String refusal = StartStep.await(
-                        "entering the cluster", tenants.enter(self, nodes, shards, replicas, newSecret));
-                if (!refusal.isEmpty()) {
-                    throw new StartRefused(refusal);
-                }
-                ClusterMap map = tenants.clusterMap();
-                if (map.replicas().size() != shards) {
-                    LOG.warn(
-                            "log.shards is {}, but the cluster has {}: that counts; see `sluice node add-shard`",
-                            shards,
-                            map.replicas().size());
-                }
-                return map;
-            } catch (IOException e) {
-                if (Thread.currentThread().isInterrupted()) {
-                    throw e;
-                }
-                LOG.warn(
-                        "waiting for a majority of {} to elect a leader: {}",
-                        controlMembers().voters(),
-                        e.getMessage());
-            }
+        Consumer<String> waiting = why -> LOG.warn(
+                "waiting to enter the cluster of {}: {}", controlMembers().voters(), why);
+        String refusal = StartStep.awaitWithoutLimit(
+                "entering the cluster", tenants.enterAtStart(self, nodes, shards, replicas, newSecret, waiting));
+        if (!refusal.isEmpty()) {
+            throw new StartRefused(refusal);
         }
+        ClusterMap map = tenants.clusterMap();
+        if (map.replicas().size() != shards) {
+            LOG.warn(
+                    "log.shards is {}, but the cluster has {}: that counts; see `sluice node add-shard`",
+                    shards,
+                    map.replicas().size());
+        }
+        return map;
     }
 }

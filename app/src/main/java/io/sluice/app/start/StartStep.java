@@ -19,12 +19,21 @@ public final class StartStep {
      * @throws IOException with the cause's message
      */
     public static <T> T await(String step, Future<T> future) throws IOException {
+        return await(step, future, TIMEOUT_MS);
+    }
+
+    /** As {@link #await}, for a step that says by itself what it waits for. */
+    public static <T> T awaitWithoutLimit(String step, Future<T> future) throws IOException {
+        return await(step, future, Long.MAX_VALUE);
+    }
+
+    private static <T> T await(String step, Future<T> future, long timeoutMs) throws IOException {
         try {
-            return future.toCompletionStage().toCompletableFuture().get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            return future.toCompletionStage().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException(step + " failed: " + reason(cause(e)), cause(e));
         } catch (TimeoutException e) {
-            throw new IOException(step + " took longer than " + TIMEOUT_MS / 1_000 + " s", e);
+            throw new IOException(step + " took longer than " + timeoutMs / 1_000 + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(step + " was interrupted", e);

@@ -147,6 +147,19 @@ public final class AdmissionControl implements Admission {
         return gate == null ? Usage.NONE : gate.usage();
     }
 
+    /** Whether clients of that tenant have just waited for a rate because the grid is slow. */
+    public boolean waitedForGrid(String tenant, String limit) {
+        TenantView view = directory.tenant(tenant);
+        Gate gate = view == null ? null : gates.get(view.tenantId());
+        return gate != null && gate.buckets().waitedForGrid(limit);
+    }
+
+    /** The text of an event for that case. @param limit as in "limit operations.perSecond" */
+    public static String slowGridText(String limit) {
+        return "The grid is slow or does not answer, so a node grants only its share of the " + limit
+                + ": clients are made to wait. Check the nodes' CPU and network.";
+    }
+
     /** Takes a change of the directory over. */
     public void changed(TenantChange change) {
         gates.computeIfPresent(change.tenantId(), (id, gate) -> {

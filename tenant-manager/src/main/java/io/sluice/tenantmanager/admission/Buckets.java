@@ -96,6 +96,24 @@ record Buckets(
         return rate == null ? 0 : rate.perSecond();
     }
 
+    boolean waitedForGrid(String limit) {
+        TokenBucket bucket = switch (limit) {
+            case PUBLISH_MESSAGES -> publishMessages;
+            case PUBLISH_BYTES -> publishBytes;
+            case DELIVER_MESSAGES -> deliverMessages;
+            case DELIVER_BYTES -> deliverBytes;
+            default -> operations;
+        };
+        return bucket != null && bucket.waitedForGrid();
+    }
+
+    /** The end of a refusal's text; empty where the limit itself is the cause. */
+    static String cause(@Nullable TokenBucket bucket) {
+        return bucket != null && bucket.waitedForGrid()
+                ? " (the grid is slow, so this node grants only its share of the limit)"
+                : "";
+    }
+
     void close() {
         for (TokenBucket bucket :
                 new TokenBucket[] {publishMessages, publishBytes, deliverMessages, deliverBytes, operations}) {

@@ -258,7 +258,7 @@ final class Gate implements TenantGate {
                 ErrorCode.THROTTLED,
                 limit,
                 "limit '" + limit + "' of tenant '" + tenant + "' is " + set + "; " + asked + " more can be taken in "
-                        + waitMs + " ms",
+                        + waitMs + " ms" + Buckets.cause(byMessages ? perMessage : perByte),
                 waitMs);
     }
 

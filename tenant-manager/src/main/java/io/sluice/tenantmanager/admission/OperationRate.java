@@ -52,7 +52,7 @@ final class OperationRate {
                 ErrorCode.THROTTLED,
                 LIMIT,
                 "limit '" + LIMIT + "' of tenant '" + tenant + "' is " + rate.perSecond() + " (burst " + rate.burst()
-                        + "): try again in " + waitMs + " ms",
+                        + "): try again in " + waitMs + " ms" + Buckets.cause(bucket),
                 waitMs);
     }
 

@@ -90,7 +90,7 @@ record PublishRates(
     private static long share(Rated rated, long tokensEach, int othersWaiting) {
         long perSecond = rated.rate.perSecond();
         long even = Math.min(perSecond / SHORT, perSecond / ROUND / (othersWaiting + 1));
-        long spare = rated.bucket.available() / PART_OF_SPARE;
+        long spare = rated.bucket.spare() / PART_OF_SPARE;
         return Math.max(1, Math.min(Integer.MAX_VALUE - 1, Math.max(even, spare) / tokensEach));
     }
 
@@ -114,7 +114,8 @@ record PublishRates(
                 ? "try again in " + waitMs + " ms"
                 : "publish at most " + most + " at once, in " + waitMs + " ms";
         return "limit '" + rated.limit + "' of tenant '" + tenant + "' is " + rated.rate.perSecond() + " (burst "
-                + rated.rate.burst() + "), and " + Math.max(0, -rated.bucket.available()) + " are owed: " + remedy;
+                + rated.rate.burst() + "), and " + Math.max(0, -rated.bucket.available()) + " are owed: " + remedy
+                + Buckets.cause(rated.bucket);
     }
 
     private static long mostAtOnce(Rated rated) {

@@ -44,7 +44,7 @@ final class RuleBucket implements RuleGate {
     public long stepTokens() {
         return rule.observe()
                 ? Long.MAX_VALUE
-                : Math.max(1, Math.max(rule.value() / STEPS_PER_SECOND, bucket.available() / PART_OF_SPARE));
+                : Math.max(1, Math.max(rule.value() / STEPS_PER_SECOND, bucket.spare() / PART_OF_SPARE));
     }
 
     @Override
@@ -60,7 +60,7 @@ final class RuleBucket implements RuleGate {
             return null;
         }
         String message = "limit '" + rule.limit() + "' of " + rule.scope().replace(':', ' ') + " is " + rule.value()
-                + " (burst " + rule.burst() + "): try again in " + waitMs + " ms";
+                + " (burst " + rule.burst() + "): try again in " + waitMs + " ms" + Buckets.cause(bucket);
         return new Verdict.Refused(ErrorCode.THROTTLED, rule.limit(), message, waitMs);
     }
 
@@ -68,7 +68,7 @@ final class RuleBucket implements RuleGate {
         long waitNs = rule.observe() ? 0 : bucket.waitNs(tokens);
         // A short wait for a lease does not mean that the limit is reached.
         if (waitNs > 0 && bucket.available() < tokens) {
-            report.exceeded(1);
+            report.exceeded(1, bucket.waitedForGrid());
         }
         return waitNs;
     }

@@ -37,20 +37,28 @@ final class RuleReport {
     }
 
     void exceeded(long count) {
+        exceeded(count, false);
+    }
+
+    /** @param waitedForGrid whether the cause is a slow grid */
+    void exceeded(long count, boolean waitedForGrid) {
         counter.add(count);
         long nowNs = sink.nowNs.getAsLong();
         long lastNs = toldNs.get();
         if (nowNs - lastNs >= SECOND_NS && toldNs.compareAndSet(lastNs, nowNs)) {
             Event.Kind kind = rule.observe() ? Event.Kind.LIMIT_OBSERVED : Event.Kind.RATE_REACHED;
-            sink.events.happened(kind, sink.tenant, rule.scope() + " " + rule.limit(), text(), 1);
+            sink.events.happened(kind, sink.tenant, rule.scope() + " " + rule.limit(), text(waitedForGrid), 1);
         }
     }
 
-    private String text() {
+    private String text(boolean waitedForGrid) {
         String scope = rule.scope().equals(LimitScopes.TENANT)
                 ? "the tenant"
                 : rule.scope().replace(':', ' ');
         String limit = "limit " + rule.limit() + "=" + rule.value() + " of " + scope;
+        if (waitedForGrid) {
+            return AdmissionControl.slowGridText(limit);
+        }
         return rule.observe()
                 ? "The observed " + limit + " would have "
                         + (rule.burst() == 0 ? "refused requests." : "held clients back.")

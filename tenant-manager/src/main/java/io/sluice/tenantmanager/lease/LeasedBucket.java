@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * some milliseconds old, and the others draw on the same bucket.
  *
  * <p><i>Cut off</i>: the grid fails, answers late, does not answer most nodes, or this node is on the smaller side of a
- * split. Then the node grants its share of rate and burst, from an empty bucket. When the grid is back it pays for what
- * it granted meanwhile, at most what its share lacks to be full: older tokens would have been refilled.
+ * split. Then the node grants its share of the rate and of the tokens that were left. When the grid is back it pays for
+ * what it granted meanwhile, at most what its share lacks to be full: older tokens would have been refilled.
  *
  * <p>Safe for any thread: {@code held} is atomic, the rest is guarded by this object. No thread waits while it holds
  * the lock.
@@ -36,6 +36,8 @@ final class LeasedBucket implements TokenBucket {
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long ASK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long REMEMBER_SLOW_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long ABANDON_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -57,6 +59,7 @@ final class LeasedBucket implements TokenBucket {
     private boolean settling;
     private long callId;
     private long sentNs;
+    private long waitedForGridNs;
     private boolean retryPlanned;
     private boolean idleCheck;
     private long heldAtCheck;
@@ -69,6 +72,7 @@ final class LeasedBucket implements TokenBucket {
         this.burst = rate.burst();
         long nowNs = source.nowNs();
         this.sentNs = nowNs - LONGEST_PAUSE_NS;
+        this.waitedForGridNs = nowNs - REMEMBER_SLOW_NS;
         this.cluster = new TokenLevel((double) rate.perSecond(), (double) rate.burst(), (double) rate.burst(), nowNs);
         this.lowWater = leaseSize() / 2;
     }
@@ -127,12 +131,38 @@ final class LeasedBucket implements TokenBucket {
 
     /** ns until that many tokens more than those held may be taken. */
     private long waitFor(long missing, long nowNs) {
-        if (share != null) {
-            return share.waitNs(missing, nowNs);
+        long waitNs = share == null ? waitForLease(missing, nowNs) : share.waitNs(missing, nowNs);
+        if (waitNs > 0 && (share != null || isLeaseSlow(missing, nowNs))) {
+            waitedForGridNs = nowNs;
         }
+        return waitNs;
+    }
+
+    private long waitForLease(long missing, long nowNs) {
+        return missing <= 0 || missing <= trusted(nowNs)
+                ? 0
+                : Math.max(ASK_AGAIN_NS, cluster.waitNs((double) missing, nowNs));
+    }
+
+    /** What this node may owe before the grid answers. */
+    private double trusted(long nowNs) {
         double level = cluster.level(nowNs);
-        double trusted = Math.max(Math.min(level, 1), level / (2.0 * source.sharers()));
-        return missing <= trusted || missing <= 0 ? 0 : Math.max(ASK_AGAIN_NS, cluster.waitNs((double) missing, nowNs));
+        return Math.max(Math.min(level, 1), level / (2.0 * source.sharers()));
+    }
+
+    /** Whether the cluster should have the tokens, and only the answer is missing. */
+    private boolean isLeaseSlow(long missing, long nowNs) {
+        return settling && nowNs - sentNs > SLOW_NS && missing <= cluster.level(nowNs);
+    }
+
+    @Override
+    public synchronized boolean waitedForGrid() {
+        return source.nowNs() - waitedForGridNs < REMEMBER_SLOW_NS;
+    }
+
+    @Override
+    public synchronized long spare() {
+        return share == null ? Math.min(burst, held.get() + (long) trusted(source.nowNs())) : available();
     }
 
     @Override
@@ -289,7 +319,9 @@ final class LeasedBucket implements TokenBucket {
 
     private void cutOff(long nowNs) {
         if (share == null) {
-            share = new NodeShare(source, rate, nowNs);
+            share = new NodeShare(source, rate, (long) cluster.level(nowNs), nowNs);
+            // A debt that stayed in held would be paid again after each late answer.
+            payFrom(share, nowNs);
             lowWater = 0;
             outage.begins();
             source.cutOff();

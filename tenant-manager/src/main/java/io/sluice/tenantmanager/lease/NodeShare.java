@@ -3,8 +3,8 @@ package io.sluice.tenantmanager.lease;
 import io.sluice.tenantmanager.api.Limits;
 
 /**
- * What a node grants of a bucket while it is cut off: its share of rate and burst, beginning with none. Not safe for
- * threads: its bucket guards it.
+ * What a node grants of a bucket while it is cut off: its share of the rate, of the burst, and of the tokens
+ * that were left. Not safe for threads: its bucket guards it.
  */
 final class NodeShare {
     private final LeasedTokenSource source;
@@ -12,10 +12,11 @@ final class NodeShare {
     private double burst;
     private double granted;
 
-    NodeShare(LeasedTokenSource source, Limits.Rate rate, long nowNs) {
+    /** @param leftTokens what the cluster's bucket should hold now */
+    NodeShare(LeasedTokenSource source, Limits.Rate rate, long leftTokens, long nowNs) {
         this.source = source;
         this.burst = part(rate.burst());
-        this.level = new TokenLevel(part(rate.perSecond()), burst, 0, nowNs);
+        this.level = new TokenLevel(part(rate.perSecond()), burst, part(Math.max(0, leftTokens)), nowNs);
     }
 
     private double part(long amount) {

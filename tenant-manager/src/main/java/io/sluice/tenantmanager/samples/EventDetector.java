@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.samples;
 
 import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Events;
+import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.spi.ClusterView;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +25,14 @@ final class EventDetector {
     private static final int FIRST_LOOKS = 10;
 
     private final Events events;
+    private final BiPredicate<String, String> waitedForGrid;
     private final Set<String> lost = new HashSet<>();
     private final Map<String, String> leaders = new HashMap<>();
     private int looks;
 
-    EventDetector(Events events) {
+    /** @param waitedForGrid by the names of tenant and limit */
+    EventDetector(Events events, BiPredicate<String, String> waitedForGrid) {
+        this.waitedForGrid = waitedForGrid;
         this.events = events;
     }
 
@@ -43,7 +48,9 @@ final class EventDetector {
     private void limits(TenantSample tenant) {
         tenant.heldBack().forEach((limit, share) -> {
             if (share > TenantSample.NOTABLE_SHARE) {
-                String text = "The limit " + limit.label() + " is reached: clients are made to wait.";
+                String text = waitedForGrid.test(tenant.tenant(), limit.label())
+                        ? AdmissionControl.slowGridText("limit " + limit.label())
+                        : "The limit " + limit.label() + " is reached: clients are made to wait.";
                 events.happened(Kind.RATE_REACHED, tenant.tenant(), limit.label(), text, 1);
             }
         });

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -47,11 +48,11 @@ public final class Samples implements AutoCloseable {
     private final MessageConsumer<JsonObject> consumer;
     private final long timer;
 
-    public Samples(Vertx vertx, ReadableMeters meters, ClusterView cluster) {
+    public Samples(Vertx vertx, ReadableMeters meters, ClusterView cluster, BiPredicate<String, String> waitedForGrid) {
         this.vertx = vertx;
         this.cluster = cluster;
         this.sampler = new NodeSampler(meters, System::nanoTime);
-        this.watch = new EventDetector(meters.events());
+        this.watch = new EventDetector(meters.events(), waitedForGrid);
         this.recent = new History(RECENT_STEP_SECONDS, RECENT_STEPS, HISTORY_TENANTS);
         this.day = new History(DAY_STEP_SECONDS, DAY_STEPS, HISTORY_TENANTS);
         this.consumer = vertx.eventBus().consumer(ADDRESS + cluster.self(), this::received);

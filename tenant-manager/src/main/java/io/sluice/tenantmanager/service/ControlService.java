@@ -11,6 +11,7 @@ import io.sluice.tenantmanager.control.DefinitionHeap;
 import io.sluice.tenantmanager.control.EntryCodec;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
+import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.ClientMade;
@@ -24,6 +25,7 @@ import io.sluice.tenantmanager.directory.TenantDirectory;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +74,7 @@ public final class ControlService implements AutoCloseable {
     private final Proposals proposals;
     private final LeaderWatch leaderWatch;
     private final ReplicatedLog log;
+    private final Promise<Void> closed = Promise.promise();
 
     private ControlService(TenantManagerEnvironment parts, String node, @Nullable LogMembers members)
             throws IOException {
@@ -246,8 +250,7 @@ public final class ControlService implements AutoCloseable {
     private Future<ControlResult> append(ControlCommand command, String who, String from) {
         CompletableFuture<ControlResult> outcome = new CompletableFuture<>();
         String id = outcomes.open(outcome);
-        ControlEntry entry = new ControlEntry(nowMs(), who, from, id, command, ClientMade.of(command, state, shards));
-        proposals.propose(codec.encode(entry)).onComplete(sent -> {
+        send(id, command, who, from).onComplete(sent -> {
             if (sent.cause() instanceof IllegalArgumentException tooLarge) {
                 outcomes.settle(id, tooLarge(tooLarge));
             } else if (sent.failed()) {
@@ -258,6 +261,26 @@ public final class ControlService implements AutoCloseable {
         return Future.fromCompletionStage(outcome, vertx.getOrCreateContext())
                 .timeout(PROPOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .onFailure(failure -> outcomes.fail(id, failure));
+    }
+
+    private Future<Void> send(String id, ControlCommand command, String who, String from) {
+        ControlEntry entry = new ControlEntry(nowMs(), who, from, id, command, ClientMade.of(command, state, shards));
+        return proposals.propose(codec.encode(entry));
+    }
+
+    /**
+     * Puts a starting node's entry through the log, however long that takes. Fails only when this service closes.
+     *
+     * @param patienceMs after which the command is logged again
+     * @param waiting told the reason each time
+     */
+    public Future<ControlResult> enter(NodeCommand.EnterNode command, long patienceMs, Consumer<String> waiting) {
+        CompletableFuture<ControlResult> outcome = new CompletableFuture<>();
+        String id = outcomes.open(outcome);
+        new RepeatedProposal(vertx, log, () -> send(id, command, AuditRecord.NODES, ""), outcome, patienceMs, waiting)
+                .attempt();
+        closed.future().onSuccess(now -> outcomes.fail(id, new LogUnavailableException("the control log is closed")));
+        return Future.fromCompletionStage(outcome, vertx.getOrCreateContext());
     }
 
     /**
@@ -311,6 +334,7 @@ public final class ControlService implements AutoCloseable {
 
     @Override
     public void close() {
+        closed.tryComplete();
         leaderWatch.close();
         reconciler.close();
         partitionUpkeep.lead(false);

@@ -49,6 +49,16 @@ public interface TokenSource extends AutoCloseable {
         /** Tokens left; negative while there is a debt. */
         long available();
 
+        /** The part of {@link #available} that this node can take without waiting for other nodes. */
+        default long spare() {
+            return available();
+        }
+
+        /** Whether a wait of the last two seconds was due to a slow or absent grid, and not to the limit itself. */
+        default boolean waitedForGrid() {
+            return false;
+        }
+
         /** It is not used any more. */
         void close();
     }

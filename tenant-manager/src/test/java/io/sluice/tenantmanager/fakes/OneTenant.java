@@ -36,7 +36,7 @@ public final class OneTenant implements Directory {
 
     @Override
     public @Nullable TenantView tenant(String name) {
-        throw new UnsupportedOperationException();
+        return name.equals("acme") ? view : null;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.sluice.tenantmanager.fakes.CountingMeters;
 import io.sluice.tenantmanager.fakes.OneTenant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,6 +23,7 @@ final class ClusterPublishRateTest {
 
     private final SimulatedGrid grid = new SimulatedGrid();
     private final List<TenantGate> gates = new ArrayList<>();
+    private final List<AdmissionControl> admissions = new ArrayList<>();
     private long let;
 
     /** What clients do at a node in one ms. */
@@ -56,17 +58,23 @@ final class ClusterPublishRateTest {
         }
     }
 
-    private double percent(long perSecond, int movesAfterMs, Clients clients) {
+    private void open(long perSecond) {
         Limits limits = new Limits(
                 new Limits.Rate(perSecond, perSecond), null, null, null, null, -1, -1, -1, -1, -1, -1, false);
         grid.forget();
         gates.clear();
+        admissions.clear();
         for (int node = 0; node < NODES; node++) {
             CountingMeters meters = new CountingMeters();
             LeasedTokenSource source =
                     new LeasedTokenSource(grid.new Side(), new ByHand(), grid::currentTimeNanos, meters);
-            gates.add(new AdmissionControl(new OneTenant(limits), source, meters).gate(1));
+            admissions.add(new AdmissionControl(new OneTenant(limits), source, meters));
+            gates.add(admissions.get(node).gate(1));
         }
+    }
+
+    private double percent(long perSecond, int movesAfterMs, Clients clients) {
+        open(perSecond);
         run(3_000, movesAfterMs, clients);
         let = 0;
         run(SECONDS * 1_000, movesAfterMs, clients);
@@ -125,5 +133,49 @@ final class ClusterPublishRateTest {
         };
         assertThat(percent(perSecond, 0, all)).isBetween(90.0, 105.0);
         assertThat(percent(perSecond, 1_000, all)).isBetween(90.0, 105.0);
+    }
+
+    /** Each message comes from a new producer, which holds its credit for half a second. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 240, 400, 3_000, 60_000})
+    void fiveMessagesASecondNeverWaitForASlowGrid(long latencyMs) {
+        open(5_000);
+        grid.advance(3_000 * NS_PER_MS);
+        grid.latencyNs = latencyMs * NS_PER_MS;
+        TenantGate gate = gates.get(0);
+
+        for (int message = 0; message < 5 * SECONDS; message++) {
+            int share = gate.publishShare(100, 0);
+            assertThat(gate.reservePublish(share, 100L * share))
+                    .as("credit for message %d", message)
+                    .isEqualTo(Verdict.ADMITTED);
+            grid.plan(() -> gate.returnPublish(share - 1, 100L * (share - 1)), 500 * NS_PER_MS);
+            grid.advance(200 * NS_PER_MS);
+        }
+    }
+
+    @Test
+    void aWaitIsBlamedOnTheGridOnlyWhileThatIsSlow() {
+        open(1_000);
+        run(3_000, 0, this::keepToCredit);
+        assertThat(waitedForGrid()).isFalse();
+        assertThat(refusal()).doesNotContain("grid");
+
+        grid.latencyNs = 400 * NS_PER_MS;
+        run(3_000, 0, this::keepToCredit);
+        assertThat(waitedForGrid()).isTrue();
+        assertThat(refusal()).contains("the grid is slow");
+
+        grid.latencyNs = NS_PER_MS;
+        run(5_000, 0, this::keepToCredit);
+        assertThat(waitedForGrid()).isFalse();
+    }
+
+    private boolean waitedForGrid() {
+        return admissions.get(0).waitedForGrid("acme", "publish.messagesPerSecond");
+    }
+
+    private String refusal() {
+        return ((Verdict.Refused) gates.get(0).takePublish(1_000, 1_000, true)).message();
     }
 }

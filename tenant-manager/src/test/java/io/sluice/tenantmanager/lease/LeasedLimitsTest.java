@@ -197,6 +197,30 @@ class LeasedLimitsTest {
     }
 
     @Test
+    void aNodeThatIsCutOffKeepsItsShareOfTheTokensThatWereLeft() {
+        open(new Rate(900, 900));
+        grid.advance(3 * NS_PER_S);
+        grid.gone = true;
+        nodes.get(0).take(100);
+        grid.advance(260 * NS_PER_MS);
+
+        assertThat(meters.get(0).gauge("sluice_limits_grid_available")).isZero();
+        assertThat(letIn(NS_PER_MS, node -> rejectedClient(node, 1, 10_000), FIRST))
+                .isBetween(195L, 210L);
+    }
+
+    @Test
+    void aLateAnswerDoesNotMakeANodePayTwice() {
+        open(new Rate(1, 900));
+        grid.advance(3 * NS_PER_S);
+        grid.latencyNs = 400 * NS_PER_MS;
+        nodes.get(0).take(100);
+        grid.advance(3 * NS_PER_S);
+
+        assertThat(grid.buckets.values().iterator().next().getAvailableTokens()).isBetween(800L, 804L);
+    }
+
+    @Test
     void recoversByItselfWithoutABurstBeyondOneBucket() {
         open(new Rate(1_000, 500));
         letIn(5 * NS_PER_S, node -> pacedClient(node, 5), ALL);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class EventDetectorTest {
     private final Events events = new Events(() -> 0);
-    private final EventDetector watch = new EventDetector(events);
+    private final EventDetector watch = new EventDetector(events, (tenant, limit) -> tenant.equals("apart"));
 
     private record Cluster(boolean alive, String leader) implements ClusterView {
         @Override
@@ -49,6 +49,17 @@ class EventDetectorTest {
                 .containsExactlyInAnyOrder(
                         tuple(Kind.RATE_REACHED, "fast", "publish.messagesPerSecond", 3L),
                         tuple(Kind.QUOTA_USED_UP, "full", "storageBytes", 36L));
+    }
+
+    @Test
+    void namesTheGridWhereThatHoldsATenantBack() {
+        Map<Figure, Double> held = Map.of(Figure.HELD_BY_PUBLISH_MESSAGES, 940.0);
+
+        look(1, new Cluster(true, "n1"), tenant("fast", held), tenant("apart", held));
+
+        assertThat(all())
+                .extracting(Event::tenant, event -> event.text().substring(0, 16))
+                .containsExactlyInAnyOrder(tuple("fast", "The limit publis"), tuple("apart", "The grid is slow"));
     }
 
     @Test

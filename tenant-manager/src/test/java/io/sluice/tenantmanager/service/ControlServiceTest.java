@@ -10,10 +10,14 @@ import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,9 +35,7 @@ class ControlServiceTest {
         try (MemoryLogNode log = new MemoryLogNode();
                 ControlService service = ControlService.open(AdminServer.environment(log, vertx), "n1", null)) {
             for (String node : NODES) {
-                propose(
-                        service,
-                        new NodeCommand.EnterNode(node, FormatVersion.NEWEST, NODES, 1, 1, List.of("k1"), false));
+                propose(service, entry(node));
             }
             // Told on the apply thread, in the middle of the entry.
             service.directory().onChange(change -> service.spread());
@@ -56,6 +58,70 @@ class ControlServiceTest {
 
             assertThat(awaited.get(WAIT_S, TimeUnit.SECONDS)).isEqualTo(index);
         }
+    }
+
+    /** A replica that lags by more than the patience would never see the outcome of its newest attempt. */
+    @Test
+    void aNodeEntersWithItsFirstAttemptHoweverLateThatIsApplied(Vertx vertx) throws Exception {
+        Semaphore tenantsToApply = new Semaphore(0);
+        BlockingQueue<String> reasons = new LinkedBlockingQueue<>();
+        try (MemoryLogNode log = new MemoryLogNode();
+                ControlService service = ControlService.open(AdminServer.environment(log, vertx), "n1", null)) {
+            propose(service, entry("n1"));
+            service.directory().onChange(change -> tenantsToApply.acquireUninterruptibly());
+            try {
+                service.propose(tenant("before"), "test", "");
+                Future<ControlResult> entered = service.enter(entry("n1"), 10, reasons::add);
+                Future<ControlResult> behind = service.propose(tenant("behind"), "test", "");
+                assertThat(reasons.poll(WAIT_S, TimeUnit.SECONDS)).contains("this node has applied entry");
+                assertThat(reasons.poll(WAIT_S, TimeUnit.SECONDS)).isNotNull();
+                assertThat(service.log().status().lastIndex())
+                        .as("a second attempt")
+                        .isGreaterThan(4);
+
+                tenantsToApply.release();
+
+                assertThat(entered.await(WAIT_S, TimeUnit.SECONDS)).isInstanceOf(ControlResult.Done.class);
+                assertThat(behind.succeeded()).isFalse();
+            } finally {
+                tenantsToApply.release(1_000);
+            }
+        }
+    }
+
+    @Test
+    void aNodeWaitsToEnterUntilTheLogTakesEntries(Vertx vertx) throws Exception {
+        BlockingQueue<String> reasons = new LinkedBlockingQueue<>();
+        try (MemoryLogNode log = new MemoryLogNode();
+                ControlService service = ControlService.open(AdminServer.environment(log, vertx), "n1", null)) {
+            log.unavailable(true);
+            Future<ControlResult> entered = service.enter(entry("n1"), 600_000, reasons::add);
+            assertThat(reasons.poll(WAIT_S, TimeUnit.SECONDS)).contains("the disk is away");
+
+            log.unavailable(false);
+
+            assertThat(entered.await(WAIT_S, TimeUnit.SECONDS)).isInstanceOf(ControlResult.Done.class);
+        }
+    }
+
+    private static NodeCommand.EnterNode entry(String node) {
+        return new NodeCommand.EnterNode(node, FormatVersion.NEWEST, NODES, 1, 1, List.of("k1"), false);
+    }
+
+    private static ControlCommand tenant(String name) {
+        return new ControlCommand.PutTenant(
+                name,
+                null,
+                null,
+                LimitPatch.NOTHING,
+                null,
+                List.of(),
+                List.of(),
+                false,
+                1,
+                Bounds.FIRST_ACCOUNT,
+                null,
+                null);
     }
 
     private static long propose(ControlService service, ControlCommand command) throws Exception {
