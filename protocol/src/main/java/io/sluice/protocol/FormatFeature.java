@@ -144,6 +144,8 @@ public enum FormatFeature {
     BATCH_DIGESTS(5),
     /** A tenant can name its owner and its contact. */
     TENANT_OWNERS(5),
+    /** Shards tell the last hour and the bindings of a queue, and the rates of exchanges. */
+    QUEUE_INSIGHTS(5),
     /** A node relays requests to the coordinator of a consumer group, so nodes may share an address for Kafka. */
     GROUP_RELAY(5),
     /** A pruned key is kept for a grace period, and can be undeleted. */

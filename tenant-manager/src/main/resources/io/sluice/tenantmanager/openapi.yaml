@@ -1119,6 +1119,40 @@ paths:
           $ref: "#/components/responses/MessagePage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/history:
+    get:
+      operationId: getQueueHistory
+      x-permission: tenant
+      summary: The last hour of a defined or local queue, a point a minute; needs format version 5
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/GroupOrPartition"
+        - $ref: "#/components/parameters/Queue"
+      responses:
+        "200":
+          description: The history. Partitions are summed.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/QueueHistory"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/bindings:
+    get:
+      operationId: listQueueBindings
+      x-permission: tenant
+      summary: Bindings to a defined or local queue, the oldest first, a page at a time; needs format version 5
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/AfterRouting"
+      responses:
+        "200":
+          $ref: "#/components/responses/BindingPage"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/trace:
     get:
       operationId: traceMessage
@@ -1499,6 +1533,11 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/AfterRouting"
+        - name: rates
+          in: query
+          description: Adds the field `rates`, from format version 5 on.
+          schema:
+            type: boolean
       responses:
         "200":
           $ref: "#/components/responses/ExchangePage"
@@ -4165,6 +4204,39 @@ components:
             $ref: "#/components/schemas/Exchange"
         next:
           type: [integer, "null"]
+        rates:
+          description: >-
+            Messages a second over the last 5 to 10 s, for the exchanges of this page and those named `amq.*`. An
+            exchange without messages is left out.
+          type: array
+          items:
+            type: object
+            required: [exchange, inPerSecond, routedPerSecond, unroutablePerSecond]
+            properties:
+              exchange: {type: string}
+              inPerSecond: {type: number, description: "From clients, from other exchanges, and dead letters"}
+              routedPerSecond: {type: number, description: Messages that matched one of its bindings}
+              unroutablePerSecond: {type: number, description: "The others, also if an alternate exchange took them"}
+    QueueHistory:
+      type: object
+      required: [queue, stepMs, fields, points]
+      properties:
+        queue: {type: string}
+        stepMs: {type: integer}
+        fields:
+          description: >-
+            The values of a point. `timeMs` is the end of its step, in milliseconds since 1970. `waiting`, `unacked` and
+            `oldestAgeMs` are those of that moment; `inPerSecond` and `outPerSecond` are means over the step.
+          type: array
+          items:
+            type: string
+        points:
+          description: The oldest first; the last step is under way. There are fewer than 61 if the past is not known.
+          type: array
+          items:
+            type: array
+            items:
+              type: number
     BindingPage:
       type: object
       properties:

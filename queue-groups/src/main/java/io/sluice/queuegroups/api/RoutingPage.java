@@ -19,6 +19,9 @@ public record RoutingPage(List<Item> items) {
     /** Asks for a page. @param ofBindings else of the declared exchanges */
     public record Wanted(long groupId, boolean ofBindings, long afterId, int most) {}
 
+    /** Asks for a page of the bindings to one queue. */
+    public record OfQueue(long groupId, long queueId, long afterId, int most) {}
+
     public static RoutingPage of(Map<Long, RoutingChange> byId) {
         return new RoutingPage(byId.entrySet().stream()
                 .map(each ->

@@ -80,6 +80,18 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     public static final ShardQuestion<DurablePage.Query, DurablePage> DURABLES =
             new ShardQuestion<>(41, DurablePage.Query.class, DurablePage.class, "durable-page", Retry.BRIEF);
 
+    /** The last hour of a queue. From format version 5 on. */
+    public static final ShardQuestion<QueuePast.Query, QueuePast> QUEUE_PAST =
+            new ShardQuestion<>(50, QueuePast.Query.class, QueuePast.class, "queue-past", Retry.BRIEF);
+
+    /** The bindings to a queue. From format version 5 on. */
+    public static final ShardQuestion<RoutingPage.OfQueue, RoutingPage> QUEUE_BINDINGS =
+            new ShardQuestion<>(51, RoutingPage.OfQueue.class, RoutingPage.class, "routing", Retry.BRIEF);
+
+    /** What passes through exchanges. From format version 5 on. */
+    public static final ShardQuestion<ExchangeRates.Query, ExchangeRates> EXCHANGE_RATES =
+            new ShardQuestion<>(52, ExchangeRates.Query.class, ExchangeRates.class, "exchange-rates", Retry.BRIEF);
+
     /** Messages of streams by offset. From format version 4 on. */
     public static final ShardQuestion<StreamRead, StreamPage> STREAMS =
             new ShardQuestion<>(30, StreamRead.class, StreamPage.class, "stream-page", Retry.NEVER);

@@ -122,6 +122,11 @@ public final class QueueQueries {
         return scope.changes().tell(most, place -> tell(place, visitor));
     }
 
+    /** The machine time of the oldest change that was not told yet, or the present one. */
+    public long firstChangeMs() {
+        return scope.changes().firstMs(scope.nowMs());
+    }
+
     private void tell(Changes.Place place, ChangeVisitor visitor) {
         Queue queue = queue(place.groupId(), place.queueId());
         if (place.queueId() == 0) {

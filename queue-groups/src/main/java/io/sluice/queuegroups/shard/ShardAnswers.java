@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Peek;
@@ -37,12 +38,14 @@ final class ShardAnswers {
 
     private record Answerer(Function<Record, Future<?>> answer, DeliveryOptions options) {}
 
+    /** What answers from more than the machine. */
+    record Readers(StreamReads streams, PeekReader peeks, ShardFigures figures) {}
+
     ShardAnswers(
             ShardReplica replica,
             NodeParts node,
             ShardLeader leader,
-            StreamReads reads,
-            PeekReader peeks,
+            Readers readers,
             ShardExports exports) {
         this.replica = replica;
         this.node = node;
@@ -53,6 +56,9 @@ final class ShardAnswers {
         fromMachine(ShardQuestion.EXPIRY, (machine, query) -> machine.groups().expiry(query, nowMs(machine)));
         fromMachine(ShardQuestion.LOCALS, (machine, query) -> machine.groups().locals(query));
         fromMachine(ShardQuestion.ROUTING, (machine, query) -> machine.groups().routing(query));
+        fromMachine(ShardQuestion.QUEUE_BINDINGS, (machine, query) -> machine.groups().bindings(query));
+        fromMachine(ShardQuestion.EXCHANGE_RATES, (machine, query) -> machine.groups().rates(query, nowMs(machine)));
+        fromMachine(ShardQuestion.QUEUE_PAST, (machine, query) -> readers.figures.past(query, nowMs(machine)));
         fromMachine(ShardQuestion.POLICIES, (machine, query) -> machine.groups().policies(query));
         fromMachine(
                 ShardQuestion.HOME_POLICIES,
@@ -68,8 +74,8 @@ final class ShardAnswers {
                 ShardQuestion.MOVE_STATUS,
                 query -> leader.ask(machine -> machine.moves().status(query.groupId(), query.moveId())));
         add(ShardQuestion.USAGE, this::usage);
-        add(ShardQuestion.PEEK, query -> peek(query, peeks));
-        add(ShardQuestion.STREAMS, reads::answer);
+        add(ShardQuestion.PEEK, query -> peek(query, readers.peeks));
+        add(ShardQuestion.STREAMS, readers.streams::answer);
         add(ShardQuestion.EXPORT, exports::answer);
         for (ShardQuestion<?, ?> question : ShardQuestion.all()) {
             if (!answerers.containsKey(question)) {

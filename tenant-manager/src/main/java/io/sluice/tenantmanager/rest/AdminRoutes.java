@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.tenantmanager.rest.queues.QueueInsights;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.backup.Backups;
@@ -169,6 +170,9 @@ public final class AdminRoutes {
         QueueList queues = new QueueList(state, figures.admission(), parts.shards());
         handlers.put("listAllQueues", queues::list);
         handlers.put("findRoute", new RouteHandler(state, figures.admission(), parts.shards())::route);
+        QueueInsights insights = new QueueInsights(state, parts.shards());
+        handlers.put("getQueueHistory", insights::history);
+        handlers.put("listQueueBindings", insights::bindings);
         handlers.put("searchQueues", queues::search);
         handlers.put(
                 "listConsumerGroups", new ConsumerGroupHandler(new ConsumerLags(state, parts.shards()), queues)::list);

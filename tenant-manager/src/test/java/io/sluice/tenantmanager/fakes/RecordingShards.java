@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.fakes;
 
+import io.sluice.queuegroups.api.ExchangeRates;
+import io.sluice.queuegroups.api.QueuePast;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.BindingSpec;
@@ -358,6 +360,12 @@ public final class RecordingShards implements DataShards {
             return Future.succeededFuture(RoutingPage.of(Map.of(
                     0L,
                     new RoutingChange.PutPolicy(PolicySpec.of("short", "^p", "all", 0, Map.of("message-ttl", 5))))));
+        } else if (query instanceof QueuePast.Query) {
+            return Future.succeededFuture(new QueuePast(List.of(new QueuePast.Point(60_000, 60_000, 1, 2, 3, 4, 5))));
+        } else if (query instanceof ExchangeRates.Query) {
+            return Future.succeededFuture(new ExchangeRates(List.of(new ExchangeRates.Row("events", 5_000, 3, 2, 1))));
+        } else if (query instanceof RoutingPage.OfQueue asked) {
+            return answer(shard, new RoutingPage.Wanted(asked.groupId(), true, asked.afterId(), asked.most()));
         } else if (query instanceof RouteProbe) {
             return Future.succeededFuture(new RouteProbe.Result(List.of(), List.of(), "", 0));
         } else if (query instanceof RoutingPage.Wanted wanted) {

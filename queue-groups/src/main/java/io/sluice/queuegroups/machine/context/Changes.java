@@ -16,6 +16,16 @@ public final class Changes {
     private final ArrayDeque<Place> groups = new ArrayDeque<>();
     private final LongLinkedOpenHashSet watched = new LongLinkedOpenHashSet(0);
     private LongConsumer watcher = queueId -> {};
+    private long firstMs;
+
+    /** The machine time from which on changes are untold; {@code otherwise} if none is. */
+    public long firstMs(long otherwise) {
+        return isEmpty() ? otherwise : firstMs;
+    }
+
+    private boolean isEmpty() {
+        return queues.isEmpty() && groups.isEmpty();
+    }
 
     /** Reports the next change of a queue, once and while it is applied. All queues share the latest listener. */
     public void watch(long queueId, LongConsumer listener) {
@@ -63,6 +73,7 @@ public final class Changes {
             }
             if (!listed) {
                 listed = true;
+                changes.firstMs = changes.firstMs(group.nowMs());
                 (queueId == 0 ? changes.groups : changes.queues).addLast(this);
             }
         }
@@ -80,7 +91,7 @@ public final class Changes {
             visitor.accept(next);
             next = left > 0 ? poll() : null;
         }
-        return !queues.isEmpty() || !groups.isEmpty();
+        return !isEmpty();
     }
 
     private @Nullable Place poll() {

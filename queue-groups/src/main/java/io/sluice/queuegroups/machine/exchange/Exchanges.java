@@ -38,6 +38,7 @@ public final class Exchanges {
     private final ToLongFunction<String> queueIds;
     private final DelayStore delays;
     private final Policies policies = new Policies();
+    private final ExchangeTraffic traffic = new ExchangeTraffic();
     private final StateMap<ExchangeNode> declared = new StateMap<>();
     private final StateMap<Binding> bindings = new StateMap<>();
     private final TreeMap<String, ExchangeNode> byName = new TreeMap<>();
@@ -63,6 +64,10 @@ public final class Exchanges {
 
     public Policies policies() {
         return policies;
+    }
+
+    public ExchangeTraffic traffic() {
+        return traffic;
     }
 
     /** Whether a delayed exchange has this name. */
@@ -180,6 +185,7 @@ public final class Exchanges {
                 unbind(exchange.outgoing, doomed);
                 unbind(exchange.incoming, doomed);
                 byName.remove(exchange.spec.name());
+                traffic.removed(exchange.spec.name());
                 ledger.addRouting(-1, 0);
                 delays.removed(exchange.spec.name());
             }
@@ -242,6 +248,19 @@ public final class Exchanges {
             Stream.iterate(declared.after(afterId), Objects::nonNull, each -> declared.after(each.id))
                     .limit(most)
                     .forEach(each -> page.put(each.id, new RoutingChange.DeclareExchange(each.spec)));
+        }
+        return page;
+    }
+
+    /** The same for the bindings to one queue. */
+    public SortedMap<Long, RoutingChange> listTo(long queueId, long afterId, int most) {
+        SortedMap<Long, RoutingChange> page = new TreeMap<>();
+        TreeSet<Binding> bound = byQueue.get(queueId);
+        if (bound != null) {
+            Binding first = bound.higher(new Binding(afterId, bound.first().spec(), queueId));
+            Stream.iterate(first, Objects::nonNull, bound::higher)
+                    .limit(most)
+                    .forEach(each -> page.put(each.id(), new RoutingChange.Bind(each.spec())));
         }
         return page;
     }

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.exchange;
 
+import io.sluice.queuegroups.machine.exchange.ExchangeTraffic.Outcome;
+import io.sluice.queuegroups.machine.exchange.ExchangeTraffic.Pass;
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.ExchangeSpec;
@@ -41,6 +43,7 @@ public final class RouteSearch {
     private final Set<String> seen = new TreeSet<>();
     private final ArrayDeque<String> waiting = new ArrayDeque<>(2);
     private final LongSortedSet queueIds = new LongAVLTreeSet();
+    private final List<Pass> passes = new ArrayList<>(1);
     private @Nullable Map<String, String> headers;
     private @Nullable RoutingRefusal refusal;
     private int visitCount;
@@ -100,6 +103,7 @@ public final class RouteSearch {
         }
         if (refusal != null) {
             queueIds.clear();
+            passes.clear();
         }
     }
 
@@ -107,9 +111,11 @@ public final class RouteSearch {
         ExchangeNode exchange = exchanges.find(name);
         if (exchange != null && exchange.delays() && DelayHeader.delayMs(headers()) > 0) {
             hold(name);
+            passes.add(new Pass(name, Outcome.DELAYED));
         } else if (exchange != null) {
             matched = false;
             exchange.match(this);
+            passes.add(new Pass(name, matched ? Outcome.ROUTED : Outcome.UNROUTABLE));
             String alternate = matched ? "" : alternate(exchange.spec);
             if (!alternate.isEmpty()) {
                 reach(alternate);
@@ -218,6 +224,11 @@ public final class RouteSearch {
 
     public @Nullable RoutingRefusal refusal() {
         return refusal;
+    }
+
+    /** The exchanges on its way, without the default one. Empty if it has a refusal. */
+    List<Pass> passes() {
+        return passes;
     }
 
     public int visitCount() {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExpiryPage;
@@ -86,6 +87,21 @@ public final class GroupQueries {
         return group == null
                 ? new RoutingPage(List.of())
                 : group.queues().policies().page(query);
+    }
+
+    /** Empty where there is no such queue. */
+    public RoutingPage bindings(RoutingPage.OfQueue query) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null
+                ? new RoutingPage(List.of())
+                : RoutingPage.of(group.queues().exchanges().listTo(query.queueId(), query.afterId(), query.most()));
+    }
+
+    public ExchangeRates rates(ExchangeRates.Query query, long nowMs) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null
+                ? new ExchangeRates(List.of())
+                : group.queues().exchanges().traffic().rates(query.exchanges(), nowMs);
     }
 
     public PolicyPage homePolicies(PolicyPage.Query query) {

@@ -109,6 +109,7 @@ final class RoutingCommands {
             }
         }
         budget.charge();
+        messages.countTraffic();
         outcomes.postpone(end - done);
         outcomes.finish();
     }
@@ -159,6 +160,8 @@ final class RoutingCommands {
             outcomes.overBudget(1, budget);
         } else if (refusal != null) {
             outcomes.reject(1, refusal.code(), refusal.message());
+        } else {
+            messages.countTraffic();
         }
         return refusal == null;
     }

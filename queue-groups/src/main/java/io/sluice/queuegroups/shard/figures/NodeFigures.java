@@ -18,6 +18,9 @@ public final class NodeFigures {
     /** Stands for the tenants whose names this node does not know. */
     private static final long UNKNOWN = -1;
 
+    /** The histories of queues take at most one part in so many of the heap. */
+    private static final int HEAP_PER_HISTORY_BYTE = 32;
+
     private final Meters meters;
     private final TenantLookup tenants;
     private final HeapAccount heap;
@@ -25,6 +28,7 @@ public final class NodeFigures {
     private final Map<Long, TenantShardFigures> byTenant = new ConcurrentHashMap<>();
     private final Map<Integer, Map<Long, TenantTotals>> byShard = new ConcurrentHashMap<>();
     private final QueueTraffic traffic = new QueueTraffic(() -> System.nanoTime() / 1_000_000);
+    private final QueueHistories histories = new QueueHistories(Runtime.getRuntime().maxMemory() / HEAP_PER_HISTORY_BYTE);
     private final SubscriptionLags lags = new SubscriptionLags();
     private final Set<Long> changed = ConcurrentHashMap.newKeySet();
     /** Tenants whose gauges say that they hold something. */
@@ -74,6 +78,11 @@ public final class NodeFigures {
     /** The same of the subscriptions of topics. */
     SubscriptionLags lags() {
         return lags;
+    }
+
+    /** Of the queues of all replicas on this node. */
+    QueueHistories histories() {
+        return histories;
     }
 
     /** Callers must not keep it: a shard can serve a new tenant before this node knows its name. */

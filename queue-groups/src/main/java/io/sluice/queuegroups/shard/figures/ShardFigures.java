@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.figures;
 
+import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
 import io.sluice.config.ShardNumbers;
@@ -47,6 +48,7 @@ public final class ShardFigures implements ChangeVisitor {
     private final NodeFigures node;
     private final DroppedMessages dropped;
     private final LongConsumer groupGone;
+    private final HistoryRecorder history;
     private final Long2ObjectOpenHashMap<QueueStats> queues = new Long2ObjectOpenHashMap<>();
     private final Long2ObjectOpenHashMap<StateHeap> queueHeaps = new Long2ObjectOpenHashMap<>();
     private final Long2ObjectOpenHashMap<StateHeap> groupHeaps = new Long2ObjectOpenHashMap<>();
@@ -80,6 +82,7 @@ public final class ShardFigures implements ChangeVisitor {
         this.node = node;
         this.dropped = dropped;
         this.groupGone = groupGone;
+        this.history = new HistoryRecorder(shard, node.histories());
     }
 
     /** Message bytes that the state refers to. Any thread. */
@@ -114,9 +117,11 @@ public final class ShardFigures implements ChangeVisitor {
             forget();
             machine = now;
         }
+        history.looking(now.queues().firstChangeMs(), now.timeMs());
         looking = now.queues().tellChanges(MOST_AT_ONCE, this);
         if (!looking) {
             dropped.end();
+            history.looked();
             counts = leads;
         }
         return looking;
@@ -127,6 +132,7 @@ public final class ShardFigures implements ChangeVisitor {
         queues.keySet().forEach(queueId -> consumers.put(queueId, List.of()));
         queues.clear();
         levels.clear();
+        history.forget();
         queueSums.clear();
         queueHeaps.clear();
         groupHeaps.clear();
@@ -141,6 +147,13 @@ public final class ShardFigures implements ChangeVisitor {
         counts = false;
     }
 
+    /** The last hour of a queue, as of the last look. @param nowMs not before the machine's time */
+    public QueuePast past(QueuePast.Query query, long nowMs) {
+        return queues.containsKey(query.queueId())
+                ? history.past(machine().groups().tenantOf(query.groupId()), query.queueId(), nowMs)
+                : new QueuePast(List.of());
+    }
+
     /** The consumers that have messages checked out, of each queue that changed since the last call. */
     public Map<Long, List<Held>> takeConsumers() {
         Map<Long, List<Held>> taken = consumers;
@@ -151,6 +164,7 @@ public final class ShardFigures implements ChangeVisitor {
     @Override
     public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, StateHeap heap) {
         QueueStats before = stats == null ? queues.remove(queueId) : queues.put(queueId, stats);
+        history.changed(tenantId, queueId, before, stats);
         StateHeap heapBefore = replace(queueHeaps, queueId, heap);
         QueueLevels level = stats == null
                 ? QueueLevels.NONE

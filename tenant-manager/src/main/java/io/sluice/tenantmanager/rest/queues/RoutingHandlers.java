@@ -1,5 +1,8 @@
 package io.sluice.tenantmanager.rest.queues;
 
+import io.sluice.tenantmanager.rest.request.Views;
+import java.util.stream.Stream;
+import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.ExchangeSpec;
@@ -111,9 +114,34 @@ public final class RoutingHandlers {
                     Long next = items.size() > limit ? items.get(limit - 1).id() : null;
                     return views(group, items.subList(0, Math.min(limit, items.size())))
                             .map(views ->
-                                    JsonObject.of(kind, new JsonArray(views)).put("next", next));
+                                    JsonObject.of(kind, new JsonArray(views)).put("next", next))
+                            .compose(page -> kind.equals("exchanges") && request.isTrue("rates")
+                                    ? withRates(group, page)
+                                    : Future.succeededFuture(page));
                 });
         await(listed, request, group).onSuccess(body -> request.answer(200, () -> body));
+    }
+
+    /** Adds the rates of the page's exchanges and of the built-in ones, once all leaders can tell them. */
+    private Future<JsonObject> withRates(GroupRecord group, JsonObject page) {
+        if (!state.has(FormatFeature.QUEUE_INSIGHTS)) {
+            return Future.succeededFuture(page);
+        }
+        List<String> names = Stream.concat(
+                        page.getJsonArray("exchanges").stream().map(view -> ((JsonObject) view).getString("name")),
+                        ExchangeSpec.BUILT_IN.stream().map(ExchangeSpec::name))
+                .toList();
+        return shards.ask(group.shard(), ShardQuestion.EXCHANGE_RATES, new ExchangeRates.Query(group.id(), names))
+                .map(rates -> page.put("rates", Views.array(rates.rows(), RoutingHandlers::rates)));
+    }
+
+    private static JsonObject rates(ExchangeRates.Row row) {
+        double seconds = row.spanMs() / 1_000.0;
+        return new JsonObject()
+                .put("exchange", row.exchange())
+                .put("inPerSecond", Views.rounded(row.in() / seconds))
+                .put("routedPerSecond", Views.rounded(row.routed() / seconds))
+                .put("unroutablePerSecond", Views.rounded(row.unroutable() / seconds));
     }
 
     private static <T> Future<T> await(Future<T> answer, Request request, GroupRecord group) {

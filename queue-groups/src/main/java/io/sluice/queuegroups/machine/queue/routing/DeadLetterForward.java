@@ -72,6 +72,14 @@ public final class DeadLetterForward {
             cycle = List.of();
         }
         RouteSearch search = messages.search(routing, at, false);
+        boolean taken = take(route, search, cycle, at);
+        if (taken) {
+            messages.countTraffic(search, route.endsDelay());
+        }
+        return taken;
+    }
+
+    private boolean take(DeadLetterRoute route, RouteSearch search, List<String> cycle, int at) {
         RoutingRefusal refusal = search.refusal();
         if (refusal != null && refusal.code() != ErrorCode.NOT_FOUND) {
             return false;

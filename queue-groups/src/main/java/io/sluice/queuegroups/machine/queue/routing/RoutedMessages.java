@@ -59,6 +59,9 @@ public final class RoutedMessages {
     private final ByteBuffer entry;
     private final RoutingBudget budget;
     private final Set<Queue> reached = new LinkedHashSet<>();
+    /** One for each message that has its outcome, and then for those of the stretch that is being tried. */
+    private final List<RouteSearch> searches = new ArrayList<>();
+
     private @Nullable RouteSearch lastSearch;
     private @Nullable Routing lastRouting;
 
@@ -92,11 +95,14 @@ public final class RoutedMessages {
             return new Stretch(0, LATER);
         }
         RouteSearch search = search(routing, scanner.position(), true);
+        int doneCount = searches.size();
+        searches.add(search);
         List<Queue> targets = targets(search);
         boolean singly = singlesLeft > 0 || targets.stream().anyMatch(RoutedMessages::judgesEach);
         int count = singly ? 1 : countAlike(routing, search, most);
         RoutingRefusal refusal = targets.isEmpty() ? unrouted(routing, search) : storeIn(targets, count, flags);
         if (LATER.equals(refusal)) {
+            searches.subList(doneCount, searches.size()).clear();
             return new Stretch(0, LATER);
         }
         if (refusal != null && count > 1 && !targets.isEmpty()) {
@@ -104,6 +110,7 @@ public final class RoutedMessages {
             count = 1;
             refusal = storeIn(targets, 1, flags);
         }
+        searches.subList(doneCount + count, searches.size()).clear();
         singlesLeft = Math.max(0, singlesLeft - 1);
         scanner.skip(count);
         return new Stretch(count, refusal);
@@ -115,10 +122,27 @@ public final class RoutedMessages {
             return new Stretch(0, LATER);
         }
         RouteSearch search = search(routing, scanner.position(), true);
+        searches.add(search);
         int count = countAlike(routing, search, most);
         read(targets(search), count, flags).forEach(planned);
         scanner.skip(count);
         return new Stretch(count, search.queueIds().isEmpty() ? unrouted(routing, search) : null);
+    }
+
+    /** Adds the messages that were stored, refused or planned to the rates of their exchanges. Call it once. */
+    public void countTraffic() {
+        int from = 0;
+        for (int to = 1; to <= searches.size(); to++) {
+            if (to == searches.size() || searches.get(to) != searches.get(from)) {
+                queues.exchanges().traffic().count(searches.get(from), to - from, false, context.nowMs());
+                from = to;
+            }
+        }
+    }
+
+    /** The same for one message that no client has sent. */
+    void countTraffic(RouteSearch search, boolean endsDelay) {
+        queues.exchanges().traffic().count(search, 1, endsDelay, context.nowMs());
     }
 
     private static boolean judgesEach(Queue queue) {
@@ -170,6 +194,7 @@ public final class RoutedMessages {
             if (!next.queueIds().equals(first.queueIds()) || !Objects.equals(next.refusal(), first.refusal())) {
                 break;
             }
+            searches.add(next);
         }
         return count;
     }
