@@ -14,7 +14,7 @@ import { now } from "./pages/now.js";
 import { onboarding } from "./pages/onboarding.js";
 import { plans } from "./pages/plans.js";
 import { allQueues } from "./pages/queues.js";
-import { finishSignOn, signOn } from "./pages/sign-on.js";
+import { finishSignOn, signOn, tenantChoice } from "./pages/sign-on.js";
 import { tenant } from "./pages/tenant.js";
 import { tenants } from "./pages/tenants.js";
 import { usage } from "./pages/usage.js";
@@ -140,6 +140,8 @@ function find() {
 }
 
 function signIn() {
+  const choice = tenantChoice();
+  if (choice) return html`<main class="sign-in"><h1>Sluice</h1> ${choice}</main>`;
   const enter = ui.act("sign-in", async ({ tenant, secret }) => {
     await api.signIn(tenant.trim(), secret.trim());
     start();

@@ -36,6 +36,11 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/After"
+        - name: figures
+          in: query
+          description: Adds `published` and `waiting` to each tenant.
+          schema:
+            type: boolean
       responses:
         "200":
           $ref: "#/components/responses/TenantPage"
@@ -4700,6 +4705,8 @@ components:
       type: object
       required: [tenant, account, displayName, plan, weight, suspended, created, changed, groupCount, queueCount]
       properties:
+        published: {type: number, description: "Messages a second; only in a list with `figures`."}
+        waiting: {type: number, description: "As in `TenantNow`; only in a list with `figures`."}
         tenant:
           $ref: "#/components/schemas/Name"
         account:
@@ -6590,6 +6597,7 @@ components:
       type: object
       required: [time, who, from, action, target, what, result]
       properties:
+        tenant: {type: string, description: "In the operator's log, if the record is about a tenant that exists."}
         sequence:
           type: integer
         time:

@@ -7,11 +7,28 @@ import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { encryption } from "./encryption.js";
 import { backup } from "./backup.js";
+import { formatVersion } from "./format-version.js";
 import { heapOfNodes } from "./heap.js";
 import { redeploy } from "./redeploy.js";
 
+const TERMS = [
+  ["Node", "One Sluice process with its data folder."],
+  ["Shard", "A replicated log with the messages of many queue groups. The control shard stores tenants and keys."],
+  ["Replica", "One node's copy of a shard. The leader orders the writes, and a majority of the voters confirms them."],
+  ["Role", "Which groups a shard takes. general: new tenants. keep: groups with a stream. dedicated: one tenant's. "
+    + "spare: none."],
+  ["Busy", "The share of time in which new messages wait for earlier writes."],
+  ["Entries behind", "Writes of the leader that this replica has not applied yet."],
+  ["Append p99", "99 % of the recent writes to the node's slowest log took at most so long."],
+  ["Heap", "The memory of a node's Java process."],
+  ["Format version", "Says what nodes store and send each other. It rises when all nodes allow it, and never falls."],
+];
+
 export function cluster() {
   return html`<div class="title"><h1>Cluster</h1></div>
+    ${formatVersion()}
+    <details class="aside"><summary>What the terms mean</summary>
+      <dl class="pairs terms">${TERMS.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}</dl></details>
     ${ui.loaded(use("cluster", 2_000), (data) => html`
       ${nodes(data)} <h2>Shards</h2> ${shards(data)}
       ${data.changing.length > 0
@@ -29,7 +46,7 @@ function nodes({ nodes: all, leaving }) {
   const columns = [
     ["Node", (node) => node.id],
     ["State", (node) => state(node, leaving)],
-    ["Version", (node) => node.version ?? "–"],
+    ["Release", (node) => node.version ?? "–"],
     ["Free disk", (node) => bytes(node.freeDiskBytes), "number"],
     ["Heap", (node) => (node.heapBytes ? `${bytes(node.heapBytes)} of ${bytes(node.maxHeapBytes)}` : "–"),
       "number wide"],
@@ -67,13 +84,14 @@ function shards({ nodes: all, shards: logs }) {
   const columns = [
     ["Shard", (shard) => shard.name],
     ["Role", shardRole],
-    ...all.map((node) => [node.id, (shard) => replica(shard, node)]),
+    ...all.map((node) => [node.id, (shard) => replica(shard, node), "wide"]),
+    ["Replicas", (shard) => all.filter(({ id }) => shard.replicas.some(({ node }) => node === id))
+      .map((node) => html`<div>${node.id}&nbsp;${replica(shard, node)}</div>`), "narrow"],
     ["Busy", ({ busy }) => (busy === null ? "–" : percent(busy)), "number"],
     ["On disk", (shard) => bytes(shard.diskBytes), "number"],
   ];
   return html`${ui.trouble("role")} ${ui.table(columns, logs)}
-    <p class="faint">● leads, ○ votes, ◌ follows without a vote.
-      A shard is busy while new messages have to wait for earlier writes.</p>`;
+    <p class="faint">● leads, ○ votes, ◌ follows without a vote.</p>`;
 }
 
 function shardRole({ name, role: now, tenant }) {

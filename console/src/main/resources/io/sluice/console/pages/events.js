@@ -31,7 +31,10 @@ export function latest(path, more, whose = []) {
   </section>`;
 }
 
-export const tenantOf = ["Tenant", ({ tenant }) => (tenant ? html`<a href="#tenant/${tenant}">${tenant}</a>` : "–")];
+/** `_node` and `_unknown` stand for no tenant. */
+export const tenantOf = ["Tenant", ({ tenant }) => (tenant && !/^_(node|unknown)$/.test(tenant)
+  ? html`<a href="#tenant/${tenant}">${tenant}</a>`
+  : "–")];
 
 /** When it began and, if it took a while, when it was over. */
 export function when({ time: began, until = began }) {

@@ -3,6 +3,7 @@
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import { call, mayWith } from "../api.js";
+import { count } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { byGroup, choiceField, pairsField, readPairs, showPairs, textField } from "./fields.js";
@@ -11,7 +12,7 @@ import { route } from "./route.js";
 
 /**
  * @typedef {{name: string, type: string, autoDelete: boolean, internal: boolean, alternate: string,
- *   arguments?: Record<string, string>}} Exchange
+ *   arguments?: Record<string, string>, builtIn?: boolean, rates?: Record<string, number>}} Exchange
  */
 /**
  * @typedef {{source: string, destination: string, toExchange: boolean, key: string,
@@ -21,9 +22,14 @@ import { route } from "./route.js";
 /** @type {[string, (row: Exchange) => unknown, string?][]} */
 const EXCHANGES = [
   ["Exchange", (row) => row.name, "text"],
-  ["Type", (row) => [row.type, row.internal && "internal", row.autoDelete && "auto-delete"].filter(Boolean).join(", ")],
+  ["Type", (row) => [row.type, row.internal && "internal", row.autoDelete && "auto-delete"].filter(Boolean).join(", "),
+    "wide"],
   ["Alternate", (row) => row.alternate, "wide"],
   ["Arguments", (row) => showPairs(row.arguments), "wide"],
+  ["In/s", (row) => count(row.rates?.inPerSecond), "number"],
+  ["Routed/s", (row) => count(row.rates?.routedPerSecond), "number"],
+  ["Unroutable/s", ({ rates }) => html`
+    <span class=${rates?.unroutablePerSecond ? "warn" : ""}>${count(rates?.unroutablePerSecond)}</span>`, "number"],
 ];
 
 /** @type {[string, (row: Binding) => unknown, string?][]} */
@@ -33,6 +39,7 @@ const BINDINGS = [
   ["Key, arguments", (row) => [row.key, showPairs(row.arguments)].filter(Boolean).join(", ")],
 ];
 
+const QUIET = { inPerSecond: 0, routedPerSecond: 0, unroutablePerSecond: 0 };
 const TYPES = ["direct", "topic", "fanout", "headers", "x-consistent-hash", "x-delayed-message"];
 const BUILT_IN = ["amq.direct", "amq.topic", "amq.fanout", "amq.headers", "amq.match"];
 
@@ -43,13 +50,14 @@ const BUILT_IN = ["amq.direct", "amq.topic", "amq.fanout", "amq.headers", "amq.m
 export function exchanges(data, query) {
   return byGroup(data, "exchanges", query, ({ name: group, queues }) => {
     const path = `tenants/${data.tenant}/groups/${group}`;
-    const first = use(`${path}/exchanges?after=0`, 5_000);
+    const first = use(`${path}/exchanges?after=0&rates=true`, 5_000);
     const names = [...(first.data?.exchanges ?? []).map((/** @type {Exchange} */ { name }) => name), ...BUILT_IN];
     const mayChange = mayWith("manage", `${group}/*`);
     return html`${ui.trouble("routing")}
       ${suggestions("exchanges", names)} ${suggestions("queues", queues.map(({ name, alias }) => alias || name))}
       <h2>Exchanges of ${group}</h2>
-      <p class="faint">The default exchange and five named amq.* always exist.</p>
+      <p class="faint">The default exchange and five named amq.* always exist; the latter are listed while they
+        get messages. A message is unroutable if no binding matches, also if an alternate exchange takes it.</p>
       ${list(data.tenant, group, "exchanges", query)} ${mayChange ? newExchange(path) : nothing}
       <h2>Bindings</h2>
       ${list(data.tenant, group, "bindings", query)}
@@ -114,16 +122,43 @@ const newBinding = (path) => creation("binding", path, ({ to, match, ...others }
 function list(tenant, group, kind, query) {
   const path = `tenants/${tenant}/groups/${group}`;
   const after = query.get("kind") === kind ? Number(query.get("before")) || 0 : 0;
-  const button = (/** @type {Exchange | Binding} */ row) => ("source" in row && !mayBind(group, row.source)
+  /** @param {Exchange | Binding} row */
+  const button = (row) => (("source" in row ? !mayBind(group, row.source) : row.builtIn)
     ? nothing
     : html`<button class="quiet" @click=${remove(path, row)}>${"source" in row ? "Unbind…" : "Delete…"}</button>`);
   const columns = [
     ...(kind === "exchanges" ? EXCHANGES : BINDINGS),
     ...(mayWith("manage", `${group}/*`) ? [["", button]] : []),
   ];
-  return ui.loaded(use(`${path}/${kind}?after=${after}`, 5_000), (/** @type {Record<string, unknown>} */ page) => html`
-    ${ui.table(columns, page[kind], `No ${kind} were declared.`)}
+  const entry = use(`${path}/${kind}?after=${after}${kind === "exchanges" ? "&rates=true" : ""}`, 5_000);
+  return ui.loaded(entry, (/** @type {Record<string, any>} */ page) => html`
+    ${ui.table(columns, page.bindings ?? withRates(page.exchanges, page.rates), `No ${kind} were declared.`)}
     ${ui.pages(`tenant/${tenant}/exchanges`, { group, kind }, after, page.next)}`);
+}
+
+/** @param {Exchange[]} declared @param {Record<string, any>[]} [rates] missing below format version 5 */
+function withRates(declared, rates) {
+  const byName = new Map(rates?.map((row) => [row.exchange, row]));
+  const builtIn = BUILT_IN.filter((name) => byName.has(name))
+    .map((name) => ({ name, type: "built in", builtIn: true }));
+  return [...declared, ...builtIn].map((row) => ({ ...row, rates: rates && (byName.get(row.name) ?? QUIET) }));
+}
+
+/** For a queue's page. @param {string} tenant @param {string} address @param {URLSearchParams} query */
+export function queueBindings(tenant, address, query) {
+  const [group, name] = address.split("/");
+  const after = Number(query.get("bindings")) || 0;
+  const entry = use(`tenants/${tenant}/groups/${group}/queues/${name}/bindings?after=${after}`, 10_000);
+  const from = (/** @type {Binding} */ row) => html`
+    <a class="name" href="#tenant/${tenant}/exchanges?group=${group}">${row.source}</a>`;
+  const link = (/** @type {number} */ at, /** @type {string} */ text) => html`
+    <a class="button" href="#tenant/${tenant}/queues/${address}?bindings=${at}">${text}</a>`;
+  return html`<h2>Bindings</h2> ${ui.loaded(entry, (/** @type {{bindings: Binding[], next: number}} */ page) => html`
+    ${page.bindings.length === 0
+      ? html`<p class="faint">No exchange is bound to this queue.</p>`
+      : ui.table([["From exchange", from, "text"], BINDINGS[2]], page.bindings)}
+    <p class="buttons">
+      ${after ? link(0, "First bindings") : nothing} ${page.next ? link(page.next, "More bindings") : nothing}</p>`)}`;
 }
 
 /**

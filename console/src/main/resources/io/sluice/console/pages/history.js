@@ -33,18 +33,13 @@ function list(page, path, query, whose) {
       <a href="#${page}?${new URLSearchParams({ find, show: kind })}"
         aria-current=${kind === show ? "page" : nothing}>${text}</a>`)}</nav>
     ${loaded(events, (happened) => loaded(audit, (records) => {
-      const changes = show === "events" ? [] : records.audit.map(change);
+      const changes = show === "events" ? [] : records.audit;
       const rows = [...(show === "changes" ? [] : happened.events), ...changes].filter(matches);
       rows.sort((a, b) => Date.parse(b.until ?? b.time) - Date.parse(a.until ?? a.time));
       return html`${table(columns, rows.slice(0, SHOWN), find ? "Nothing matches." : "Nothing happened yet.")}
         ${rows.length > SHOWN ? html`<p class="faint">The newest ${SHOWN}. Filter to see others.</p>` : nothing}`;
     }))}`;
 }
-
-/** An audit record with the tenant that it is about, if any: `acme:orders/created` names it first. */
-const change = (record) => ({
-  ...record, tenant: /(plan|node|log|shard)$/.test(record.action) ? undefined : record.target.split(":")[0],
-});
 
 function changed({ action, target, what: details, result }) {
   return html`${action} ${target} <span class="faint">${details}</span>

@@ -2,13 +2,14 @@
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { all, call, get, isOperator, mayWith } from "../api.js";
-import { chart } from "../charts.js";
+import { all, call, isOperator, mayWith } from "../api.js";
 import { bytes, count, duration } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { queueBindings } from "./exchanges.js";
 import { messages } from "./messages.js";
 import { partitionFinding, partitions } from "./partitions.js";
+import { queueCharts } from "./queue-charts.js";
 import { settings } from "./queue-settings.js";
 import { retains } from "./queues.js";
 import { askFirst, queueForm } from "./redeploy.js";
@@ -21,26 +22,6 @@ import { showPairs } from "./fields.js";
 
 const EVERY_MS = 1_000;
 const LOCAL_EVERY_MS = 3_000;
-const MOST_POINTS = 600;
-const CHART_PX = 130;
-
-/** @type {Record<string, (queue: Queue) => number>[]} the lines of each chart */
-const CHARTS = [
-  { messages: (queue) => queue.depth, unacked: (queue) => queue.unacked },
-  { "in/s": (queue) => queue.inPerSecond, "out/s": (queue) => queue.outPerSecond },
-  { "oldest, in s": (queue) => queue.oldestAgeMs / 1_000 },
-];
-
-/** Loads a queue, and keeps its earlier figures while its page is open. @param {string} path */
-function watch(path) {
-  /** @type {Queue[]} */
-  let past = [];
-  return use(path, EVERY_MS, async () => {
-    const now = await get(path);
-    if (now.depth !== undefined) past = [...past, { ...now, at: Date.now() / 1_000 }].slice(-MOST_POINTS);
-    return { ...now, past };
-  });
-}
 
 /**
  * @param {import("./queues.js").Tenant} data
@@ -59,7 +40,7 @@ export function queuePage(data, group, name, query) {
     if (!row) return ui.loaded(found, () => html`<p class="empty">There is no queue ${address}.</p>`);
     if (row.local) return localPage(data, row, query, trace(path, found));
   }
-  const entry = watch(path);
+  const entry = use(path, EVERY_MS);
   const here = `#tenant/${tenant}/queues/${address}`;
   return ui.loaded(entry, (/** @type {Queue} */ queue) => html`
     <div class="title">
@@ -72,11 +53,11 @@ export function queuePage(data, group, name, query) {
     ${queue.growing
       ? html`<section class="finding warning"><strong>The backlog grows.</strong> ${queue.growing}</section>`
       : nothing}
-    ${partitionFinding(queue)} ${figures(queue)} ${charts(queue.past)}
+    ${partitionFinding(queue)} ${figures(queue)} ${queueCharts(path, queue)}
     ${partitions(queue, retains(queue) ? "Kept" : "Waiting", mayLook(address) ? here : "")}
     ${queueForm(tenant, group, queue)} ${settings(address, path, queue)} ${policy(tenant, group, queue)}
     ${queue.consumers > 0 ? consumers(tenant, address) : nothing}
-    ${subscriptions(tenant, group, queue)}
+    ${queueBindings(tenant, address, query)} ${subscriptions(tenant, group, queue)}
     ${mayLook(address) ? html`${messages(data, group, name, query, queue)} ${trace(path, entry)}` : nothing}`);
 }
 
@@ -112,7 +93,8 @@ function localPage(data, row, query, traced) {
     ${derivedName(row.queue, row)} ${ui.trouble(path)}
     <p class="faint">A client made this local queue, and chose its options.
       <a href="#tenant/${tenant}/sessions?group=${group}">Sessions</a> shows when it ends.</p>
-    ${figures(row)} ${row.consumers > 0 ? consumers(tenant, row.queue) : nothing}
+    ${figures(row)} ${queueCharts(`tenants/${tenant}/groups/${group}/queues/${name}`, row)}
+    ${row.consumers > 0 ? consumers(tenant, row.queue) : nothing} ${queueBindings(tenant, row.queue, query)}
     ${mayLook(row.queue) ? html`${messages(data, group, name, query, row)} ${traced}` : nothing}`;
 }
 
@@ -164,17 +146,6 @@ function figures(queue) {
   ];
   return html`<dl class="figures">${shown.map(([text, value]) => html`
     <div><dt>${text}</dt><dd>${value}</dd></div>`)}</dl>`;
-}
-
-/** @param {Queue[]} past */
-function charts(past) {
-  // After the rendering, when the elements exist. A single point has no time axis.
-  queueMicrotask(() => past.length > 1 && document.querySelectorAll(".charts .chart").forEach((place, i) => {
-    const lines = Object.values(CHARTS[i]).map((line) => past.map(line));
-    chart(place, Object.keys(CHARTS[i]), [past.map(({ at }) => at), ...lines], [], CHART_PX);
-  }));
-  return html`<div class="charts">${CHARTS.map((lines) => html`<div class="chart" role="img"
-    aria-label="${Object.keys(lines).join(" and ")} since this page was opened"></div>`)}</div>`;
 }
 
 /** @param {string} tenant @param {string} address */

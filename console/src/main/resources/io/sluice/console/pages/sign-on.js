@@ -17,14 +17,26 @@ const redirect = location.origin + location.pathname;
  */
 let person;
 
+/** Takes the place of the sign-in form while a person who has signed on chooses a tenant; else undefined. */
+export function tenantChoice() {
+  if (!person) return undefined;
+  const { token, role, tenants } = person;
+  const choose = (/** @type {string} */ tenant) => ui.act("sign-on", () => enter(tenant, token));
+  const back = () => {
+    person = undefined;
+    ui.refresh();
+  };
+  return html`<h2>Choose a tenant</h2>
+    <div class="stack">
+      ${tenants.map((tenant, i) => html`
+        <button class="primary" ?autofocus=${i === 0} @click=${choose(tenant)}>Open ${tenant}</button>`)}
+      ${role ? html`<button @click=${choose("")}>Go on as ${role}</button>` : nothing}
+      <button class="quiet" @click=${back}>Sign in another way</button>
+    </div>`;
+}
+
 /** The part of the sign-in page. */
 export function signOn() {
-  if (person) {
-    const { token, role, tenants } = person;
-    return html`<p class="buttons">${(role ? ["", ...tenants] : tenants).map((tenant) => html`
-      <button @click=${ui.act("sign-on", () => enter(tenant, token))}>
-        ${tenant ? `Open ${tenant}` : `Go on as ${role}`}</button>`)}</p>`;
-  }
   const button = html`<p><button class="primary" @click=${ui.act("sign-on", begin)}>Use single sign-on</button></p>`;
   return html`${use("sign-in").data?.offered ? button : nothing} ${ui.trouble("sign-on")}`;
 }

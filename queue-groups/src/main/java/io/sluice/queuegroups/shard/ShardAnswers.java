@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.shard;
 
-import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Peek;
@@ -16,6 +15,7 @@ import io.sluice.queuegroups.bus.ShardAsk;
 import io.sluice.queuegroups.machine.RouteProbes;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
+import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.ShardExports;
 import io.sluice.queuegroups.shard.read.StreamReads;
@@ -41,12 +41,7 @@ final class ShardAnswers {
     /** What answers from more than the machine. */
     record Readers(StreamReads streams, PeekReader peeks, ShardFigures figures) {}
 
-    ShardAnswers(
-            ShardReplica replica,
-            NodeParts node,
-            ShardLeader leader,
-            Readers readers,
-            ShardExports exports) {
+    ShardAnswers(ShardReplica replica, NodeParts node, ShardLeader leader, Readers readers, ShardExports exports) {
         this.replica = replica;
         this.node = node;
         fromMachine(ShardQuestion.STATS, this::stats);
@@ -56,8 +51,12 @@ final class ShardAnswers {
         fromMachine(ShardQuestion.EXPIRY, (machine, query) -> machine.groups().expiry(query, nowMs(machine)));
         fromMachine(ShardQuestion.LOCALS, (machine, query) -> machine.groups().locals(query));
         fromMachine(ShardQuestion.ROUTING, (machine, query) -> machine.groups().routing(query));
-        fromMachine(ShardQuestion.QUEUE_BINDINGS, (machine, query) -> machine.groups().bindings(query));
-        fromMachine(ShardQuestion.EXCHANGE_RATES, (machine, query) -> machine.groups().rates(query, nowMs(machine)));
+        fromMachine(
+                ShardQuestion.QUEUE_BINDINGS,
+                (machine, query) -> machine.groups().bindings(query));
+        fromMachine(
+                ShardQuestion.EXCHANGE_RATES,
+                (machine, query) -> machine.groups().rates(query, nowMs(machine)));
         fromMachine(ShardQuestion.QUEUE_PAST, (machine, query) -> readers.figures.past(query, nowMs(machine)));
         fromMachine(ShardQuestion.POLICIES, (machine, query) -> machine.groups().policies(query));
         fromMachine(

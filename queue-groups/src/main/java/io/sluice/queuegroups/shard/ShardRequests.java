@@ -77,7 +77,8 @@ final class ShardRequests {
                 figures::stateBytes,
                 env.groups().moveBytesPerSecond());
         StreamReads reads = new StreamReads(new ReplicaReadHost(context, replica, node, leader), messages);
-        this.answers = new ShardAnswers(replica, node, leader, new ShardAnswers.Readers(reads, new PeekReader(messages), figures), exports);
+        this.answers = new ShardAnswers(
+                replica, node, leader, new ShardAnswers.Readers(reads, new PeekReader(messages), figures), exports);
     }
 
     /** The shard stops, and its timers with it. Safe for any thread. */

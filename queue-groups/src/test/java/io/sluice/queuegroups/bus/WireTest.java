@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.InspectedMessage;
@@ -30,6 +31,7 @@ import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -216,6 +218,20 @@ class WireTest {
         }
         OutboxLoads loads = new OutboxLoads(List.of(new OutboxLoads.Load(1, 2, true, 3, 4)));
         assertThat(roundTrip(registered("sluice.outboxes"), loads)).isEqualTo(loads);
+    }
+
+    @Test
+    void historiesBindingsAndRatesArriveAsTheyWereSent() {
+        for (ShardAsk sent : List.of(
+                new ShardAsk.Asking(ShardQuestion.QUEUE_PAST, new QueuePast.Query(1, 2)),
+                new ShardAsk.Asking(ShardQuestion.QUEUE_BINDINGS, new RoutingPage.OfQueue(1, 2, 3, 4)),
+                new ShardAsk.Asking(ShardQuestion.EXCHANGE_RATES, new ExchangeRates.Query(1, List.of("x"))))) {
+            assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        }
+        QueuePast past = new QueuePast(List.of(new QueuePast.Point(1, 2, 3, 4, 5, 6, 7)));
+        assertThat(roundTrip(registered("sluice.queue-past"), past)).isEqualTo(past);
+        ExchangeRates rates = new ExchangeRates(List.of(new ExchangeRates.Row("x", 1, 2, 3, 4)));
+        assertThat(roundTrip(registered("sluice.exchange-rates"), rates)).isEqualTo(rates);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.rest;
 
-import io.sluice.tenantmanager.rest.queues.QueueInsights;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.backup.Backups;
@@ -33,6 +32,7 @@ import io.sluice.tenantmanager.rest.queues.GroupHandlers;
 import io.sluice.tenantmanager.rest.queues.LocalQueueDeletion;
 import io.sluice.tenantmanager.rest.queues.LocalsHandlers;
 import io.sluice.tenantmanager.rest.queues.MessageHandlers;
+import io.sluice.tenantmanager.rest.queues.QueueInsights;
 import io.sluice.tenantmanager.rest.queues.RedriveHandlers;
 import io.sluice.tenantmanager.rest.queues.RouteHandler;
 import io.sluice.tenantmanager.rest.queues.RoutingHandlers;
@@ -150,7 +150,6 @@ public final class AdminRoutes {
     }
 
     private static void addTenants(Map<String, Consumer<Request>> handlers, TenantHandlers tenants) {
-        handlers.put("listTenants", tenants::list);
         handlers.put("getTenant", tenants::get);
         handlers.put("putTenant", tenants::put);
         handlers.put("getDefinition", tenants::definition);
@@ -178,6 +177,7 @@ public final class AdminRoutes {
                 "listConsumerGroups", new ConsumerGroupHandler(new ConsumerLags(state, parts.shards()), queues)::list);
         NowHandlers now =
                 new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
+        handlers.put("listTenants", now::listTenants);
         new TransferHandlers(state, figures.transfers()).addTo(handlers);
         handlers.put("getHeap", request -> figures.heap().ofNodes().onSuccess(nodes -> request.answer(200, nodes)));
         handlers.put("getTenantMetrics", new TenantMetrics(state, figures.samples(), queues, parts.shards())::scrape);

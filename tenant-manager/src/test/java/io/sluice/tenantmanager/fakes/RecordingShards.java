@@ -1,7 +1,5 @@
 package io.sluice.tenantmanager.fakes;
 
-import io.sluice.queuegroups.api.ExchangeRates;
-import io.sluice.queuegroups.api.QueuePast;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.BindingSpec;
@@ -17,6 +15,7 @@ import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.InspectedMessage;
@@ -31,6 +30,7 @@ import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;

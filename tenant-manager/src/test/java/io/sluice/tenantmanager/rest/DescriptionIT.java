@@ -33,6 +33,7 @@ class DescriptionIT {
             "PUT /tenants/acme?dryRun=true {'weight':3}",
             "PATCH /tenants/acme {'weight':2}",
             "GET /tenants",
+            "GET /tenants?figures=true",
             "GET /tenants/acme",
             "PATCH /tenants/acme/limit-rules "
                     + "{'limitRules':[{'scope':'key:app','limit':'publish.bytesPerSecond','value':9}]}",

@@ -25,8 +25,10 @@ class ExchangesPageIT {
         node.admin("POST", group + "/bindings", "{\"source\":\"<b>a/b\",\"destination\":\"mail\",\"key\":\"order.#\"}");
         browser.open(node.http() + "/console/#token=" + node.adminToken());
         browser.sees("Sign out");
-        browser.go("tenant/" + shop.name() + "/exchanges");
-        browser.sees("<b>a/b");
+        browser.go("tenant/" + shop.name() + "/queues/amqp/mail");
+        browser.sees("a point a minute");
+        browser.click("<b>a/b");
+        browser.sees("topic, auto-delete 0 0 0");
         browser.sees("order.#");
         browser.click("Unbind…");
         browser.sees("Unbind mail?");

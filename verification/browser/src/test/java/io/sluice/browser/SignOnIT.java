@@ -84,6 +84,8 @@ class SignOnIT {
         shop.createQueue("orders/created");
         signOnAs("staff.shop");
         browser.sees("Go on as viewer");
+        assertThat(browser.buttons()).startsWith("Open " + shop.name()).doesNotContain("Sign in");
+        assertThat(browser.focused()).isEqualTo("Open " + shop.name());
         browser.click("Open " + shop.name());
         browser.click("Keys");
         save("{'jwt':{'issuer':'" + issuer + "','audience':'orders'},"

@@ -1,7 +1,5 @@
 package io.sluice.queuegroups.machine.exchange;
 
-import io.sluice.queuegroups.machine.exchange.ExchangeTraffic.Outcome;
-import io.sluice.queuegroups.machine.exchange.ExchangeTraffic.Pass;
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.ExchangeSpec;
@@ -13,6 +11,8 @@ import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.RabbitOrigin;
 import io.sluice.protocol.Routing;
+import io.sluice.queuegroups.machine.exchange.ExchangeTraffic.Outcome;
+import io.sluice.queuegroups.machine.exchange.ExchangeTraffic.Pass;
 import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.nio.ByteBuffer;

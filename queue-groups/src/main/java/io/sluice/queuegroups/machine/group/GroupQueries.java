@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.PolicyPage;

@@ -28,7 +28,8 @@ public final class NodeFigures {
     private final Map<Long, TenantShardFigures> byTenant = new ConcurrentHashMap<>();
     private final Map<Integer, Map<Long, TenantTotals>> byShard = new ConcurrentHashMap<>();
     private final QueueTraffic traffic = new QueueTraffic(() -> System.nanoTime() / 1_000_000);
-    private final QueueHistories histories = new QueueHistories(Runtime.getRuntime().maxMemory() / HEAP_PER_HISTORY_BYTE);
+    private final QueueHistories histories =
+            new QueueHistories(Runtime.getRuntime().maxMemory() / HEAP_PER_HISTORY_BYTE);
     private final SubscriptionLags lags = new SubscriptionLags();
     private final Set<Long> changed = ConcurrentHashMap.newKeySet();
     /** Tenants whose gauges say that they hold something. */

@@ -114,10 +114,7 @@ final class QueueHistories {
         QueueTrack track = tracks.remove(key);
         if (track != null) {
             Share share = Objects.requireNonNull(shares.get(key.tenantId));
-            ObjectLinkedOpenHashSet<Key> keys = share.like(key);
-            keys.remove(key);
-            // Else each tenant would keep the table of its peak.
-            keys.trim(4 * keys.size());
+            share.like(key).remove(key);
             resize(share, -track.heapBytes());
         }
     }

@@ -1,11 +1,11 @@
 package io.sluice.queuegroups.shard.figures;
 
-import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;

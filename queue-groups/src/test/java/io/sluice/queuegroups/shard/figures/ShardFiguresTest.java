@@ -24,6 +24,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.MoveStatus.Stage;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.QueueCounters;
+import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantLookup;
@@ -74,11 +75,12 @@ class ShardFiguresTest {
     private final ShardFigures figures = new ShardFigures(0, node, dropped, gone::add);
     private ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
     private long index;
+    private long nowMs = 1_000;
 
     private void apply(ShardCommand command) {
         ShardEntryWriter writer = new ShardEntryWriter(ByteBuffer.allocate(1 << 16));
         assertThat(writer.tryAdd(command)).isTrue();
-        machine.apply(++index, writer.finish(1_000), (group, origin, effect) -> {
+        machine.apply(++index, writer.finish(nowMs), (group, origin, effect) -> {
             if (effect instanceof Effect.QueueDeleted deleted) {
                 dropped.deleted(deleted);
             }
@@ -116,6 +118,37 @@ class ShardFiguresTest {
                 .hasSize(eventCount)
                 .allMatch(event -> event.kind() == Event.Kind.QUOTA_USED_UP
                         && event.subject().equals("orders/created"));
+    }
+
+    private List<QueuePast.Point> past() {
+        return figures.past(new QueuePast.Query(1, 10), nowMs).points();
+    }
+
+    @Test
+    void aFollowerKeepsTheHistoryOfAQueueUntilItMissesAStep() {
+        apply(new DefineGroupCommand(1, GroupForm.WORK, "acme", "orders").forGroup(7, 1));
+        look();
+        assertThat(past()).isEmpty();
+        nowMs += 5 * QueuePast.STEP_MS;
+        apply(new DefineQueueCommand(2, 10, 0, "created", QueueOptions.DEFAULT).forGroup(7, 1));
+        apply(new OpenProducerCommand("p", "key").from(7, 1, ORIGIN, 5));
+        look();
+        for (int sequence = 1; sequence <= 2; sequence++) {
+            publish(sequence);
+            look();
+            nowMs += 2 * QueuePast.STEP_MS;
+        }
+        figures.leading();
+
+        assertThat(past())
+                .extracting(point -> point.waiting() + " " + point.in() + " " + point.oldestAgeMs() / 1_000)
+                .containsExactly("1 1 59", "1 0 119", "2 1 179", "2 0 239", "2 0 240");
+
+        publish(3);
+        nowMs += 2 * QueuePast.STEP_MS;
+        publish(4);
+        look();
+        assertThat(past()).extracting(QueuePast.Point::waiting).containsExactly(4L);
     }
 
     @Test

@@ -88,8 +88,8 @@ public record AuditRecord(
         return path;
     }
 
-    /** Whose key it was. */
-    String tenant() {
+    /** Whose key it was, or which tenant it may be {@linkplain #isAbout about}. */
+    public String tenant() {
         return tenantIn(target);
     }
 

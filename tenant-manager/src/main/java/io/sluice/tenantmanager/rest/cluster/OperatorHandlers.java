@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.placement.PlacementTask;
 import io.sluice.tenantmanager.control.placement.Placements;
 import io.sluice.tenantmanager.control.placement.ShardTask;
+import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
@@ -156,6 +157,12 @@ public final class OperatorHandlers {
     }
 
     public void audit(Request request) {
-        request.answer(200, Pages.bySequence(request, "audit", state.audit(), Views::audit));
+        request.answer(200, Pages.bySequence(request, "audit", state.audit(), this::auditView));
+    }
+
+    private JsonObject auditView(AuditRecord record) {
+        String name = record.tenant();
+        JsonObject view = Views.audit(record);
+        return record.isAbout(name) && state.tenant(name) != null ? view.put("tenant", name) : view;
     }
 }

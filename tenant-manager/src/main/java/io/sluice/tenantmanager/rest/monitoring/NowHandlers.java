@@ -6,6 +6,7 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.cluster.OperatorHandlers;
 import io.sluice.tenantmanager.rest.request.GrowingBacklogs;
+import io.sluice.tenantmanager.rest.request.Pages;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.samples.Column;
@@ -102,6 +103,21 @@ public final class NowHandlers {
         return found.kind() == Finding.Kind.FINE
                 ? new NodeSurvey(state, cluster).finding().orElse(found)
                 : found;
+    }
+
+    /** Lists the quiet ones too. */
+    public void listTenants(Request request) {
+        boolean withFigures = request.isTrue("figures");
+        request.answer(
+                200,
+                () -> Pages.byName(request, "tenants", state.tenants(), withFigures ? this::summary : Views::summary));
+    }
+
+    private JsonObject summary(TenantRecord tenant) {
+        TenantSample sample = samples.tenant(tenant.name());
+        return Views.summary(tenant)
+                .put("published", Views.rounded(PUBLISHED.value().applyAsDouble(sample)))
+                .put("waiting", Views.rounded(sample.waiting()));
     }
 
     public void tenant(Request request) {

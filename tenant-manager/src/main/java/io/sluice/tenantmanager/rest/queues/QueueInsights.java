@@ -4,6 +4,10 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
@@ -13,10 +17,6 @@ import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.PartitionCalls;
 import io.sluice.tenantmanager.service.RoutingViews;
-import io.sluice.tenantmanager.control.state.ControlState;
-import io.sluice.tenantmanager.control.tenants.GroupRecord;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
-import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -82,7 +82,8 @@ public record QueueInsights(ControlState state, DataShards shards) {
 
     private static double perSecond(List<QueuePast.Point> step, ToLongFunction<QueuePast.Point> count) {
         return Views.rounded(step.stream()
-                .mapToDouble(point -> (double) SECOND_MS * count.applyAsLong(point) / Math.max(SECOND_MS, point.spanMs()))
+                .mapToDouble(
+                        point -> (double) SECOND_MS * count.applyAsLong(point) / Math.max(SECOND_MS, point.spanMs()))
                 .sum());
     }
 
@@ -138,7 +139,7 @@ public record QueueInsights(ControlState state, DataShards shards) {
             throw Declined.invalid(
                     "",
                     "this needs format version " + FormatFeature.QUEUE_INSIGHTS.since()
-                            + ": the operator finds the next step with `sluice version`");
+                            + ": the operator must finish the upgrade, or end its hold with `sluice version raise`");
         }
     }
 }

@@ -1,8 +1,5 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import io.sluice.tenantmanager.rest.request.Views;
-import java.util.stream.Stream;
-import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.ExchangeSpec;
@@ -10,6 +7,7 @@ import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.RoutingPage;
@@ -19,6 +17,7 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.RoutingChanges;
 import io.sluice.tenantmanager.service.RoutingViews;
@@ -33,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Exchanges, bindings and policies. Their names may hold any character, so they travel in bodies, not in paths. */
 public final class RoutingHandlers {

@@ -20,7 +20,6 @@ import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.rest.identity.IdentityBodies;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.LimitRuleBodies;
-import io.sluice.tenantmanager.rest.request.Pages;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
@@ -59,10 +58,6 @@ public final class TenantHandlers {
         this.heap = heap;
         this.shards = shards;
         this.cluster = cluster;
-    }
-
-    public void list(Request request) {
-        request.answer(200, Pages.byName(request, "tenants", state.tenants(), Views::summary));
     }
 
     public void get(Request request) {

@@ -1,0 +1,43 @@
+package io.sluice.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNode;
+import io.sluice.testkit.SluiceExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The list of tenants, and the links to them. */
+@ExtendWith(SluiceExtension.class)
+class TenantsPageIT {
+    @RegisterExtension
+    static final Browser browser = new Browser();
+
+    @Test
+    void tenantsAreSortedInPagesAndHistoryLinksOnlyThem(LocalCluster cluster) throws Exception {
+        LocalNode node = cluster.node(0);
+        for (int i = 1; i <= 51; i++) {
+            node.admin("PUT", "/v1/tenants/paged-" + i, "{\"weight\":" + i + "}");
+        }
+        node.admin("POST", "/v1/operators", "{\"name\":\"paged-1\",\"role\":\"viewer\"}");
+        browser.open(node.http() + "/console/#token=" + node.adminToken());
+        browser.sees("Sign out");
+        browser.go("tenants?find=paged-");
+        browser.click("Last");
+        browser.sees("51–51 of 51");
+        assertThat(browser.first("tbody a").getText()).isEqualTo("paged-51");
+        browser.click("Weight");
+        browser.sees("1–50 of 51");
+        browser.click("Next");
+        browser.sees("51–51 of 51");
+        assertThat(browser.first("tbody a").getText()).isEqualTo("paged-1");
+        browser.go("history?find=viewer");
+        browser.sees("paged-1");
+        assertThat(browser.first("tbody td:nth-child(2)").getText()).isEqualTo("–");
+        browser.go("history?find=paged-51");
+        browser.click("paged-51");
+        browser.sees("Stored");
+    }
+}
