@@ -27,7 +27,7 @@ const EXCHANGES = [
   ["Alternate", (row) => row.alternate, "wide"],
   ["Arguments", (row) => showPairs(row.arguments), "wide"],
   ["In/s", (row) => count(row.rates?.inPerSecond), "number"],
-  ["Routed/s", (row) => count(row.rates?.routedPerSecond), "number"],
+  ["Routed/s", (row) => count(row.rates?.routedPerSecond), "number wide"],
   ["Unroutable/s", ({ rates }) => html`
     <span class=${rates?.unroutablePerSecond ? "warn" : ""}>${count(rates?.unroutablePerSecond)}</span>`, "number"],
 ];
