@@ -5,7 +5,8 @@ import { html } from "../lit-html.js";
 import { use } from "../store.js";
 import { loaded } from "../ui.js";
 
-/** @typedef {{inForce: number, newest: number, nodes: {id: string, knows: number | null, allows: number}[]}} Versions */
+/** @typedef {{id: string, knows: number | null, allows: number}} NodeVersion */
+/** @typedef {{inForce: number, newest: number, nodes: NodeVersion[]}} Versions */
 
 export const formatVersion = () => loaded(use("version", 10_000), view);
 
@@ -13,7 +14,7 @@ export const formatVersion = () => loaded(use("version", 10_000), view);
 function view({ inForce, newest, nodes }) {
   const target = Math.max(newest, ...nodes.map(({ knows }) => knows ?? 0));
   if (inForce >= target) return html`<p>Format version <strong>${inForce}</strong> is in force, the newest.</p>`;
-  const names = (/** @type {Versions["nodes"]} */ some) => some.map(({ id }) => id).join(", ");
+  const names = (/** @type {NodeVersion[]} */ some) => some.map(({ id }) => id).join(", ");
   const behind = names(nodes.filter(({ knows }) => (knows ?? 0) < target));
   const holding = names(nodes.filter(({ knows, allows }) => knows === target && allows < target));
   const raise = html`<code>./sluice version raise</code>`;
