@@ -85,8 +85,10 @@ final class VertxRpcClient implements RpcClient {
 
     private long storedIndex(Endpoint peer) {
         CompletableFuture<RpcConnection> connection = connections.get(peer);
-        boolean open = connection != null && connection.isDone() && !connection.isCompletedExceptionally();
-        return open ? connection.join().storedIndex() : 0;
+        if (connection == null || !connection.isDone() || connection.isCompletedExceptionally()) {
+            return 0;
+        }
+        return connection.join().storedIndex();
     }
 
     @Override
