@@ -923,6 +923,13 @@ paths:
       x-permission: manage
       summary: Bring a deleted queue back, with its messages, subscriptions and bindings
       parameters:
+        - name: merge
+          in: query
+          description: >-
+            If another work queue has its name, give that one its messages and bindings. The server goes on after the
+            answer. Repeat the request until `merge.finished` is true.
+          schema:
+            type: boolean
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
@@ -4628,6 +4635,21 @@ components:
               description: As `group/queue`.
             undeleted:
               $ref: "#/components/schemas/DeletedItem"
+            merge:
+              description: How far the merge is. Missing if the name was free.
+              type: object
+              required: [from, left, delayed, finished]
+              properties:
+                from:
+                  type: string
+                  description: The queue that has the rest until the merge is finished, as `group/queue`.
+                left:
+                  type: integer
+                delayed:
+                  type: integer
+                  description: Those of `left` that are not due yet.
+                finished:
+                  type: boolean
             erased:
               $ref: "#/components/schemas/DeletedItem"
             expiry:

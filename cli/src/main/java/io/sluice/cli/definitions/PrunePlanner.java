@@ -84,6 +84,8 @@ final class PrunePlanner {
                 .forEach((name, queue) ->
                         usedLater.add(deadLetterQueue(group + "/" + name, known.getOrDefault(name, queue), queue)));
         Map<String, JsonNode> left = missing(before, stays, "queues");
+        // It has the rest of a merge, which deletes it.
+        left.keySet().removeIf(name -> name.startsWith("amq.merging."));
         if (known.values().stream().anyMatch(PrunePlanner::needsDefaultDeadLetters)) {
             // The node has made it. A later run deletes it if no queue needs it any more.
             left.remove(QueueOption.DEFAULT_DEAD_LETTER_QUEUE);

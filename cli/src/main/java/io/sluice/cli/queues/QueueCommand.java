@@ -363,9 +363,12 @@ public final class QueueCommand extends CommandGroup {
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
             @Mixin UndeleteOptions options,
-            @Option(names = "--force", description = "delete a local queue that has its name now") boolean force) {
+            @Option(names = "--force", description = "delete a local queue that has its name now") boolean force,
+            @Option(names = "--merge", description = "if its name is taken, give that queue its messages and bindings")
+                    boolean merge) {
         TenantItem item = admin.queue(queue);
-        options.undelete(admin, item, DropOptions.with(path(item) + "/undelete", "force", force));
+        String path = DropOptions.with(path(item) + "/undelete", "force", force);
+        options.undelete(admin, item, DropOptions.with(path, "merge", merge));
     }
 
     /** Tries the local queue if there is no defined one, since {@code list} shows both. */

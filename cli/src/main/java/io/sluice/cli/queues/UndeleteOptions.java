@@ -1,6 +1,7 @@
 package io.sluice.cli.queues;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.DropOptions;
@@ -33,6 +34,13 @@ final class UndeleteOptions {
     void undelete(AdminOptions admin, TenantItem item, String path) {
         String chosen = DropOptions.with(DropOptions.with(path, "as", as), "id", id);
         JsonNode answer = admin.api().post(hold.addTo(DropOptions.with(chosen, "dryRun", dryRun)), null);
+        if (answer.has("merge")) {
+            String same = id == null
+                    ? DropOptions.with(path, "id", answer.at("/undeleted/id").textValue())
+                    : chosen;
+            new MergeRunner(admin, item, same).follow((ObjectNode) answer);
+            return;
+        }
         JsonNode messages = answer.at("/undeleted/messages");
         admin.done(
                 answer,

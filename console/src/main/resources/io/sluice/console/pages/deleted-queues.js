@@ -44,6 +44,17 @@ export function deletedQueues(tenant, find) {
     ${rows.length > SHOWN ? html`<p class="faint">The newest ${SHOWN}. Filter to see others.</p>` : nothing}`;
 }
 
+/**
+ * @param {string} name
+ * @param {{merge?: {from: string, left: number, finished: boolean}, warnings?: string[]}} answer
+ */
+function outcome(name, { merge, warnings = [] }) {
+  if (!merge) return [`${name} is back.`, ...warnings].join(" ");
+  return merge.finished
+    ? `The deleted queue is merged into ${name}.`
+    : `Messages that have yet to move to ${name}: ${count(merge.left)}. Delete ${merge.from} when it is empty.`;
+}
+
 /** @param {string} tenant @param {Deleted} row */
 async function undeleteKey(tenant, row) {
   let replace = false;
@@ -63,15 +74,19 @@ function buttons(tenant, row) {
   const undelete = ui.act(FORM, async () => {
     if (row.key) return undeleteKey(tenant, row);
     let as = "";
+    let merge = false;
+    const choose = (/** @type {{target: HTMLInputElement}} */ event) => (merge = event.target.checked);
     const enter = (/** @type {{target: HTMLInputElement}} */ event) => (as = event.target.value);
     const text = html`<p>Its messages, subscriptions and bindings return.</p>
       <label>Another name, if its own is taken
-        <input pattern=${ui.NAME_PATTERN} title=${ui.NAME_HINT} @input=${enter}></label>`;
+        <input pattern=${ui.NAME_PATTERN} title=${ui.NAME_HINT} @input=${enter}></label>
+      ${queue ? html`<label class="choice"><input type="checkbox" name="merge" @change=${choose}>
+        Or merge it into the queue that has its name now</label>` : nothing}`;
     if (!(await ui.confirm({ title: `Undelete ${nameOf(row)}?`, action: "Undelete", text, typed: "" }))) return;
     const path = `tenants/${tenant}/groups/${group}${queue ? `/queues/${queue}` : ""}/undelete`;
-    await call("POST", withQuery(path, as ? { id, as } : { id }));
+    const answer = await call("POST", withQuery(path, { id, ...(as ? { as } : {}), ...(merge ? { merge } : {}) }));
     await reload();
-    ui.tell(`${as || nameOf(row)} is back.`, undefined);
+    ui.tell(outcome(as || nameOf(row), answer), undefined);
   });
   const erase = ui.act(FORM, async () => {
     const text = `This destroys its ${row.key ? "secret" : `messages (${count(row.messages)})`}. It cannot be undone.`;

@@ -19,6 +19,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Seeds;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.MergeNames;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.TenantCounts;
@@ -29,6 +30,7 @@ import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.store.KeptLoad;
@@ -112,6 +114,81 @@ class KeptQueuesTest {
                 9,
                 new LocalQueueSpec(false, false, 1_000, QueueOptions.DEFAULT, "")));
         group.change(new RoutingChange.Bind(BindingSpec.of("amq.fanout", name, "")));
+    }
+
+    @Test
+    void aMergeMovesEachMessageOnceAsItsSuccessorHasRoom() {
+        fill(QueueOptions.DEFAULT);
+        group.bind("amq.direct", QUEUE, "k9");
+        keep(QUEUE);
+        define(11, "q10", QueueOptions.DEFAULT.with(QueueOption.MAX_MESSAGES, 3L));
+        group.bind("amq.fanout", QUEUE, "");
+        publish(1);
+
+        define(QUEUE, MergeNames.sourceOf("q10"), QueueOptions.DEFAULT);
+        publish(1);
+        group.pass(4_000);
+        restart();
+        assertThat(drain(11)).containsExactly(3L, 4L, 0L);
+        group.pass(4_000);
+        group.publish("amq.direct", List.of(Harness.plain(9, 1).get(0).withKey("k9")));
+        assertThat(drain(11)).containsExactly(1L, 2L, 9L);
+        assertThat(drain(QUEUE)).isEmpty();
+    }
+
+    @Test
+    void aMergeWaitsForDelaysAndGoesOnWithAnotherSuccessorOnlyIfAsked() {
+        QueueOptions delaying = QueueOptions.DEFAULT.with(QueueOption.DELAY_MS, 60_000L);
+        fill(delaying);
+        keep(QUEUE);
+        define(11, "q10", QueueOptions.DEFAULT);
+        define(QUEUE, MergeNames.sourceOf("q10"), delaying);
+        group.pass(4_000);
+        publish(1);
+        assertThat(group.home().stats(11).ready()).isEqualTo(1);
+
+        keep(11);
+        declareLocal("q10");
+        restart();
+        group.pass(80_000);
+        long local = LocalQueueIds.of(GROUP, "q10");
+        assertThat(group.home().stats(QUEUE).ready()).isEqualTo(3);
+        declareLocal("q10");
+        tell(new RedriveCommand(QUEUE, local, Long.MAX_VALUE, 0));
+        group.pass(400);
+        assertThat(drain(local)).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void mergedDeadLettersStillFindTheirWayBack() {
+        define(QUEUE, "q10", QueueOptions.DEFAULT);
+        QueueOptions failing = QueueOptions.DEFAULT.with(QueueOption.MAX_DELIVERIES, 1L);
+        tell(new DefineQueueCommand(++controlIndex, 12, QUEUE, "q12", failing));
+        group.bind("amq.fanout", 12, "");
+        publish(2);
+        group.drain(12, SettleCommand.Outcome.DISCARD);
+        keep(QUEUE);
+        define(11, "q10", QueueOptions.DEFAULT);
+        define(QUEUE, MergeNames.sourceOf("q10"), QueueOptions.DEFAULT);
+        group.pass(400);
+
+        tell(new RedriveCommand(11, 0, Long.MAX_VALUE, 0));
+        group.pass(400);
+        assertThat(drain(12)).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void aMergeSendsADelayedMessageWhenItIsDue() {
+        QueueOptions delaying = QueueOptions.DEFAULT.with(QueueOption.DELAY_MS, 60_000L);
+        fill(delaying);
+        keep(QUEUE);
+        define(11, "q10", QueueOptions.DEFAULT);
+        define(QUEUE, MergeNames.sourceOf("q10"), delaying);
+        group.pass(56_000);
+        restart();
+        assertThat(group.home().stats(11).ready()).isZero();
+        group.pass(8_000);
+        assertThat(drain(11)).containsExactly(0L, 1L, 2L);
     }
 
     @ParameterizedTest

@@ -204,6 +204,7 @@ record OptionQuestions(Surveys surveys) {
                 || !QueueSurvey.canTakeOver(own, defined)) {
             String remedy = undeletes
                     ? "--as keeps both"
+                            + (surveys.state().has(FormatFeature.QUEUE_MERGES) ? ", and --merge makes one of them" : "")
                     : "a definition takes it over only with the same form, keySyntax and orderBy"
                             + (surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
                                     ? ""

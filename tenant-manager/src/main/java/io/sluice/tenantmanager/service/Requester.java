@@ -28,6 +28,11 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
         return new Requester(key, from, true, operator);
     }
 
+    /** For a step that an earlier step of the same request has allowed. The audit log still names the key. */
+    Requester allowed() {
+        return new Requester(null, from, force, who());
+    }
+
     /** As the audit log names it. */
     public String who() {
         return key == null ? operator : AuditRecord.KEY + key.label();

@@ -139,6 +139,23 @@ class SelfServiceIT {
         browser.agree();
         browser.click("amqp/" + ALIAS);
         browser.sees("<b>order 0");
+
+        node.admin("DELETE", "/v1/tenants/" + shop.name() + "/groups/amqp/queues/" + QUEUE, "");
+        shop.createQueue("amqp/" + QUEUE, JsonObject.of("alias", ALIAS).encode());
+        post("/keys", "{'name':'pruned','permissions':['publish:amqp/x']}");
+        node.admin("DELETE", "/v1/tenants/" + shop.name() + "/keys/pruned?keep=true", "");
+        String all = "['manage:keys','publish:*/*','manage:*/*']";
+        browser.click("Sign out");
+        signIn(post("/keys", "{'name':'keeper','permissions':" + all + "}").getString("key"));
+        browser.sees("key pruned");
+        browser.click("Undelete…");
+        browser.agree();
+        browser.sees("The key pruned is back");
+        browser.click("Undelete…");
+        browser.click("Or merge");
+        browser.fitsAPhone("merge");
+        browser.agree();
+        browser.sees("is merged into");
     }
 
     @Test

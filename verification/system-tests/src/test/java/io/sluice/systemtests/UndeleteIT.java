@@ -138,6 +138,56 @@ class UndeleteIT {
         assertThat(depth()).isEqualTo(3);
     }
 
+    @Test
+    void aMergeNeedsOnlyTheRightToItsNameAndRefusesWhatItCannotMove() throws Exception {
+        String own = makeKey("own", "'manage:g/q'");
+        fill("{'partitions':2}", Message.of("old"));
+        admin("DELETE", QUEUE, "");
+        shop.createQueue("g/q", "{\"form\":\"topic\"}");
+        assertThat(run("queue undelete g/q")).contains("--merge");
+        assertThat(run("queue undelete g/q --merge")).contains("only work queues");
+        admin("DELETE", QUEUE + "?purge=true", "");
+        fill("{}", Message.of("new"));
+        assertThat(run("queue undelete g/q --merge")).contains("has 2 partitions");
+        admin("PATCH", QUEUE + "?force=true", "{'partitions':3}");
+        assertThat(run("queue undelete g/q --as q2 --dry-run")).contains("bound again", "--merge");
+        assertThat(runWith(makeKey("other", "'manage:g/a*'"), "queue put g/amq.merging.q"))
+                .contains("reserved");
+
+        assertThat(runWith(own, "queue undelete g/q --merge")).contains("merged", "messages: 3");
+        assertThat(run("queue list") + run("deleted list")).doesNotContain("merging");
+        try (SluiceClient client = shop.connect();
+                Inbox inbox = Inbox.of(client, "g/q")) {
+            assertThat(inbox.take(6)).containsExactlyInAnyOrder("old", "old", "old", "new", "new", "new");
+        }
+    }
+
+    @Test
+    void aMergeOfLocalQueuesGoesOnAndIsFinishedLater() throws Exception {
+        try (Connection connection = connect()) {
+            var channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.queueDeclare("mail", false, false, true, null);
+            channel.queueBind("mail", "amq.topic", "mail.#");
+            for (int i = 0; i < 3; i++) {
+                channel.basicPublish("amq.topic", "mail.out", null, new byte[1]);
+            }
+            channel.waitForConfirmsOrDie();
+            admin("DELETE", "/groups/amqp/local-queues/mail", "");
+            channel.queueDeclare("mail", false, false, true, java.util.Map.of("x-max-length", 2));
+            String merge = "/groups/amqp/queues/mail/undelete?merge=true";
+
+            assertThat(admin("POST", merge, "").getJsonObject("merge").getLong("left"))
+                    .isEqualTo(1);
+            channel.queuePurge("mail");
+            assertThat(run("queue undelete amqp/mail --merge")).contains("merged");
+            channel.basicPublish("amq.topic", "mail.out", null, new byte[1]);
+            channel.waitForConfirmsOrDie();
+            assertThat(channel.messageCount("mail")).isEqualTo(2);
+            assertThat(run("queue list")).doesNotContain("merging");
+        }
+    }
+
     private String makeKey(String name, String permissions) throws IOException {
         return admin("POST", "/keys", "{'name':'" + name + "','permissions':[" + permissions + "]}")
                 .getString("key");

@@ -21,6 +21,11 @@ public record RedriveCommand(long queueId, long toQueueId, long most, int perSec
         this(queueId, toQueueId, most, perSecond, Selector.ALL);
     }
 
+    /** Whether it sends all messages, as fast as possible. Between the two queues of a merge, it begins that. */
+    public boolean isUnbounded() {
+        return most == Long.MAX_VALUE && perSecond == 0 && where.isAll();
+    }
+
     @Override
     public int layout() {
         return where.isAll() ? 1 : 3;

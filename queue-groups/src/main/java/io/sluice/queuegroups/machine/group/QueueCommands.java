@@ -154,7 +154,11 @@ final class QueueCommands {
         Queue found = queues.find(redrive.queueId());
         boolean withoutShare =
                 redrive.perSecond() > 0 && found != null && found.definition().partitions() > 1;
-        if (queue != null && redrive.most() == 0 && !withoutShare) {
+        Queue to = queues.find(redrive.toQueueId());
+        QueueMerge merge = new QueueMerge(context, queues);
+        if (found != null && to != null && redrive.isUnbounded() && merge.joins(found, to)) {
+            answer(command, merge.begin(found, to));
+        } else if (queue != null && redrive.most() == 0 && !withoutShare) {
             queue.stopRedrive();
             answer(command, 0);
         } else if (queue != null) {

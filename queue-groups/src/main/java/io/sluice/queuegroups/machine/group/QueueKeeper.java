@@ -109,7 +109,10 @@ record QueueKeeper(
                 && definition.controlIndex() <= queues.kept().controlIndex(queueId)) {
             return;
         }
-        List<RoutingChange> routing = queues.kept().has(queueId) ? undelete(definition) : List.of();
+        Queue returning = queues.kept().has(queueId) ? queues.findStored(queueId) : null;
+        Queue successor =
+                returning == null ? null : queues.named(returning.definition().name());
+        List<RoutingChange> routing = returning != null ? undelete(definition) : List.of();
         Queue local = queues.named(definition.name());
         if (local != null && command.isLossless() && takesOver(definition, local.definition())) {
             takeOver(local, queueId);
@@ -122,6 +125,10 @@ record QueueKeeper(
         }
         locals.defined(queueId);
         routing.forEach(change -> bindAgain(change, definition.name()));
+        QueueMerge merge = new QueueMerge(context, queues);
+        if (returning != null && successor != null && merge.joins(returning, successor)) {
+            merge.begin(returning, successor);
+        }
     }
 
     private void define(QueueDefinition definition, DefineQueueCommand.@Nullable Inherited inherited) {

@@ -348,6 +348,11 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     }
 
     @Override
+    public long mergeInto(long toQueueId) {
+        return redrive.beginMerge(toQueueId);
+    }
+
+    @Override
     public int discard(LongSortedSet positions) {
         return pick(positions, run -> {
             totals.drop(run, DropReason.DISCARDED);

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.rules;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -60,7 +61,7 @@ final class ItemReturn {
     private static @Nullable Refused addGroup(
             ChangeSet pending, TenantRecord tenant, DeletedItem item, String name, Map<String, GroupRecord> groups) {
         if (groups.containsKey(name)) {
-            return taken("group", name);
+            return taken("group", name, "");
         }
         for (int partition = 0; partition < item.parts().size(); partition++) {
             GroupRecord part = item.parts().get(partition);
@@ -92,7 +93,9 @@ final class ItemReturn {
                                 + tenant.name() + " " + to.group() + "` first");
             }
             if (group.queues().containsKey(queue.name())) {
-                return taken("queue", queue.name());
+                boolean mayMerge = pending.state().has(FormatFeature.QUEUE_MERGES)
+                        && queue.name().equals(item.queue());
+                return taken("queue", queue.name(), mayMerge ? ", or merge the two with --merge or ?merge=true" : "");
             }
             if (!PoisonRules.deadLetterQueue(queue).isEmpty()
                     && !group.queues().containsKey(PoisonRules.deadLetterQueue(queue))) {
@@ -121,8 +124,10 @@ final class ItemReturn {
                 name.equals(queue.name()) ? queue.importedId() : null);
     }
 
-    private static Refused taken(String kind, String name) {
+    private static Refused taken(String kind, String name, String otherRemedy) {
         return Refused.conflict(
-                "", "another " + kind + " has the name '" + name + "' now: choose a free one with --as or ?as=");
+                "",
+                "another " + kind + " has the name '" + name + "' now: choose a free one with --as or ?as="
+                        + otherRemedy);
     }
 }

@@ -1,8 +1,10 @@
 package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.MergeNames;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -50,6 +52,7 @@ public final class DeletionHandlers {
     private final ControlService control;
     private final ControlState state;
     private final ChangeResponder changes;
+    private final DataShards shards;
     private final Surveys surveys;
     private final ExpiryReports expiry;
     private final ExpiryChanges holds;
@@ -59,6 +62,7 @@ public final class DeletionHandlers {
         this.control = control;
         this.state = control.state();
         this.changes = changes;
+        this.shards = shards;
         this.surveys = new Surveys(state, shards);
         this.expiry = new ExpiryReports(shards, state);
         this.holds = new ExpiryChanges(state, shards);
@@ -70,7 +74,7 @@ public final class DeletionHandlers {
         handlers.put("deleteGroup", request -> delete(request, ""));
         handlers.put("deleteQueue", request -> delete(request, request.path("queue")));
         handlers.put("undeleteGroup", request -> undelete(request, ""));
-        handlers.put("undeleteQueue", request -> undelete(request, request.path("queue")));
+        handlers.put("undeleteQueue", this::undeleteQueue);
         handlers.put("undeleteKey", keys::undelete);
         handlers.put("listDeleted", this::list);
         handlers.put("eraseDeleted", this::erase);
@@ -168,6 +172,18 @@ public final class DeletionHandlers {
         return state.offboarding().items().of(tenant.id());
     }
 
+    private void undeleteQueue(Request request) {
+        String queue = request.path("queue");
+        if (MergeNames.isSource(request.parameter("as", "")) && state.has(FormatFeature.QUEUE_MERGES)) {
+            throw Declined.invalid("as", "that name is reserved for a merge: choose another one, or use --merge");
+        } else if (request.isTrue("merge")) {
+            new MergeRequest(request, state, shards, changes)
+                    .run(() -> find(request, request.tenant(state), queue), same -> undelete(same, queue));
+        } else {
+            undelete(request, queue);
+        }
+    }
+
     private void undelete(Request request, String queue) {
         TenantRecord tenant = request.tenant(state);
         DeletedItem item = find(request, tenant, queue);
@@ -204,6 +220,9 @@ public final class DeletionHandlers {
             if (request.dryRun() && expired > 0) {
                 request.warn(expired + " messages have expired, and leave their queues without --hold-expiry");
             }
+            if (!item.isGroup() && !command.queue().equals(item.queue())) {
+                request.warn(boundAgain(item, command.queue()));
+            }
             changes.run(
                     request,
                     command,
@@ -211,6 +230,14 @@ public final class DeletionHandlers {
                             .put("undeleted", view(tenant, item))
                             .put("expiry", report.toJson()));
         });
+    }
+
+    private String boundAgain(DeletedItem item, String name) {
+        boolean mayMerge = state.has(FormatFeature.QUEUE_MERGES)
+                && item.queueIn(item.home()).form() == GroupForm.WORK;
+        return name + " is bound again as " + item.queue() + " was. If a new " + item.queue()
+                + " has the same bindings, each message enters both, so unbind " + name + " before a redrive"
+                + (mayMerge ? ". `queue undelete --merge` in place of --as moves each message once" : "");
     }
 
     /** The last deletion of that name, and rather one with messages. @throws Declined if there is none */
@@ -274,7 +301,7 @@ public final class DeletionHandlers {
                 done -> JsonObject.of("erased", view(tenant, item)));
     }
 
-    private static JsonObject view(TenantRecord tenant, DeletedItem item) {
+    static JsonObject view(TenantRecord tenant, DeletedItem item) {
         JsonObject view = JsonObject.of(
                 "id",
                 Long.toString(item.id()),

@@ -3,12 +3,15 @@ package io.sluice.tenantmanager.rest.request;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.ChangeRequests.Outcome;
 import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.Consequence;
+import io.sluice.tenantmanager.service.QueueMerges;
 import io.sluice.tenantmanager.service.ShardChanges;
+import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -28,6 +31,10 @@ public final class ChangeResponder {
 
     public ChangeResponder(ChangeRequests changes) {
         this.changes = changes;
+    }
+
+    public QueueMerges merges(Request request, ControlState state, DataShards shards) {
+        return new QueueMerges(request.ctx().vertx(), state, shards, changes);
     }
 
     public ShardChanges inShards() {
@@ -99,7 +106,8 @@ public final class ChangeResponder {
         return changes.perform(order, request.requester(), terms);
     }
 
-    private static JsonObject told(JsonObject answer, Outcome outcome) {
+    /** Adds the consequences of a change to its answer. */
+    public static JsonObject told(JsonObject answer, Outcome outcome) {
         if (!outcome.notReached().isEmpty()) {
             answer.put("nodesNotReached", new JsonArray(outcome.notReached()));
         }

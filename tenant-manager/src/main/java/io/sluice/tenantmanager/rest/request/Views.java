@@ -255,7 +255,7 @@ public final class Views {
                 .put("result", record.result());
     }
 
-    static JsonArray changes(List<Change> changes) {
+    public static JsonArray changes(List<Change> changes) {
         return array(changes, change -> {
             JsonObject json = new JsonObject().put("op", change.op()).put("what", change.what());
             return change.op().equals("update")

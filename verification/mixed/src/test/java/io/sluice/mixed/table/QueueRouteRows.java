@@ -62,7 +62,12 @@ final class QueueRouteRows {
                 row("putQueue", 45, dice -> changing(dice, Definitions.queue(dice))),
                 row("patchQueue", 40, dice -> changing(dice, Definitions.option(dice))),
                 row("deleteQueue", 10, QueueRouteRows::deleting),
-                row("undeleteQueue", 8, dice -> undeleting(dice, dice.otherQueue())),
+                row(
+                        "undeleteQueue",
+                        8,
+                        dice -> dice.percent(25)
+                                ? request(JsonObject.of("merge", true), null)
+                                : undeleting(dice, dice.otherQueue())),
                 row(
                         "eraseDeleted",
                         3,

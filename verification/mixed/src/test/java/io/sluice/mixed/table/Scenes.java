@@ -311,12 +311,24 @@ final class Scenes {
     }
 
     private List<Operation> undoneDeletion() {
+        if (dice.percent(30)) {
+            return mergedDeletion();
+        }
         String kind = (String) dice.any("Queue", "Queue", "Group");
         return scene(
                 drawn("publish"),
                 drawn("delete" + kind),
                 oneOf("publish", "putQueue", "moveGroup", "restart", "take"),
                 drawn("undelete" + kind));
+    }
+
+    private List<Operation> mergedDeletion() {
+        return scene(
+                drawn("publish"),
+                drawn("deleteQueue"),
+                drawn("putQueue"),
+                oneOf("publish", "moveGroup", "restart", "take"),
+                drawn("undeleteQueue").with("query", JsonObject.of("merge", true)));
     }
 
     private List<Operation> absentTenant() {

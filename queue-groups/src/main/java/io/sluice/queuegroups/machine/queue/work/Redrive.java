@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Only free room is taken. Where the other queue is full, it waits. Messages that fail again come back behind the
  * last one that was there at the beginning, and stay. Messages that came from nowhere, or from a queue that is gone,
  * stay too.
+ *
+ * <p>The redrive of a merge has no end: it sleeps while nothing is ready, so a delayed message goes when it is due.
  */
 public final class Redrive {
     private static final int MOST_AT_ONCE = 1_000;
@@ -34,6 +36,8 @@ public final class Redrive {
 
     /** In place of the next position: all messages have left, and some are on their way to other partitions. */
     private static final long ALL_SENT = Long.MAX_VALUE;
+    /** In place of the end position, for a merge. */
+    private static final long NO_END = Long.MAX_VALUE;
 
     private final GroupContext context;
     private final QueueTotals totals;
@@ -87,6 +91,19 @@ public final class Redrive {
         return wanted;
     }
 
+    /** Takes the place of an earlier one. Returns how many messages the queue holds. */
+    public long beginMerge(long successorId) {
+        long movedBefore = isMerge() ? moved : 0;
+        begin(new RedriveCommand(0, successorId, Long.MAX_VALUE, 0), NO_END);
+        moved = movedBefore;
+        dueMs = context.nowMs();
+        return totals.messages();
+    }
+
+    private boolean isMerge() {
+        return endPosition == NO_END;
+    }
+
     public void endSearch() {
         screen = loose.search(Selector.ALL, 0);
     }
@@ -98,7 +115,7 @@ public final class Redrive {
     }
 
     public long nextDueMs() {
-        return dueMs;
+        return isMerge() && loose.messages() == 0 ? Run.NEVER : dueMs;
     }
 
     /** Of the one that runs or ran last, null where there was none. */
@@ -110,16 +127,21 @@ public final class Redrive {
                         perSecond,
                         startedMs,
                         moved,
-                        wanted,
+                        isMerge() ? moved + totals.messages() : wanted,
                         state());
     }
 
     private RedriveState state() {
-        return dueMs != Run.NEVER ? RedriveState.RUNNING : stoppedEarly ? RedriveState.STOPPED : RedriveState.ENDED;
+        boolean runs = dueMs != Run.NEVER && (!isMerge() || totals.messages() > 0);
+        return runs ? RedriveState.RUNNING : stoppedEarly ? RedriveState.STOPPED : RedriveState.ENDED;
     }
 
     public void tick(WorkBudget budget) {
-        if (dueMs > context.nowMs() || !budget.take(1)) {
+        if (nextDueMs() > context.nowMs() || !budget.take(1)) {
+            return;
+        }
+        if (isMerge()) {
+            merge(budget);
             return;
         }
         if (nextPosition == ALL_SENT) {
@@ -151,6 +173,17 @@ public final class Redrive {
             dueMs = rateFromMs;
         } else {
             dueMs = perSecond == 0 ? context.nowMs() : Math.max(context.nowMs() + PAUSE_MS, nextAllowedMs());
+        }
+    }
+
+    /** If the successor is gone, the messages stay: the next queue of its name may be another client's. */
+    private void merge(WorkBudget budget) {
+        Step step = new Step(MOST_AT_ONCE, budget);
+        loose.rewrite(step);
+        moved += step.moved;
+        dueMs = context.nowMs() + (step.full || !step.stopped && loose.messages() > 0 ? FULL_PAUSE_MS : 0);
+        if (step.passed > 0) {
+            stop();
         }
     }
 
@@ -243,7 +276,12 @@ public final class Redrive {
             int count = (int) Math.min(Math.min(free, run.count()), most - moved);
             if (count > 0) {
                 totals.forget(run.first(count));
-                others.takeBack(toQueueId, run.first(count));
+                if (isMerge() && run.origin() != null) {
+                    // Dead letters must still find their way back.
+                    others.accept(toQueueId, run.first(count));
+                } else {
+                    others.takeBack(toQueueId, run.first(count));
+                }
                 moved += count;
             }
             if (count < run.count()) {

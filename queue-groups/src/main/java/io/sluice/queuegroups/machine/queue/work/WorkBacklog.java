@@ -21,6 +21,9 @@ public interface WorkBacklog {
     /** Begins to send messages back. @return how many are to go */
     long redrive(RedriveCommand order);
 
+    /** Begins a redrive that also sends each message that becomes ready later. Returns how many it holds. */
+    long mergeInto(long toQueueId);
+
     void stopRedrive();
 
     /** Drops messages by their positions, as far as no consumer has them. @return how many there were */

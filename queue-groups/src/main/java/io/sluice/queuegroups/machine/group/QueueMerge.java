@@ -1,0 +1,51 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.MergeNames;
+import io.sluice.queuegroups.api.TenantCounts;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.exchange.RoutingRules;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins a merge: a queue that was undeleted under {@link MergeNames#sourceOf} gives its bindings to its successor, and
+ * then all its messages by a redrive without end. The bindings move within one command, so no message enters both.
+ */
+record QueueMerge(GroupContext context, Queues queues) {
+    /** Whether these are the two work queues of a merge. */
+    boolean joins(@Nullable Queue source, @Nullable Queue successor) {
+        return context.shard().has(FormatFeature.QUEUE_MERGES)
+                && source != null
+                && successor != null
+                && source.backlog() != null
+                && successor.backlog() != null
+                && source.definition()
+                        .name()
+                        .equals(MergeNames.sourceOf(successor.definition().name()));
+    }
+
+    /** Beginning it again does no harm. Returns how many messages are to go. */
+    long begin(Queue source, Queue successor) {
+        long sourceId = source.definition().queueId();
+        String alias = successor.definition().options().get(QueueOption.ALIAS);
+        String name = alias.isEmpty() ? successor.definition().name() : alias;
+        RoutingRules rules = new RoutingRules(queues.exchanges(), context.ledger(), TenantCounts.NONE, false, false);
+        for (RoutingChange change : queues.exchanges().changesThatBind(sourceId)) {
+            if (change instanceof RoutingChange.Bind bind) {
+                BindingSpec old = bind.binding();
+                rules.apply(
+                        new RoutingChange.Bind(new BindingSpec(old.source(), name, false, old.key(), old.arguments())));
+            }
+        }
+        queues.exchanges().queueRemoved(sourceId);
+        queues.turns().touch(source);
+        return Objects.requireNonNull(source.backlog())
+                .mergeInto(successor.definition().queueId());
+    }
+}

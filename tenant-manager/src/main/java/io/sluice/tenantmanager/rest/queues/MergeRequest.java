@@ -1,0 +1,174 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.MergeNames;
+import io.sluice.tenantmanager.control.command.ControlResult.Done;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
+import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
+import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.QueueMerges;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** An undeletion with {@code merge=true}. It begins a merge, or continues the one that is under way. */
+final class MergeRequest {
+    private final Request request;
+    private final ControlState state;
+    private final DataShards shards;
+    private final ChangeResponder changes;
+    private final QueueMerges merges;
+    private final String groupName;
+    private final String name;
+    private final String source;
+    private final JsonObject answer;
+
+    MergeRequest(Request request, ControlState state, DataShards shards, ChangeResponder changes) {
+        this.request = request;
+        this.state = state;
+        this.shards = shards;
+        this.changes = changes;
+        this.merges = changes.merges(request, state, shards);
+        this.groupName = request.path("group");
+        this.name = request.path("queue");
+        this.source = MergeNames.sourceOf(name);
+        this.answer = JsonObject.of("queue", address(name), "changes", new JsonArray());
+    }
+
+    private String address(String queue) {
+        return groupName + "/" + queue;
+    }
+
+    /**
+     * @param finder finds the deleted queue
+     * @param plainly undeletes it under its own name, which is free
+     */
+    void run(Supplier<DeletedItem> finder, Consumer<Request> plainly) {
+        if (request.parameter("as") != null || request.isTrue("holdExpiry")) {
+            throw Declined.invalid(
+                    "merge", "merged messages begin anew under the same name: leave out as and holdExpiry");
+        } else if (!state.has(FormatFeature.QUEUE_MERGES)) {
+            throw Declined.invalid(
+                    "merge",
+                    "needs format version " + FormatFeature.QUEUE_MERGES.since()
+                            + ": finish the upgrade, or use --as NAME");
+        }
+        TenantRecord tenant = request.tenant(state);
+        GroupRecord group = tenant.groups().get(groupName);
+        QueueRecord begun = group == null ? null : group.queues().get(source);
+        DeletedItem item = begun == null ? finder.get() : null;
+        if (group == null || item != null && item.home().id() != group.id()) {
+            request.handle(plainly);
+        } else if (begun != null
+                && state.offboarding().items().of(tenant.id()).containsKey(request.longParameter("id", 0))) {
+            conflict("an earlier merge into " + address(name) + " is not finished: run it again without --id first");
+        } else {
+            QueueOptions deleted = begun != null
+                    ? begun.options()
+                    : Objects.requireNonNull(item).queueIn(item.home()).options();
+            successor(group)
+                    .onFailure(failure -> request.shardFailed(group, failure))
+                    .onSuccess(found -> request.handle(same -> choose(tenant, item, deleted, found, plainly)));
+        }
+    }
+
+    /** The queue that has the name now. */
+    private record Successor(QueueOptions options, boolean exclusive) {}
+
+    private Future<Optional<Successor>> successor(GroupRecord group) {
+        QueueRecord defined = group.queues().get(name);
+        return defined != null
+                ? Future.succeededFuture(Optional.of(new Successor(defined.options(), false)))
+                : LocalQueueWalk.find(state, shards, group, name)
+                        .map(found -> found.map(local -> new Successor(
+                                QueueOptions.DEFAULT.with(Map.of(QueueOption.FORM.label(), local.form())),
+                                local.ownerId() != 0)));
+    }
+
+    /** @param item null if the merge is under way */
+    private void choose(
+            TenantRecord tenant,
+            @Nullable DeletedItem item,
+            QueueOptions deleted,
+            Optional<Successor> successor,
+            Consumer<Request> plainly) {
+        Refused refused = successor
+                .map(each -> QueueMerges.refuse(address(name), deleted, each.options))
+                .orElse(null);
+        if (successor.isEmpty() && item != null) {
+            plainly.accept(request);
+        } else if (successor.isEmpty()) {
+            conflict(address(name) + " is gone, and the rest of its merge is in " + address(source)
+                    + ": make the queue again, and repeat this");
+        } else if (successor.get().exclusive) {
+            conflict("the new " + address(name) + " is exclusive, and ends with its client: use --as NAME");
+        } else if (refused != null) {
+            request.refuse(Problem.of(refused));
+        } else if (item == null) {
+            proceed(tenant);
+        } else {
+            begin(tenant, item);
+        }
+    }
+
+    private void begin(TenantRecord tenant, DeletedItem item) {
+        var undelete = new KeepingCommand.UndeleteItem(tenant.name(), item.id(), groupName, source);
+        changes.then(request, ChangeOrder.of(undelete), outcome -> {
+            Done done = (Done) outcome.result();
+            if (outcome.inForce()) {
+                answer.put("undeleted", DeletionHandlers.view(tenant, item))
+                        .put("changes", Views.changes(done.changes()));
+                ChangeResponder.told(answer, outcome);
+                proceed(Objects.requireNonNull(done.tenant()));
+            } else {
+                unfinished();
+            }
+        });
+    }
+
+    private void proceed(TenantRecord tenant) {
+        changes.then(
+                request,
+                merges.redrive(tenant, groupName, name),
+                made -> merges.finish(tenant, groupName, name, request.requester())
+                        .onFailure(failure -> unfinished())
+                        .onSuccess(progress -> request.answer(
+                                200,
+                                answer.put(
+                                        "merge",
+                                        JsonObject.of(
+                                                "from", address(source),
+                                                "left", progress.left(),
+                                                "delayed", progress.delayed(),
+                                                "finished", progress.finished())))));
+    }
+
+    private void unfinished() {
+        request.refuse(
+                Problem.unavailable("the merge has begun, but a shard did not answer: repeat this to finish it"));
+    }
+
+    private void conflict(String message) {
+        request.refuse(Problem.of(Refused.conflict("merge", message)));
+    }
+}
