@@ -107,47 +107,146 @@ groups:
         annotations:
           summary: "Somebody keeps trying wrong keys on {{ $labels.instance }}, or uses a key that has ended"
 
+  # Each alarm about a tenant has the form "X * owners or X": it gets the labels owner and contact if the tenant has
+  # them, and fires without them too. A long X is recorded first. While a shard changes its leader, its series may be
+  # missing for a moment; last_over_time() bridges that.
   - name: sluice-tenants
     rules:
+      - record: sluice:owners
+        expr: |
+          topk by (tenant) (1, group by (tenant, owner, contact) (sluice_tenant_owner))
+          or on (tenant)
+          topk by (tenant) (1, group by (tenant, owner, contact) (last_over_time(sluice_tenant_owner[5m])))
+      - record: sluice:queue_without_consumer
+        # The second half spares queues whose clients come only now and then.
+        expr: |
+          max by (tenant, queue, alias, subscription) (
+            last_over_time(sluice_queue_unattended[2m]) or last_over_time(sluice_subscription_unattended[2m])
+          ) == 1
+          unless on (tenant, queue, subscription) (
+            changes(sluice_queue_consumed_total[5m]) > 0 or changes(sluice_subscription_consumed_total[5m]) > 0
+          )
+      - alert: SluiceQueueWithoutConsumer
+        expr: |
+          sluice:queue_without_consumer * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant) sluice:queue_without_consumer
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }}/{{ $labels.queue }}{{ with $labels.subscription }}, subscription {{ . }},{{ end }}
+            has waiting messages and no consumer
+          runbook: operations/runbooks.md#queue-y-grows
+      - record: sluice:queue_backlog_old
+        expr: |
+          max by (tenant, queue, alias, subscription) (
+            last_over_time(sluice_queue_oldest_age_seconds[2m]) and last_over_time(sluice_queue_stuck[2m]) == 1
+            or last_over_time(sluice_subscription_oldest_age_seconds[2m])
+              and last_over_time(sluice_subscription_stuck[2m]) == 1
+          ) > 15 * 60
+      - alert: SluiceQueueBacklogOld
+        expr: |
+          sluice:queue_backlog_old * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant) sluice:queue_backlog_old
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }}/{{ $labels.queue }}{{ with $labels.subscription }}, subscription {{ . }},{{ end }}
+            has a backlog whose oldest message is {{ $value | humanizeDuration }} old
+          runbook: operations/runbooks.md#queue-y-grows
+      - record: sluice:queue_dead_letters
+        # The second half serves a tenant's own metrics, which have only the counter.
+        expr: |
+          sum by (tenant, queue, alias, subscription) (max by (tenant, queue, alias, subscription, partition) (
+            max_over_time(sluice_queue_new_dead_letters[10m])
+            or max_over_time(sluice_subscription_new_dead_letters[10m])
+          )) > 0
+          or on (tenant, queue) max by (tenant, queue) (increase(sluice_queue_dead_lettered_total[10m])) > 0
+      - alert: SluiceQueueDeadLetters
+        expr: |
+          sluice:queue_dead_letters * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant) sluice:queue_dead_letters
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }}/{{ $labels.queue }}{{ with $labels.subscription }}, subscription {{ . }},{{ end }}
+            has {{ $value | humanize }} new dead letters
+          runbook: concepts/dead-letters.md
+      - alert: SluiceStuckQueuesLeftOut
+        expr: |
+          (sum by (tenant) (last_over_time(sluice_stuck_left_out[2m])) > 0)
+            * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant)
+          (sum by (tenant) (last_over_time(sluice_stuck_left_out[2m])) > 0)
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.tenant }} has {{ $value }} more stuck queues or subscriptions than alarms can name"
+          runbook: operations/runbooks.md#alarms-about-queues
       - alert: SluiceNobodyConsumes
-        expr: sum by (tenant) (sluice_backlog) > 0 unless sum by (tenant) (rate(sluice_acked_total[10m])) > 0
+        expr: |
+          (sum by (tenant) (sluice_backlog) > 0 unless sum by (tenant) (rate(sluice_acked_total[10m])) > 0)
+            * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant)
+          (sum by (tenant) (sluice_backlog) > 0 unless sum by (tenant) (rate(sluice_acked_total[10m])) > 0)
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.tenant }} has {{ $value }} messages waiting, and acks none"
           runbook: operations/runbooks.md#queue-y-grows
       - alert: SluiceBacklogGrows
-        expr: sum by (tenant) (delta(sluice_backlog[30m])) > 10000
+        expr: |
+          (sum by (tenant) (delta(sluice_backlog[30m])) > 10000)
+            * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant)
+          (sum by (tenant) (delta(sluice_backlog[30m])) > 10000)
         for: 30m
         labels: {severity: ticket}
         annotations:
           summary: "The queues of {{ $labels.tenant }} grew by {{ $value | humanize }} messages in half an hour"
           runbook: operations/runbooks.md#queue-y-grows
-      - alert: SluiceConsumerGroupStalled
+      - record: sluice:consumer_group_stalled
         expr: |
           max by (tenant, queue, consumer_group) (sluice_consumer_group_lag) > 0
           and max by (tenant, queue, consumer_group) (changes(sluice_consumer_group_offset[5m])) == 0
+      - alert: SluiceConsumerGroupStalled
+        expr: |
+          sluice:consumer_group_stalled * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant) sluice:consumer_group_stalled
         for: 30m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.consumer_group }} of {{ $labels.tenant }} makes no progress in {{ $labels.queue }}"
           runbook: protocols/kafka.md#lag
       - alert: SluiceExpiryHeld
-        expr: sum by (tenant) (max_over_time(sluice_expiry_holds[10m])) > 0
+        expr: |
+          (sum by (tenant) (max_over_time(sluice_expiry_holds[10m])) > 0)
+            * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant)
+          (sum by (tenant) (max_over_time(sluice_expiry_holds[10m])) > 0)
         for: 12h
         labels: {severity: ticket}
         annotations:
           summary: "Expiry has been held in queues of {{ $labels.tenant }} for 12 hours"
           runbook: operations/data.md#expired-messages
       - alert: SluiceTenantThrottled
-        expr: sum by (tenant) (rate(sluice_throttled_ms_total[10m])) > 500
+        expr: |
+          (sum by (tenant) (rate(sluice_throttled_ms_total[10m])) > 500)
+            * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant)
+          (sum by (tenant) (rate(sluice_throttled_ms_total[10m])) > 500)
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.tenant }} spends more than half of its time over a rate"
           runbook: operations/runbooks.md#tenant-x-is-slow
       - alert: SluiceQuotaReached
-        expr: sum by (tenant, reason) (increase(sluice_refused_total[10m])) > 0
+        expr: |
+          (sum by (tenant, reason) (increase(sluice_refused_total[10m])) > 0)
+            * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant)
+          (sum by (tenant, reason) (increase(sluice_refused_total[10m])) > 0)
         for: 10m
         labels: {severity: ticket}
         annotations:
@@ -161,31 +260,43 @@ groups:
         annotations:
           summary: "Tenants hold {{ $value | humanizePercentage }} of the heap account of {{ $labels.instance }}"
           runbook: operations/runbooks.md#the-heap-account-fills-up
-      - alert: SluiceDeadLetters
+      - record: sluice:dead_letters
         # The second half counts series that were above 0 at their first scrape: increase() misses these.
         expr: |
           sum by (tenant) (increase(sluice_dead_lettered_total[15m])) > 0
           or sum by (tenant) (
             sluice_dead_lettered_total unless last_over_time(sluice_dead_lettered_total[1h] offset 15m)
           ) > 0
+      - alert: SluiceDeadLetters
+        expr: |
+          sluice:dead_letters * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant) sluice:dead_letters
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.tenant }} has {{ $value | humanize }} new dead letters"
           runbook: concepts/dead-letters.md
       - alert: SluiceMessagesStuck
-        expr: sum by (tenant) (sluice_failing) > 0
+        expr: |
+          (sum by (tenant) (sluice_failing) > 0)
+            * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant)
+          (sum by (tenant) (sluice_failing) > 0)
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary:
             "{{ $labels.tenant }} has {{ $value }} messages that keep failing, and no dead-letter queue takes them"
           runbook: concepts/dead-letters.md
-      - alert: SluiceMessagesDropped
+      - record: sluice:messages_dropped
         expr: |
           sum by (tenant, reason) (increase(sluice_dropped_total{reason=~"expired|overflow"}[15m])) > 0
           or sum by (tenant, reason) (
             sluice_dropped_total{reason=~"expired|overflow"} unless last_over_time(sluice_dropped_total[1h] offset 15m)
           ) > 0
+      - alert: SluiceMessagesDropped
+        expr: |
+          sluice:messages_dropped * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant) sluice:messages_dropped
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.tenant }} lost {{ $value | humanize }} messages without an ack: {{ $labels.reason }}"

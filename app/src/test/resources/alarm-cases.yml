@@ -31,33 +31,6 @@ tests:
           - {labels: '{alertname="SluiceCertificateExpiresToday",use="gateway"}', value: 1}
   - interval: 1m
     input_series:
-      - {series: 'sluice_backup_age_seconds{site="late",instance="n1"}', values: 0+60x1600}
-      - {series: 'sluice_backup_age_seconds{site="daily",instance="n1"}', values: 0+60x1440 0+60x160}
-      - {series: 'sluice_backup_age_seconds{site="never",instance="n1"}', values: -1x1600}
-    promql_expr_test:
-      - expr: count by (alertname, site) (ALERTS{alertstate="firing",site!=""})
-        eval_time: 25h
-        exp_samples: []
-      - expr: count by (alertname, site) (ALERTS{alertstate="firing",site!=""})
-        eval_time: 26h10m
-        exp_samples:
-          - {labels: '{alertname="SluiceBackupOld",site="late"}', value: 1}
-          - {labels: '{alertname="SluiceBackupMissing",site="never"}', value: 1}
-  - interval: 1m
-    input_series:
-      - {series: 'sluice_expiry_holds{tenant="forgotten"}', values: 1x400 0x2 1x400}
-      - {series: 'sluice_expiry_holds{tenant="released"}', values: 1x400 0x400}
-      - {series: 'sluice_ready{tenant="history"}', values: 0+1000x800}
-      - {series: 'sluice_backlog{tenant="history"}', values: 0x800}
-      - {series: 'sluice_backlog{tenant="waiting"}', values: 5x800}
-    promql_expr_test:
-      - expr: count by (alertname, tenant) (ALERTS{alertstate="firing",tenant!=""})
-        eval_time: 13h
-        exp_samples:
-          - {labels: '{alertname="SluiceExpiryHeld",tenant="forgotten"}', value: 1}
-          - {labels: '{alertname="SluiceNobodyConsumes",tenant="waiting"}', value: 1}
-  - interval: 1m
-    input_series:
       - {series: 'sluice_consumer_group_lag{consumer_group="stuck"}', values: 5x60}
       - {series: 'sluice_consumer_group_offset{consumer_group="stuck"}', values: 7x60}
       - {series: 'sluice_consumer_group_lag{consumer_group="busy"}', values: 5x60}
@@ -69,3 +42,67 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{alertname="SluiceConsumerGroupStalled",consumer_group="stuck"}', value: 1}
+  # The shard of g/stuck changes its leader after 6 minutes, and g/parts has partitions on two nodes.
+  - interval: 1m
+    input_series:
+      - series: 'sluice_tenant_owner{tenant="a",owner="{{ 1 }} \"Pay\"",contact="#p",instance="n1"}'
+        values: 1x5 stale
+      - {series: 'sluice_tenant_owner{tenant="a",owner="{{ 1 }} \"Pay\"",contact="#p",instance="n2"}', values: 1x40}
+      - {series: 'sluice_queue_unattended{tenant="a",queue="g/stuck",instance="n1"}', values: 1x5 stale}
+      - {series: 'sluice_queue_unattended{tenant="a",queue="g/stuck",instance="n2"}', values: _x7 1x30}
+      - {series: 'sluice_queue_unattended{tenant="b",queue="g/parts",partition="0",instance="n1"}', values: 1x40}
+      - {series: 'sluice_queue_unattended{tenant="b",queue="g/parts",partition="1",instance="n2"}', values: 1x40}
+      - {series: 'sluice_queue_unattended{tenant="b",queue="g/polled"}', values: 1x40}
+      - {series: 'sluice_queue_consumed_total{tenant="b",queue="g/polled"}', values: 0x7 5x7 9x7 12x7}
+      - {series: 'sluice_subscription_unattended{tenant="b",queue="g/t",subscription="s"}', values: 1x40}
+      - {series: 'sluice_queue_consumed_total{tenant="b",queue="g/t"}', values: 0+1x40}
+      - {series: 'sluice_stuck_left_out{tenant="b"}', values: 9950x40}
+    alert_rule_test:
+      - alertname: SluiceQueueWithoutConsumer
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: ticket, tenant: a, queue: g/stuck, owner: '{{ 1 }} "Pay"', contact: "#p"}
+            exp_annotations:
+              summary: a/g/stuck has waiting messages and no consumer
+              runbook: operations/runbooks.md#queue-y-grows
+          - exp_labels: {severity: ticket, tenant: b, queue: g/parts}
+            exp_annotations:
+              summary: b/g/parts has waiting messages and no consumer
+              runbook: operations/runbooks.md#queue-y-grows
+          - exp_labels: {severity: ticket, tenant: b, queue: g/t, subscription: s}
+            exp_annotations:
+              summary: b/g/t, subscription s, has waiting messages and no consumer
+              runbook: operations/runbooks.md#queue-y-grows
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing",queue="g/polled"}[30m])
+        eval_time: 30m
+        exp_samples: []
+      - expr: count by (alertname, tenant) (ALERTS{alertstate="firing",queue=""})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="SluiceStuckQueuesLeftOut",tenant="b"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'sluice_tenant_owner{tenant="a",owner="Old"}', values: 1x17 stale}
+      - {series: 'sluice_tenant_owner{tenant="a",owner="Pay"}', values: _x18 1x30}
+      - {series: 'sluice_queue_oldest_age_seconds{tenant="a",queue="g/old"}', values: 0+60x40}
+      - {series: 'sluice_queue_stuck{tenant="a",queue="g/old"}', values: 1x40}
+      - {series: 'sluice_queue_oldest_age_seconds{tenant="a",queue="g/paused"}', values: 0+60x40}
+      - {series: 'sluice_queue_stuck{tenant="a",queue="g/paused"}', values: 0x40}
+      - {series: 'sluice_subscription_oldest_age_seconds{tenant="b",queue="g/t",subscription="s"}', values: 0+60x40}
+      - {series: 'sluice_subscription_stuck{tenant="b",queue="g/t",subscription="s"}', values: 1x40}
+      - series: 'sluice_subscription_new_dead_letters{tenant="b",queue="g/t",subscription="s"}'
+        values: _x20 1x4 stale
+      - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/t"}', values: 0x20 1x20}
+      - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/own"}', values: 0x20 1x20}
+      - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/busy-again"}', values: _x20 7x20}
+      - {series: 'sluice_dead_lettered_total{tenant="a"}', values: 0x20 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, tenant, queue, subscription, owner) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="SluiceQueueBacklogOld",tenant="a",queue="g/old",owner="Pay"}', value: 1}
+          - {labels: '{alertname="SluiceQueueBacklogOld",tenant="b",queue="g/t",subscription="s"}', value: 1}
+          - {labels: '{alertname="SluiceQueueDeadLetters",tenant="b",queue="g/t",subscription="s"}', value: 1}
+          - {labels: '{alertname="SluiceQueueDeadLetters",tenant="b",queue="g/own"}', value: 1}
+          - {labels: '{alertname="SluiceDeadLetters",tenant="a",owner="Pay"}', value: 1}

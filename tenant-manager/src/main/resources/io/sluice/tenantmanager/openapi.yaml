@@ -1775,7 +1775,8 @@ paths:
           description: By name, or by a figure with the largest first.
           schema:
             type: string
-            enum: [queue, depth, oldestAgeMs, inPerSecond, outPerSecond, unacked, consumers, bytes, deadLettered]
+            enum: [queue, depth, waiting, oldestAgeMs, oldestWaitingMs, inPerSecond, outPerSecond, unacked, consumers,
+                   bytes, deadLettered]
         - name: local
           in: query
           description: Whether local queues are listed too; true if not given.
@@ -5236,7 +5237,13 @@ components:
           description: Whether an error in Sluice stopped its group. Its commands are refused until it is deleted.
         depth:
           type: integer
-          description: Messages that wait, `ready` and `delayed` ones.
+          description: "`ready` and `delayed` messages. In a stream or state queue, all that it retains."
+        waiting:
+          type: integer
+          description: As `depth`, but a stream or state queue counts the lag of its slowest named subscription.
+        oldestWaitingMs:
+          type: integer
+          description: As `oldestAgeMs`, but without what a stream or state queue only retains; 0 for none.
         ready:
           type: integer
         delayed:
@@ -5250,7 +5257,7 @@ components:
           type: integer
         oldestAgeMs:
           type: integer
-          description: Time since the oldest message that waits was published.
+          description: Time since the oldest message was published that waits, is unacked, or is retained by a stream.
         failing:
           type: integer
           description: Messages that failed `maxDeliveries` times and stay, since no dead-letter queue took them.
@@ -5351,6 +5358,10 @@ components:
         shard:
           type: integer
         depth:
+          type: integer
+        waiting:
+          type: integer
+        oldestWaitingMs:
           type: integer
         unacked:
           type: integer
@@ -6269,7 +6280,7 @@ components:
           type: number
         waiting:
           type: number
-          description: Messages in all queues, delayed ones included, unacked ones not.
+          description: The sum of `waiting` of all queues.
         unacked:
           type: number
         storageBytes:

@@ -27,7 +27,7 @@ public final class LocalQueueCommand extends CommandGroup {
             TableColumn.of("EXCLUSIVE TO", "exclusiveTo"),
             TableColumn.of("AUTO-DELETE", "autoDelete"),
             TableColumn.of("IDLE MS", "idleMs"),
-            TableColumn.of("WAITING", "depth"),
+            TableColumn.of("DEPTH", "depth"),
             TableColumn.of("UNACKED", "unacked"),
             TableColumn.of("CONSUMERS", "consumers"));
 

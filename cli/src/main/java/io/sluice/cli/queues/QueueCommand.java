@@ -74,9 +74,10 @@ public final class QueueCommand extends CommandGroup {
     /** Columns of numbers. */
     enum Sort {
         DEPTH("depth"),
+        WAITING("waiting"),
         UNACKED("unacked"),
         CONSUMERS("consumers"),
-        OLDEST("oldestAgeMs"),
+        OLDEST("oldestWaitingMs"),
         FAILING("failing"),
         DEAD("deadLettered"),
         BYTES("bytes");
@@ -109,6 +110,13 @@ public final class QueueCommand extends CommandGroup {
             String name = each.path("tenant").asText();
             finder.list(api, name, admin::say).forEach(queue -> queues.add(((ObjectNode) queue).put("tenant", name)));
         }
+        for (JsonNode queue : queues) {
+            // Nodes of earlier releases have only these.
+            if (queue.has("depth") && !queue.has("waiting")) {
+                ((ObjectNode) queue).set("waiting", queue.get("depth"));
+                ((ObjectNode) queue).set("oldestWaitingMs", queue.get("oldestAgeMs"));
+            }
+        }
         if (sort != null) {
             queues.sort(
                     Comparator.comparingLong(queue -> -queue.path(sort.field).asLong()));
@@ -124,14 +132,15 @@ public final class QueueCommand extends CommandGroup {
                                 TableColumn.of("DEPTH", "depth"),
                                 TableColumn.of("UNACKED", "unacked"),
                                 TableColumn.of("CONSUMERS", "consumers"),
-                                TableColumn.age("OLDEST", "oldestAgeMs"),
+                                TableColumn.age("OLDEST", "oldestWaitingMs"),
                                 TableColumn.of("FAILING", "failing"),
                                 TableColumn.of("DEAD", "deadLettered"),
                                 TableColumn.of("BYTES", "bytes"),
                                 TableColumn.of("STATUS", "status"),
                                 new TableColumn(
                                         "FORM",
-                                        row -> Printer.text(row.path("form")) + (row.has("local") ? ",local" : ""))));
+                                        row -> Printer.text(row.path("form")) + (row.has("local") ? ",local" : "")),
+                                TableColumn.of("WAITING", "waiting")));
     }
 
     @Command(description = "Show a queue: depth, unacked, consumers, failing messages, what it dropped and why.")

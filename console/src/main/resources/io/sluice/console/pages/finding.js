@@ -25,7 +25,7 @@ function remedies({ kind, tenant, cause }) {
     "tenant-refused": [
       [`#tenant/${tenant}/limits`, `Limits of ${tenant}`], [`#tenant/${tenant}/queues`, "Its queues"],
     ],
-    "backlog-grows": [[`#tenant/${tenant}/queues?sort=depth`, `Backlogs of ${tenant}`]],
+    "backlog-grows": [[`#tenant/${tenant}/queues?sort=waiting`, `Backlogs of ${tenant}`]],
     "node-silent": [["#cluster", "Cluster"]],
     "node-unhealthy": [["#cluster", "Cluster"]],
     "shard-without-leader": [["#cluster", "Cluster"]],

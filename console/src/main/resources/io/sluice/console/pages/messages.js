@@ -9,7 +9,7 @@ import { deadLetters } from "./dead-letters.js";
 import { inPartition } from "./partitions.js";
 import { search } from "./search.js";
 
-const STATES = [["ready", "Waiting"], ["delayed", "Delayed"], ["unacked", "With consumers"]];
+const STATES = [["ready", "Ready"], ["delayed", "Delayed"], ["unacked", "With consumers"]];
 const PAGE = 25;
 const LOOK_MS = 3_600_000;
 

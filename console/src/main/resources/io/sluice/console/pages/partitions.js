@@ -28,8 +28,8 @@ export function partitionFinding({ status, hot, partitionFigures = [] }) {
     : nothing;
 }
 
-/** @param {Figures} queue @param {string} depthHeading @param {string} page its address, if it shows messages */
-export function partitions({ partitionFigures: rows, hotPartition }, depthHeading, page) {
+/** @param {Figures} queue @param {boolean} retains @param {string} page its address, if it shows messages */
+export function partitions({ partitionFigures: rows, hotPartition }, retains, page) {
   if (!rows) return nothing;
   /** @type {[string, (row: Figures) => unknown, string][]} */
   const columns = [
@@ -39,12 +39,13 @@ export function partitions({ partitionFigures: rows, hotPartition }, depthHeadin
       ${status === "ready" ? nothing : html`<strong class="bad">${status}</strong>`}`, ""],
     ["In/s", (row) => count(row.inPerSecond), "number"],
     ["Out/s", (row) => count(row.outPerSecond), "number wide"],
-    [depthHeading, (row) => count(row.depth), "number"],
-    ["Oldest", (row) => (row.depth ? duration(row.oldestAgeMs) : "–"), "number wide"],
+    ["Waiting", (row) => count(row.waiting), "number"],
+    ["Oldest", (row) => (row.oldestWaitingMs ? duration(row.oldestWaitingMs) : "–"), "number wide"],
     ["Unacked", (row) => count(row.unacked), "number wide"],
     ["Consumers", (row) => count(row.consumers), "number wide"],
     ["Stored", (row) => bytes(row.bytes), "number wide"],
   ];
+  if (retains) columns.push(["Kept", (row) => count(row.depth), "number"]);
   if (isOperator()) columns.push(["Shard", (row) => row.shard, "number"]);
   return html`<details class="aside" ?open=${rows.length <= SHOWN_OPEN}><summary>${rows.length} partitions</summary>
     ${ui.table(columns, rows)}</details>`;

@@ -54,7 +54,7 @@ export function queuePage(data, group, name, query) {
       ? html`<section class="finding warning"><strong>The backlog grows.</strong> ${queue.growing}</section>`
       : nothing}
     ${partitionFinding(queue)} ${figures(queue)} ${queueCharts(path, queue)}
-    ${partitions(queue, retains(queue) ? "Kept" : "Waiting", mayLook(address) ? here : "")}
+    ${partitions(queue, retains(queue), mayLook(address) ? here : "")}
     ${queueForm(tenant, group, queue)} ${settings(address, path, queue)} ${policy(tenant, group, queue)}
     ${queue.consumers > 0 ? consumers(tenant, address) : nothing}
     ${queueBindings(tenant, address, query)} ${subscriptions(tenant, group, queue)}
@@ -135,10 +135,11 @@ function figures(queue) {
     Forwarding: queue.forwarding, "Dead letters waiting": queue.deadLettering, "Awaiting room": queue.awaitingRoom,
   };
   const shown = [
-    [retains(queue) ? "Kept" : "Waiting", count(queue.depth)],
+    ["Waiting", count(queue.waiting)],
+    ...(retains(queue) ? [["Kept", count(queue.depth)]] : []),
     ["In", `${count(queue.inPerSecond)}/s`],
     ["Out", `${count(queue.outPerSecond)}/s`],
-    ["Oldest", queue.depth || queue.unacked ? duration(queue.oldestAgeMs) : "–"],
+    ["Oldest", queue.oldestWaitingMs ? duration(queue.oldestWaitingMs) : "–"],
     ["Unacked", count(queue.unacked)],
     ["Consumers", count(queue.consumers)],
     ["Stored", bytes(queue.bytes)],

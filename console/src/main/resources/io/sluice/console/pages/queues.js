@@ -27,9 +27,9 @@ const FORMS = {
 const FIGURES = [
   ["inPerSecond", "In/s", (row) => count(row.inPerSecond), "wide"],
   ["outPerSecond", "Out/s", (row) => count(row.outPerSecond), "wide"],
-  ["depth", "Waiting", (row) => html`${count(row.depth)}
+  ["waiting", "Waiting", (row) => html`${count(row.waiting)}
     ${row.growing ? html`<strong class="warn" title=${row.growing}>grows</strong>` : nothing}`, ""],
-  ["oldestAgeMs", "Oldest", (row) => (row.depth ? duration(row.oldestAgeMs) : "–"), "wide"],
+  ["oldestWaitingMs", "Oldest", (row) => (row.oldestWaitingMs ? duration(row.oldestWaitingMs) : "–"), "wide"],
   ["unacked", "Unacked", (row) => count(row.unacked), "wide"],
   ["consumers", "Consumers", consumers, ""],
   ["bytes", "Stored", (row) => bytes(row.bytes), "wide"],

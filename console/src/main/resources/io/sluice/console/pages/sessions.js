@@ -71,7 +71,7 @@ function localQueues(place) {
       href="${place.page.replace(/sessions$/, "queues")}/${place.group}/${row.name}">${row.alias || row.name}</a>`],
     ["Form", (row) => row.form, "wide"],
     ["Ends", ends, "wide"],
-    ["Waiting", (row) => count(row.depth), "number"],
+    ["Messages", (row) => count(row.depth), "number"],
     ["Unacked", (row) => count(row.unacked), "number wide"],
     ["Consumers", (row) => count(row.consumers), "number"],
     ["", (row) => remove(place, row.name, `local-queues/${row.name}`, row.alias || row.name,

@@ -20,7 +20,7 @@ export function subscriptions(tenant, group, definition) {
     ["Consumers", consumers, "number"],
     ...(isStream && !definition.partitionFigures ? [["Offset", ({ offset }) => offset, "number wide"]] : []),
     ["Behind", ({ lag }) => count(lag), "number"],
-    ["Oldest", ({ lag, oldestAgeMs }) => (lag ? duration(oldestAgeMs) : "–"), "number wide"],
+    ["Oldest", ({ oldestAgeMs }) => (oldestAgeMs ? duration(oldestAgeMs) : "–"), "number wide"],
     ["Unacked", ({ unacked }) => count(unacked), "number wide"],
     definition.form === "state"
       ? ["Skipped", (one) => count(one.missed), "number wide"]

@@ -15,6 +15,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueueDetails(
         QueueStats stats, List<Lane> lanes, @Nullable RedriveStatus redrive, SortedMap<String, Long> figures) {
+    /** Of a stream or state queue: the messages that its slowest named subscription has yet to get. */
+    public static final String WAITING = "waiting";
+
+    /** Of the same: the age of the oldest message that a named subscription is not done with, if there is one. */
+    public static final String OLDEST_WAITING_MS = "oldestWaitingMs";
+
+    /** 1 while the queue or one of its subscriptions is stuck. Only for metrics, as {@link #UNATTENDED}. */
+    public static final String STUCK = "stuck";
+
+    public static final String UNATTENDED = "unattended";
+
     public QueueDetails(QueueStats stats, List<Lane> lanes, @Nullable RedriveStatus redrive) {
         this(stats, lanes, redrive, Collections.emptySortedMap());
     }
@@ -39,7 +50,9 @@ public record QueueDetails(
         List<Lane> older = lanes.stream()
                 .map(lane -> new Lane(lane.position, lane.oldestAgeMs + ms, lane.ready, lane.unacked))
                 .toList();
-        return new QueueDetails(stats.after(ms), older, redrive, figures);
+        QueueDetails later = new QueueDetails(stats.after(ms), older, redrive, figures);
+        Long waitedMs = figures.get(OLDEST_WAITING_MS);
+        return waitedMs == null ? later : later.with(OLDEST_WAITING_MS, waitedMs + ms);
     }
 
     /**

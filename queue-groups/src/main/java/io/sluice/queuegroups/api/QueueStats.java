@@ -30,6 +30,18 @@ public record QueueStats(
         long blockedKeys,
         QueueCounters counters) {
 
+    /** Messages that left without being dropped or dead-lettered. */
+    public long consumed() {
+        long lost = counters.expired() + counters.overflowed() + counters.purged() + counters.deadLettered();
+        return Math.max(0, left - lost);
+    }
+
+    /** The same with another backlog. */
+    public QueueStats withBacklog(long messages, long ageMs) {
+        return new QueueStats(
+                accepted, left, messages, delayed, unacked, consumers, bytes, ageMs, failing, blockedKeys, counters);
+    }
+
     /** The figures so much later, if nothing happened. */
     public QueueStats after(long ms) {
         long ageMs = ready + unacked == 0 && oldestAgeMs == 0 ? 0 : oldestAgeMs + ms;

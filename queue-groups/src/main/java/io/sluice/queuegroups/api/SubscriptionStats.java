@@ -70,6 +70,11 @@ public record SubscriptionStats(
                 out);
     }
 
+    /** Messages that it is done with, without those that it missed. */
+    public long consumed() {
+        return Math.max(0, out - missed);
+    }
+
     /** Messages that came to it. */
     public long in() {
         return out + lag + unacked;

@@ -1,6 +1,8 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
@@ -14,7 +16,9 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.state.StateHeap;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Tells of single queues, and which of them have changed. Changes no state. */
@@ -42,11 +46,48 @@ public final class QueueQueries {
         WorkBacklog backlog = queue.backlog();
         QueueDetails details =
                 backlog == null ? queue.describe(new QueueDetails(queue.stats(), List.of(), null)) : backlog.details();
+        if (retainsMessages(groupId, queueId)) {
+            details = BacklogQueries.Slowest.of(queue).addTo(details);
+        }
         if (scope.has(FormatFeature.VALUES_IN_FORCE)) {
             details = details.with("madeBeforeFormat4", queue.definition().recent() ? 0 : 1);
         }
         GroupMachine group = groups.find(groupId);
         return group == null ? details : OutboxQueries.withFigures(details, group.queues(), queue.definition());
+    }
+
+    /** The queue's figures without what a stream or state queue only retains. */
+    public QueueStats waiting(long groupId, long queueId, QueueStats stats) {
+        Queue queue = queue(groupId, queueId);
+        if (queue == null || !retainsMessages(groupId, queueId)) {
+            return stats;
+        }
+        BacklogQueries.Slowest slowest = BacklogQueries.Slowest.of(queue);
+        return stats.withBacklog(slowest.ready(), Math.max(0, slowest.oldestAgeMs()));
+    }
+
+    /** For one walk through a group's queues; null if there is no such group. */
+    public @Nullable BacklogQueries backlogs(long groupId) {
+        GroupMachine group = groups.find(groupId);
+        return group == null ? null : new BacklogQueries(group);
+    }
+
+    /** The dead letters that a topic's subscriptions made since the last call, by name. */
+    public Map<String, Long> takeDeadLetters(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue == null ? Collections.emptyMap() : queue.totals().takeDeadLetters();
+    }
+
+    /** The name that a client gave the queue, if that had to be mapped; else empty. */
+    public String alias(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue == null ? "" : queue.definition().options().get(QueueOption.ALIAS);
+    }
+
+    /** Whether it is the hidden queue of a delayed exchange, whose messages leave as dead letters would. */
+    public boolean isDelayQueue(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null && DelayHeader.isDelayQueue(queue.definition().name());
     }
 
     /** Messages for somebody who only looks; null where there is no such queue. */

@@ -117,7 +117,7 @@ final class ShardAnswers {
                 reports.put(
                         queue.queueId(),
                         new QueueReports.Report(
-                                details.after(idleMs(machine)),
+                                node.figures().stuck().addTo(details.after(idleMs(machine)), queue.queueId()),
                                 node.figures().traffic().in(queue.queueId(), details.stats()),
                                 node.figures().traffic().out(queue.queueId(), details.stats()),
                                 machine.groups().quarantinedIndex(queue.groupId()) > 0));

@@ -1,8 +1,10 @@
 package io.sluice.queuegroups.shard;
 
 import io.sluice.metrics.Meters;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
@@ -15,6 +17,7 @@ import java.util.function.IntFunction;
 public final class RecordingMeters implements Meters {
     private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
     private final Map<String, DoubleSupplier> gauges = new ConcurrentHashMap<>();
+    private final Map<String, IntFunction<Map<String, Double>>> byName = new ConcurrentHashMap<>();
     private volatile IntFunction<List<Row>> table = most -> List.of();
 
     public long count(String name) {
@@ -64,6 +67,21 @@ public final class RecordingMeters implements Meters {
     @Override
     public void table(List<Column> columns, IntFunction<List<Row>> most) {
         table = most;
+        for (int i = 0; i < columns.size(); i++) {
+            int column = i;
+            byName.put(columns.get(i).name(), limit -> {
+                Map<String, Double> values = new LinkedHashMap<>();
+                most.apply(limit)
+                        .forEach(row -> values.put(
+                                String.join(" ", row.tags()), row.values().get(column)));
+                return values;
+            });
+        }
+    }
+
+    /** One column of a table, by its labels with spaces between them. */
+    public Map<String, Double> series(String name, int most) {
+        return Objects.requireNonNull(byName.get(name), name).apply(most);
     }
 
     /** What the last table shows. */

@@ -36,9 +36,9 @@ public record TenantSample(String tenant, double[] values) {
         return Math.round(get(Figure.CONNECTIONS));
     }
 
-    /** Messages that wait in its queues, those with a delay included. */
+    /** Messages that wait in its queues, those with a delay included, and not what streams only retain. */
     public double waiting() {
-        return get(Figure.READY) + get(Figure.DELAYED);
+        return get(Figure.BACKLOG) + get(Figure.DELAYED);
     }
 
     /** Part of the time, up to 1, in which each rate held the tenant back. Limits that did not are missing. */

@@ -34,7 +34,9 @@ public final class PartitionSums {
 
     private static QueueDetails plus(QueueDetails one, QueueDetails other) {
         SortedMap<String, Long> figures = new TreeMap<>(one.figures());
-        other.figures().forEach((name, figure) -> figures.merge(name, figure, Long::sum));
+        other.figures()
+                .forEach((name, figure) -> figures.merge(
+                        name, figure, name.equals(QueueDetails.OLDEST_WAITING_MS) ? Math::max : Long::sum));
         figures.remove("firstOffset");
         figures.remove("nextOffset");
         return new QueueDetails(

@@ -127,6 +127,8 @@ class OwnDefinitionIT {
                 .contains(
                         "sluice_queue_waiting{tenant=\"acme\",queue=\"g/q\"} 4\n",
                         "sluice_queue_retained{tenant=\"acme\",queue=\"g/log\"} 4\n",
+                        "sluice_queue_waiting{tenant=\"acme\",queue=\"g/log\"} 0\n",
+                        "sluice_queue_unattended{tenant=\"acme\",queue=\"g/q\"} 0\n",
                         "sluice_limit{tenant=\"acme\",limit=\"queues\"} 9\n",
                         "sluice_subscription_lag{")
                 .containsOnlyOnce("# TYPE sluice_queue_in_total counter")

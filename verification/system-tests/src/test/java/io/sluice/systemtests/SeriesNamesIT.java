@@ -14,6 +14,7 @@ import io.sluice.protocol.Message;
 import io.sluice.testkit.Tenant;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -33,11 +34,12 @@ class SeriesNamesIT {
 
     /**
      * A node alone has no grid, this one has no TLS, and a young one may have had no garbage collection.
-     * {@code KafkaLagIT} checks the series of consumer groups.
+     * {@code KafkaLagIT} checks the series of consumer groups, and {@code StuckQueuesTest} what is left out.
      */
     private static final Set<String> LATER = Set.of(
             "sluice_limits_grid_available",
             "sluice_grid_missing_nodes",
+            "sluice_stuck_left_out",
             "sluice_consumer_group_lag",
             "sluice_consumer_group_offset",
             "sluice_certificate_expiry_timestamp_seconds",
@@ -56,10 +58,13 @@ class SeriesNamesIT {
 
         shop.createQueue("orders/dead");
         shop.createQueue("orders/created", "{\"deadLetterQueue\": \"dead\", \"maxDeliveries\": 1}");
+        shop.createQueue("orders/events", "{\"form\": \"topic\", \"subscriptions\": {\"billing\": \"#\"}}");
+        node.admin("PATCH", "/v1/tenants/" + shop.name(), "{\"owner\": \"Team \\\"A\\\"\"}");
         SluiceClient client = shop.connect();
         Set<String> beforeAPurge = new TreeSet<>(named);
         beforeAPurge.remove(DROPPED);
         try (Publisher orders = client.publisher("orders")) {
+            orders.publish("events", Message.of("e")).get(30, TimeUnit.SECONDS);
             publishOverARateAndALimit(node, shop, orders);
             nackOneAndAckOne(client);
             // Series of a tenant begin with the first whole unit, and waits for the log are counted in ms.
@@ -68,6 +73,16 @@ class SeriesNamesIT {
         // Only now is the dead letter certain to be in its queue, and to have been seen there.
         node.admin("POST", "/v1/tenants/" + shop.name() + "/groups/orders/queues/dead/purge", "");
         awaitSeries(node, named, () -> {});
+        String tenant = "tenant=\"" + shop.name() + "\"}";
+        List<String> lines = List.of(
+                "sluice_tenant_owner{contact=\"\",owner=\"Team \\\"A\\\"\"," + tenant + " 1.0",
+                "sluice_queue_new_dead_letters{queue=\"orders/created\"," + tenant + " 1.0",
+                "sluice_subscription_unattended{queue=\"orders/events\",subscription=\"billing\"," + tenant + " 1.0");
+        Eventually.holds(
+                () -> node.admin("GET", "/metrics", "").lines().toList().containsAll(lines),
+                () -> "a node lacks one of " + lines);
+        assertThat(node.admin("GET", "/v1/tenants/" + shop.name() + "/metrics", ""))
+                .contains("sluice_queue_unattended{tenant=\"" + shop.name() + "\",queue=\"orders/events\"} 1\n");
     }
 
     private interface Step {

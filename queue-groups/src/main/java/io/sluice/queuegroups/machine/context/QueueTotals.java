@@ -10,6 +10,9 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Storage;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
@@ -22,11 +25,17 @@ import org.jspecify.annotations.Nullable;
  * topic has its own for what it took from its line, and the topic counts what all of them count.
  */
 public final class QueueTotals {
+    private static final int MOST_UNTOLD = 100;
+
     private final GroupContext context;
     private Storage storage;
     private @Nullable QueueTotals all;
     private @Nullable LongConsumer onLeft;
     private @Nullable BiConsumer<Run, DeadLetterReason> onDeadLetter;
+    private String subscription = "";
+    /** Of a topic: dead letters by subscription, since they were last taken. Not part of the state. */
+    private @Nullable Map<String, Long> untold;
+
     private QueueDefinition definition;
     private long messages;
     private long bytes;
@@ -97,8 +106,9 @@ public final class QueueTotals {
         return outdated;
     }
 
-    /** Tells a topic's subscription how many messages leave it. */
-    public void onLeft(LongConsumer listener) {
+    /** For a topic's subscription. @param listener told how many messages leave it */
+    public void belongTo(String subscriptionName, LongConsumer listener) {
+        subscription = subscriptionName;
         onLeft = listener;
     }
 
@@ -259,7 +269,16 @@ public final class QueueTotals {
         deadLetteredCount += count;
         if (all != null) {
             all.countDeadLetters(count);
+            all.untold = all.untold == null ? new LinkedHashMap<>() : all.untold;
+            all.untold.merge(all.untold.size() < MOST_UNTOLD ? subscription : "", count, Long::sum);
         }
+    }
+
+    /** The dead letters that a topic's subscriptions made since the last call, by name. */
+    public Map<String, Long> takeDeadLetters() {
+        Map<String, Long> taken = untold == null ? Collections.emptyMap() : untold;
+        untold = null;
+        return taken;
     }
 
     /** The dead-letter queue could not take so many; they stay. */

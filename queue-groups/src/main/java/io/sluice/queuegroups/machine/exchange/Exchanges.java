@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +137,11 @@ public final class Exchanges {
 
     private List<Binding> bindingsOf(long queueId) {
         return List.copyOf(byQueue.getOrDefault(queueId, new TreeSet<>(Binding.BY_ID)));
+    }
+
+    public boolean anyBindingOf(long queueId, Predicate<BindingSpec> wanted) {
+        TreeSet<Binding> all = byQueue.get(queueId);
+        return all != null && all.stream().map(Binding::spec).anyMatch(wanted);
     }
 
     /** The changes that make the bindings to a queue again, with the auto-delete exchanges that may end with them. */

@@ -76,8 +76,8 @@ public final class DroppedMessages {
         tell(Kind.MESSAGES_DROPPED, ended.tenantId(), ended.queue(), text, ended.messages());
     }
 
-    /** @param before null for a queue that was not here */
-    void count(
+    /** @param before null for a queue that was not here @return its new dead letters */
+    long count(
             ShardMachine machine,
             long groupId,
             long queueId,
@@ -87,16 +87,17 @@ public final class DroppedMessages {
         // What a queue brought along from another shard was counted there.
         boolean came = before == null && machine.moves().status(groupId, 0).stage() == Stage.ADOPTED;
         QueueCounters counted = before == null ? QueueCounters.NONE : before.counters();
-        if (!came && !now.counters().equals(counted)) {
-            count(machine, tenantId, groupId, queueId, now.counters().since(counted));
-        }
+        return came || now.counters().equals(counted)
+                ? 0
+                : count(machine, tenantId, groupId, queueId, now.counters().since(counted));
     }
 
-    private void count(ShardMachine machine, long tenantId, long groupId, long queueId, QueueCounters since) {
+    private long count(ShardMachine machine, long tenantId, long groupId, long queueId, QueueCounters since) {
         TenantShardFigures tenant = figures.tenant(tenantId);
         String queue = Partitions.plain(address(machine, groupId, queueId));
         // The counters of a local queue start again when it is made anew between two looks.
-        tenant.deadLettered(Math.max(0, since.deadLettered()), Math.max(0, since.deadLettersRefused()));
+        long deadLetters = machine.queues().isDelayQueue(groupId, queueId) ? 0 : Math.max(0, since.deadLettered());
+        tenant.deadLettered(deadLetters, Math.max(0, since.deadLettersRefused()));
         for (DropReason reason : DropReason.values()) {
             long dropped = since.dropped(reason);
             if (dropped > 0) {
@@ -110,6 +111,7 @@ public final class DroppedMessages {
                     + " bounds.";
             tell(Kind.DEAD_LETTERS_REFUSED, tenantId, queue, text, since.deadLettersRefused());
         }
+        return deadLetters;
     }
 
     /** As the tenant names it. */

@@ -27,10 +27,11 @@ public final class NodeFigures {
     private final TenantCensus census;
     private final Map<Long, TenantShardFigures> byTenant = new ConcurrentHashMap<>();
     private final Map<Integer, Map<Long, TenantTotals>> byShard = new ConcurrentHashMap<>();
-    private final QueueTraffic traffic = new QueueTraffic(() -> System.nanoTime() / 1_000_000);
     private final QueueHistories histories =
             new QueueHistories(Runtime.getRuntime().maxMemory() / HEAP_PER_HISTORY_BYTE);
-    private final SubscriptionLags lags = new SubscriptionLags();
+    private final QueueTraffic traffic;
+    private final SubscriptionLags lags;
+    private final StuckItems stuck;
     private final Set<Long> changed = ConcurrentHashMap.newKeySet();
     /** Tenants whose gauges say that they hold something. */
     private final Set<Long> shown = ConcurrentHashMap.newKeySet();
@@ -42,6 +43,10 @@ public final class NodeFigures {
         this.meters = meters;
         this.tenants = tenants;
         this.census = new TenantCensus(tenants);
+        this.stuck = new StuckItems(tenants);
+        this.traffic = new QueueTraffic(() -> System.nanoTime() / 1_000_000, stuck::queues);
+        this.lags = new SubscriptionLags(stuck::subscriptions);
+        stuck.show(meters);
         traffic.show(meters);
         lags.show(meters);
         tenants.onDeleted(this::forget);
@@ -74,6 +79,11 @@ public final class NodeFigures {
     /** Of the queues whose shards lead here. */
     public QueueTraffic traffic() {
         return traffic;
+    }
+
+    /** Of the queues and subscriptions whose shards lead here. */
+    public StuckItems stuck() {
+        return stuck;
     }
 
     /** The same of the subscriptions of topics. */
@@ -110,6 +120,7 @@ public final class NodeFigures {
         byShard.remove(shard);
         traffic.following(shard);
         lags.following(shard);
+        stuck.following(shard);
         otherShards = true;
     }
 

@@ -4,6 +4,7 @@ import io.sluice.metrics.Meters;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.machine.ShardMachine;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -11,13 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What passes through the queues of the shards that lead on this node: rates of the last seconds, and the busiest
- * queues for {@code /metrics}.
+ * What passes through the queues of the shards that lead on this node: rates of the last seconds, and the stuck and
+ * the busiest queues for {@code /metrics}.
  *
  * <p>Invariants: only queues that changed within a minute are here, and {@link #MOST} at most. Safe for any thread.
  */
@@ -40,9 +43,15 @@ public final class QueueTraffic {
             new Meters.Column("sluice_queue_waiting", "Messages that wait in the queue"),
             new Meters.Column("sluice_queue_unacked", "Messages that its consumers have"),
             new Meters.Column("sluice_queue_consumers", "Consumers of the queue"),
-            new Meters.Column("sluice_queue_oldest_age_seconds", "Time since the oldest message was published"));
+            new Meters.Column("sluice_queue_oldest_age_seconds", "Age of the oldest message that waits or is unacked"),
+            new Meters.Column("sluice_queue_consumed_total", "Messages that clients have finished"),
+            new Meters.Column("sluice_queue_dead_lettered_total", "Messages that left as dead letters"),
+            new Meters.Column("sluice_queue_stuck", "1 while messages wait without a consumer, or for over a minute"),
+            new Meters.Column("sluice_queue_unattended", "1 while messages wait and no client takes them"),
+            new Meters.Column("sluice_queue_new_dead_letters", "Dead letters since five minutes passed without one"));
 
     private final LongSupplier steadyMs;
+    private final IntFunction<List<StuckItem>> stuck;
     private final Map<Long, Flow> flows = new ConcurrentHashMap<>();
     private volatile Set<Long> shown = Set.of();
 
@@ -53,14 +62,29 @@ public final class QueueTraffic {
         }
     }
 
-    /** Which queue it is. @param address as its tenant names it */
-    record Place(int shard, Supplier<String> tenant, String address, boolean isPartition) {
+    /** Which queue it is. @param address as its tenant names it @param alias only of a local queue */
+    record Place(int shard, Supplier<String> tenant, String address, boolean isPartition, String alias) {
+        private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+
+        static Place of(int shard, Supplier<String> tenant, ShardMachine machine, long groupId, long queueId) {
+            return new Place(
+                    shard,
+                    tenant,
+                    DroppedMessages.address(machine, groupId, queueId),
+                    machine.queues().isPartition(groupId, queueId),
+                    LocalQueueIds.isLocal(queueId) ? machine.queues().alias(groupId, queueId) : "");
+        }
+
         /** A node leads only some partitions, so each has its own series under the plain name. */
         List<String> labels(String... more) {
             List<String> labels = new ArrayList<>(List.of("tenant", tenant.get(), "queue", Partitions.plain(address)));
             if (isPartition) {
                 int number = Math.max(0, Partitions.numberIn(address.substring(0, address.indexOf('/'))));
                 labels.addAll(List.of("partition", Integer.toString(number)));
+            }
+            if (!alias.isEmpty()) {
+                // A client chose it, and alarms bring it to terminals and chats.
+                labels.addAll(List.of("alias", CONTROL.matcher(alias).replaceAll(" ")));
             }
             labels.addAll(List.of(more));
             return labels;
@@ -72,6 +96,10 @@ public final class QueueTraffic {
     }
 
     private record Flow(Place place, QueueStats stats, long seenMs, Mark older, Mark newer) {
+        QueueStats statsAt(long nowMs) {
+            return stats.after(nowMs - seenMs);
+        }
+
         double perSecond(long nowMs) {
             return rate(stats.accepted() - older.in + stats.left() - older.out, nowMs);
         }
@@ -81,21 +109,22 @@ public final class QueueTraffic {
         }
     }
 
-    /** @param steadyMs a monotonic clock */
-    QueueTraffic(LongSupplier steadyMs) {
+    /** @param steadyMs a monotonic clock @param stuck chooses up to so many queues that come before the busy ones */
+    QueueTraffic(LongSupplier steadyMs, IntFunction<List<StuckItem>> stuck) {
+        this.stuck = stuck;
         this.steadyMs = steadyMs;
     }
 
-    /** Shows the busiest queues in metrics. */
+    /** Shows the stuck and the busiest queues in metrics. */
     void show(Meters meters) {
-        meters.table(COLUMNS, this::busiest);
+        meters.table(COLUMNS, this::rows);
     }
 
     /**
      * A queue changed.
      *
      * @param before what it was when it was looked at last
-     * @param now null where it is gone
+     * @param now without what a stream only retains; null where it is gone
      */
     void changed(long queueId, Place place, @Nullable QueueStats before, @Nullable QueueStats now) {
         if (before == null || now == null) {
@@ -141,10 +170,29 @@ public final class QueueTraffic {
         return flow == null ? 0 : flow.rate(now.left() - flow.older.out, steadyMs.getAsLong());
     }
 
-    private List<Meters.Row> busiest(int most) {
+    private List<Meters.Row> rows(int most) {
+        List<Meters.Row> rows = new ArrayList<>();
+        Set<Long> taken = new HashSet<>();
+        for (StuckItem item : stuck.apply(most)) {
+            taken.add(item.key().queueId());
+            // The walk may be seconds old, and a counter must not fall behind what an earlier scrape saw.
+            Flow flow = flows.get(item.key().queueId());
+            QueueStats stats = flow == null
+                            || flow.stats.accepted() + flow.stats.left()
+                                    <= item.queue().accepted() + item.queue().left()
+                    ? item.queue()
+                    : flow.statsAt(steadyMs.getAsLong());
+            rows.add(row(item.place(), stats, item.signs()));
+        }
+        rows.addAll(busiest(most - rows.size(), taken));
+        return rows;
+    }
+
+    private List<Meters.Row> busiest(int most, Set<Long> taken) {
         long nowMs = steadyMs.getAsLong();
         List<Map.Entry<Long, Flow>> busiest = flows.entrySet().stream()
                 .filter(entry -> !LocalQueueIds.isLocal(entry.getKey())
+                        && !taken.contains(entry.getKey())
                         && entry.getValue().place.hasTenant())
                 .sorted(Comparator.comparingDouble((Map.Entry<Long, Flow> entry) ->
                                 entry.getValue().perSecond(nowMs) * (shown.contains(entry.getKey()) ? STAYS : 1))
@@ -155,24 +203,27 @@ public final class QueueTraffic {
         List<Meters.Row> rows = new ArrayList<>();
         busiest.forEach(entry -> {
             ids.add(entry.getKey());
-            rows.add(row(entry.getValue(), nowMs));
+            rows.add(row(entry.getValue().place, entry.getValue().statsAt(nowMs), StuckItem.Signs.NONE));
         });
         shown = ids;
         return rows;
     }
 
-    private static Meters.Row row(Flow flow, long nowMs) {
-        QueueStats stats = flow.stats;
+    private static Meters.Row row(Place place, QueueStats stats, StuckItem.Signs signs) {
         long waiting = stats.ready() + stats.delayed();
-        double oldestMs = waiting + stats.unacked() == 0 ? 0 : stats.oldestAgeMs() + nowMs - flow.seenMs;
         return new Meters.Row(
-                flow.place.labels(),
+                place.labels(),
                 List.of(
                         (double) stats.accepted(),
                         (double) stats.left(),
                         (double) waiting,
                         (double) stats.unacked(),
                         (double) stats.consumers(),
-                        oldestMs / MS_PER_SECOND));
+                        stats.oldestAgeMs() / MS_PER_SECOND,
+                        (double) stats.consumed(),
+                        (double) stats.counters().deadLettered(),
+                        signs.stuck() ? 1.0 : 0.0,
+                        signs.unattended() ? 1.0 : 0.0,
+                        (double) signs.deadLetters()));
     }
 }

@@ -42,13 +42,12 @@ public final class ShardFigures implements ChangeVisitor {
     /** Queues and groups of one look: entries wait for about a millisecond. */
     private static final int MOST_AT_ONCE = 500;
 
-    private static final int MOST_READERS = 1_000;
-
     private final int shard;
     private final NodeFigures node;
     private final DroppedMessages dropped;
     private final LongConsumer groupGone;
     private final HistoryRecorder history;
+    private final BacklogWalk walk;
     private final Long2ObjectOpenHashMap<QueueStats> queues = new Long2ObjectOpenHashMap<>();
     private final Long2ObjectOpenHashMap<StateHeap> queueHeaps = new Long2ObjectOpenHashMap<>();
     private final Long2ObjectOpenHashMap<StateHeap> groupHeaps = new Long2ObjectOpenHashMap<>();
@@ -83,6 +82,7 @@ public final class ShardFigures implements ChangeVisitor {
         this.dropped = dropped;
         this.groupGone = groupGone;
         this.history = new HistoryRecorder(shard, node.histories());
+        this.walk = new BacklogWalk(shard, node);
     }
 
     /** Message bytes that the state refers to. Any thread. */
@@ -104,6 +104,7 @@ public final class ShardFigures implements ChangeVisitor {
     public void following() {
         leads = false;
         counts = false;
+        walk.following();
         node.following(shard);
     }
 
@@ -127,6 +128,23 @@ public final class ShardFigures implements ChangeVisitor {
         return looking;
     }
 
+    /**
+     * Takes a step of the search for stuck queues, whose last step shows what it found.
+     *
+     * @param nowMs by the cluster's clock
+     * @return whether another step is needed
+     */
+    public boolean walk(ShardMachine now, long nowMs) {
+        if (!leads || now != machine) {
+            return false;
+        }
+        StuckItems.Found found = walk.step(now, nowMs);
+        if (found != null) {
+            node.stuck().found(shard, found);
+        }
+        return found == null;
+    }
+
     /** The machine was replaced, or this node no longer holds the shard. */
     public void forget() {
         queues.keySet().forEach(queueId -> consumers.put(queueId, List.of()));
@@ -139,6 +157,7 @@ public final class ShardFigures implements ChangeVisitor {
         tenants.forEach((tenantId, held) -> charge(tenantId, TenantTotals.NONE.minus(held)));
         tenants.clear();
         topics.clear();
+        walk.forget();
         compactable.clear();
         quarantined.clear();
         List.copyOf(kept.keySet()).forEach(tenantId -> keep(tenantId, KeptLoad.NONE));
@@ -166,10 +185,10 @@ public final class ShardFigures implements ChangeVisitor {
         QueueStats before = stats == null ? queues.remove(queueId) : queues.put(queueId, stats);
         history.changed(tenantId, queueId, before, stats);
         StateHeap heapBefore = replace(queueHeaps, queueId, heap);
-        QueueLevels level = stats == null
+        QueueStats waiting = stats == null ? null : machine().queues().waiting(groupId, queueId, stats);
+        QueueLevels level = waiting == null
                 ? QueueLevels.NONE
-                : new QueueLevels(
-                        backlog(groupId, queueId, stats), machine().queues().holdsExpiry(groupId, queueId) ? 1 : 0);
+                : new QueueLevels(waiting.ready(), machine().queues().holdsExpiry(groupId, queueId) ? 1 : 0);
         QueueLevels levelBefore = Objects.requireNonNullElse(
                 level.equals(QueueLevels.NONE) ? levels.remove(queueId) : levels.put(queueId, level), QueueLevels.NONE);
         TenantTotals more = TenantTotals.of(stats, level, heap).minus(TenantTotals.of(before, levelBefore, heapBefore));
@@ -178,15 +197,19 @@ public final class ShardFigures implements ChangeVisitor {
         if (stats == null && machine().queues().isKept(groupId, queueId)) {
             keptQueues.add(queueId);
         }
-        if (counts && stats != null && !wasKept) {
-            dropped.count(machine(), groupId, queueId, tenantId, before, stats);
-        }
+        boolean isNews = counts && !wasKept;
+        noteDeadLetters(
+                groupId,
+                queueId,
+                isNews && stats != null ? dropped.count(machine(), groupId, queueId, tenantId, before, stats) : 0);
+        walk.note(tenantId, groupId, queueId, stats != null && stats.ready() + level.backlog() > 0);
         if (leads && stats != null && stats.ready() > 0) {
             dropped.lookForHoldUp(machine(), tenantId, groupId, queueId);
         }
         boolean hasSeries = !LocalQueueIds.isLocal(queueId);
         if (leads) {
-            node.traffic().changed(queueId, place(tenantId, groupId, queueId), before == null ? stats : before, stats);
+            node.traffic()
+                    .changed(queueId, place(tenantId, groupId, queueId), before == null ? stats : before, waiting);
         }
         List<SubscriptionStats> named =
                 machine().queues().subscriptions(groupId, queueId, "", SubscriptionLags.MOST_OF_A_TOPIC);
@@ -202,6 +225,22 @@ public final class ShardFigures implements ChangeVisitor {
         noteCompaction(tenantId, new QueueId(groupId, queueId));
     }
 
+    /** Every replica takes what subscriptions have noted, so that a new leader finds nothing old. */
+    private void noteDeadLetters(long groupId, long queueId, long count) {
+        long left = count;
+        for (Map.Entry<String, Long> each :
+                machine().queues().takeDeadLetters(groupId, queueId).entrySet()) {
+            long part = Math.min(left, each.getValue());
+            if (part > 0) {
+                walk.deadLettered(queueId, each.getKey(), part, machine().timeMs());
+            }
+            left -= part;
+        }
+        if (left > 0) {
+            walk.deadLettered(queueId, "", left, machine().timeMs());
+        }
+    }
+
     private void noteCompaction(long tenantId, QueueId id) {
         Compaction compaction = machine().screens().compaction(id.groupId(), id.queueId());
         if (compaction != null && compaction.hasWork()) {
@@ -214,9 +253,7 @@ public final class ShardFigures implements ChangeVisitor {
     }
 
     private QueueTraffic.Place place(long tenantId, long groupId, long queueId) {
-        String address = DroppedMessages.address(machine(), groupId, queueId);
-        return new QueueTraffic.Place(
-                shard, node.currentName(tenantId), address, machine().queues().isPartition(groupId, queueId));
+        return QueueTraffic.Place.of(shard, node.currentName(tenantId), machine(), groupId, queueId);
     }
 
     @Override
@@ -247,17 +284,6 @@ public final class ShardFigures implements ChangeVisitor {
         if (machine().groups().tenantOf(groupId) == 0) {
             groupGone.accept(groupId);
         }
-    }
-
-    /** Messages that wait for a consumer. In a stream or state queue, that is the lag of the slowest subscription. */
-    private long backlog(long groupId, long queueId, QueueStats stats) {
-        if (!machine().queues().retainsMessages(groupId, queueId)) {
-            return stats.ready();
-        }
-        return machine().queues().subscriptions(groupId, queueId, "", MOST_READERS).stream()
-                .mapToLong(SubscriptionStats::lag)
-                .max()
-                .orElse(0);
     }
 
     private static StateHeap replace(Long2ObjectOpenHashMap<StateHeap> heaps, long id, StateHeap now) {

@@ -47,6 +47,7 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     private final Ticker ticker;
     private final StateHashes hashes;
     private final FanOuts fanOuts;
+    private final BacklogWalks walks;
     private final UnackedGrants grants;
     private final EventOutbox outbox;
     private final ShardMeters meters;
@@ -94,6 +95,7 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
         this.ticker = new Ticker(context.owner(), clock, this::propose);
         Recovery.Reads reads = new Recovery.Reads(worker, machine, parts.figures());
         this.recovery = new Recovery(reads, outbox, this, parts.steadyMs(), node, parts.patience());
+        this.walks = new BacklogWalks(reads, clock);
         this.hashes = new StateHashes(machine, parts.steadyMs(), this::propose);
         this.grants = intake.heap().grants();
         this.fanOuts = new FanOuts(machine, this::propose);
@@ -158,6 +160,9 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     public void lookAfterGateways() {
         recovery.tick();
         grantUnacked();
+        if (leads()) {
+            walks.walkIfDue();
+        }
         if (intake.heap().hasUncounted()) {
             countHeap();
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class QueueTrafficTest {
     private final AtomicLong clockMs = new AtomicLong(1_000_000);
     private final RecordingMeters meters = new RecordingMeters();
-    private final QueueTraffic traffic = new QueueTraffic(clockMs::get);
+    private final QueueTraffic traffic = new QueueTraffic(clockMs::get, most -> List.of());
     private final long[] accepted = {1_000_000, 0, 0};
 
     @BeforeEach
@@ -36,7 +36,7 @@ class QueueTrafficTest {
                 if (perSecond[queue] > 0) {
                     QueueStats before = stats(accepted[queue]);
                     accepted[queue] += perSecond[queue] / 2;
-                    Place place = new Place(0, () -> "acme", "orders/" + queue, false);
+                    Place place = new Place(0, () -> "acme", "orders/" + queue, false, "");
                     traffic.changed(queue, place, before, stats(accepted[queue]));
                 }
             }
@@ -64,7 +64,7 @@ class QueueTrafficTest {
 
     @Test
     void whatAQueueHadBeforeItsShardLedHereIsNoTraffic() {
-        traffic.changed(1, new Place(0, () -> "acme", "orders/1", false), stats(1_000_000), stats(1_000_000));
+        traffic.changed(1, new Place(0, () -> "acme", "orders/1", false, ""), stats(1_000_000), stats(1_000_000));
         assertThat(traffic.in(1, stats(1_000_000))).isZero();
     }
 

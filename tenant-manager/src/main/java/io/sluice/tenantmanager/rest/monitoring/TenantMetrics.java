@@ -40,6 +40,12 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
             "in",
             "queue_out_total",
             "out",
+            "queue_waiting",
+            "waiting",
+            "queue_stuck",
+            "stuck",
+            "queue_unattended",
+            "unattended",
             "queue_unacked",
             "unacked",
             "queue_consumers",
@@ -148,10 +154,11 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
                         "queue_dropped_total", (Number) each.getValue(), "queue", queue, "reason", each.getKey()));
         if (form.equals(GroupForm.STREAM.label()) || form.equals(GroupForm.STATE.label())) {
             text.add("queue_retained", row.getLong("depth"), "queue", queue);
-        } else {
-            text.add("queue_waiting", row.getLong("depth"), "queue", queue);
-            text.add("queue_oldest_age_seconds", row.getLong("oldestAgeMs") / 1e3, "queue", queue);
+        } else if (form.equals(GroupForm.WORK.label())) {
+            // In a topic, one subscription's progress would hide that another has no consumer.
+            text.add("queue_consumed_total", row.getLong("consumed"), "queue", queue);
         }
+        text.add("queue_oldest_age_seconds", row.getLong("oldestWaitingMs") / 1e3, "queue", queue);
     }
 
     private static void addSubscription(PrometheusText text, String queue, SubscriptionStats each) {

@@ -22,6 +22,8 @@ public final class PartitionViews {
     private static final int LEAST_HOT_MESSAGES = 100;
     private static final List<String> ROW_FIELDS = List.of(
             "depth",
+            "waiting",
+            "oldestWaitingMs",
             "unacked",
             "consumers",
             "bytes",
@@ -89,7 +91,7 @@ public final class PartitionViews {
         if (report == null) {
             return row.put("status", part.queue().ready() ? "unavailable" : "pending");
         }
-        JsonObject all = Views.figures(new JsonObject(), report);
+        JsonObject all = Views.figures(new JsonObject(), part.queue().form(), report);
         row.put("status", report.stopped() ? "stopped" : "ready");
         ROW_FIELDS.stream().filter(all::containsKey).forEach(field -> row.put(field, all.getValue(field)));
         return row;

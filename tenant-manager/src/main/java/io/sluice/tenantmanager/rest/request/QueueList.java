@@ -3,12 +3,14 @@ package io.sluice.tenantmanager.rest.request;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.PartitionFigures;
+import io.sluice.tenantmanager.service.PartitionSums;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -138,7 +140,7 @@ public final class QueueList {
         };
     }
 
-    /** The rows of the tenant's defined queues, and of its first local ones. */
+    /** The rows of the tenant's defined queues, and of its first local ones, with what alarms need. */
     public Future<Map<QueuePath, JsonObject>> rows(Request request, TenantRecord tenant, int mostLocal) {
         LocalQueueWalk walk = new LocalQueueWalk(shards, place -> true, mostLocal);
         if (wantsLocal(request, true) && mayHaveLocal(tenant)) {
@@ -149,10 +151,20 @@ public final class QueueList {
             return figures(found, walk)
                     .compose(figures -> request.offLoop(() -> {
                         Map<QueuePath, JsonObject> rows = new TreeMap<>(BY_NAME);
-                        found.forEach(place -> rows.put(place, row(place, figures)));
+                        found.forEach(place -> rows.put(place, withSigns(row(place, figures), place, figures)));
                         return rows;
                     }));
         });
+    }
+
+    private static JsonObject withSigns(JsonObject row, QueuePath place, Map<Long, Report> figures) {
+        PartitionFigures.allOf(place.parts(), figures).map(PartitionSums::of).ifPresent(sum -> {
+            row.put("consumed", sum.details().stats().consumed());
+            for (String sign : List.of(QueueDetails.STUCK, QueueDetails.UNATTENDED)) {
+                row.put(sign, sum.details().figures().containsKey(sign) ? 1 : 0);
+            }
+        });
+        return row;
     }
 
     /** The rows of those among the tenant's first queues whose backlog grows. */

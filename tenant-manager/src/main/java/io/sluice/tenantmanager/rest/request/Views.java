@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.request;
 
 import io.sluice.config.ShardNumbers;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
@@ -141,15 +142,19 @@ public final class Views {
 
     static JsonObject figures(JsonObject view, QueueRecord queue, Report report) {
         String cause = GrowingBacklogs.cause(queue, report);
-        return figures(cause == null ? view : view.put("growing", cause), report);
+        return figures(cause == null ? view : view.put("growing", cause), queue.form(), report);
     }
 
-    static JsonObject figures(JsonObject queue, Report report) {
+    static JsonObject figures(JsonObject queue, GroupForm form, Report report) {
         QueueDetails details = report.details();
         QueueStats stats = details.stats();
+        // The shard reports what waits in these.
+        boolean retains = form == GroupForm.STREAM || form == GroupForm.STATE;
         queue.put("in", stats.accepted())
                 .put("out", stats.left())
                 .put("depth", stats.ready() + stats.delayed())
+                .put(QueueDetails.WAITING, retains ? 0 : stats.ready() + stats.delayed())
+                .put(QueueDetails.OLDEST_WAITING_MS, retains ? 0 : stats.oldestAgeMs())
                 .put("ready", stats.ready())
                 .put("delayed", stats.delayed())
                 .put("unacked", stats.unacked())
@@ -164,7 +169,8 @@ public final class Views {
                 .put("outPerSecond", rounded(report.out()))
                 .put("stopped", report.stopped());
         details.figures().forEach(queue::put);
-        queue.remove(MADE_BEFORE_FORMAT_4);
+        List.of(MADE_BEFORE_FORMAT_4, QueueDetails.STUCK, QueueDetails.UNATTENDED)
+                .forEach(queue::remove);
         if (!details.lanes().isEmpty()) {
             queue.put("lanes", array(details.lanes(), Views::lane));
         }

@@ -33,6 +33,7 @@ import io.sluice.queuegroups.machine.store.SharedRuns;
 import io.sluice.queuegroups.machine.store.UnreadMessages;
 import io.sluice.queuegroups.machine.subscription.Attempts;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
+import io.sluice.queuegroups.machine.subscription.RedeliveryQueue;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import io.sluice.queuegroups.machine.subscription.Waiting;
 import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
@@ -294,7 +295,7 @@ public final class TopicSubscription implements RedriveTarget {
                     cursor == null ? shared.runs() : cursor,
                     shared.topic().definition(),
                     shared.topic());
-            totals.onLeft(this::countLeft);
+            totals.belongTo(name, this::countLeft);
             active = new Active(totals, new Subscription(id, shared.context(), totals, unread(), shared.deadLetters()));
             active.consumers.dispatcher().pauseAlone(paused);
             shared.activeIds().add(id);
@@ -441,6 +442,12 @@ public final class TopicSubscription implements RedriveTarget {
                 countsLeft() ? leftCount + unread().missed() : 0);
     }
 
+    /** Of its lag, the messages that no consumer can get yet. */
+    public long withheldMessages() {
+        RedeliveryQueue waiting = active == null ? null : active.consumers.redeliveries();
+        return waiting == null ? 0 : waiting.timedMessages() + waiting.hiddenMessages();
+    }
+
     private long lowestUnacked() {
         long[] lowest = {Math.max(reader.position(), line.ready.front())};
         if (active != null) {
@@ -483,7 +490,7 @@ public final class TopicSubscription implements RedriveTarget {
             shared.context().ledger().release(run);
         });
         from.subscription().readFrom(reader, null);
-        from.totals().onLeft(this::countLeft);
+        from.totals().belongTo(name, this::countLeft);
         active = new Active(from.totals(), from.subscription());
         shared.activeIds().add(id);
         keepForAll();

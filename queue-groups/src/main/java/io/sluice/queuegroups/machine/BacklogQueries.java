@@ -1,0 +1,168 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.DelayHeader;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.KeySyntax;
+import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.topic.TopicSubscription;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells what waits for the consumers of a group's queues, and whether it is meant to wait. Changes no state.
+ *
+ * <p>An instance notes the group's dead-letter routes once, so it serves one walk. <em>Confined to:</em> the reader of
+ * the machine.
+ */
+public final class BacklogQueries {
+    /** The named subscriptions of a stream that count for its figures. */
+    private static final int MOST_READERS = 1_000;
+
+    /** How the mapped name of MQTT's {@code $share/…} begins. */
+    private static final String SHARED_BY_SESSIONS = "share_";
+
+    private final GroupMachine group;
+    private final Set<Long> deadLetterQueueIds = new LinkedHashSet<>();
+    private final Set<String> deadLetterKeys = new LinkedHashSet<>();
+    private final Map<String, Set<String>> keysByExchange = new LinkedHashMap<>();
+    private boolean knowsRoutes;
+    private int scannedCount;
+
+    BacklogQueries(GroupMachine group) {
+        this.group = group;
+    }
+
+    /** What waits in a stream or state queue. @param oldestAgeMs -1 if all subscriptions are done */
+    record Slowest(long ready, long oldestAgeMs) {
+        static Slowest of(Queue queue) {
+            long ready = 0;
+            long oldestAgeMs = -1;
+            for (TopicSubscription each : named(queue, "", MOST_READERS)) {
+                SubscriptionStats stats = each.stats();
+                ready = Math.max(ready, stats.lag() - each.withheldMessages());
+                oldestAgeMs = Math.max(oldestAgeMs, stats.lag() + stats.unacked() == 0 ? -1 : stats.oldestAgeMs());
+            }
+            return new Slowest(ready, oldestAgeMs);
+        }
+
+        QueueDetails addTo(QueueDetails details) {
+            QueueDetails all =
+                    details.with(QueueDetails.WAITING, ready + details.stats().delayed());
+            return oldestAgeMs < 0 ? all : all.with(QueueDetails.OLDEST_WAITING_MS, oldestAgeMs);
+        }
+    }
+
+    private static List<TopicSubscription> named(Queue queue, String after, int most) {
+        NamedSubscriptions named = queue.named();
+        return named == null ? List.of() : named.all().after(after).limit(most).toList();
+    }
+
+    /** Of the named subscriptions whose names follow {@code after}, by name. */
+    public List<ConsumerBacklog> ofSubscriptions(long queueId, String after, int most) {
+        Queue queue = group.queues().find(queueId);
+        return queue == null
+                ? List.of()
+                : named(queue, after, most).stream()
+                        .map(each -> of(queue.definition(), each))
+                        .toList();
+    }
+
+    private ConsumerBacklog of(QueueDefinition topic, TopicSubscription subscription) {
+        SubscriptionStats stats = subscription.stats();
+        boolean absentSession = stats.consumers() == 0
+                && topic.keySyntax() == KeySyntax.MQTT
+                && !stats.name().startsWith(SHARED_BY_SESSIONS)
+                && group.presences().owns(topic.queueId(), subscription.id(), stats.name());
+        return new ConsumerBacklog(
+                stats,
+                stats.lag() - subscription.withheldMessages(),
+                stats.consumers(),
+                stats.unacked(),
+                stats.consumed(),
+                topic.paused() || stats.paused() || absentSession);
+    }
+
+    /** Of the queue as a whole; null if there is none. @param stats as {@link QueueQueries#waiting} gives them */
+    public @Nullable ConsumerBacklog ofQueue(long queueId, QueueStats stats) {
+        Queue queue = group.queues().find(queueId);
+        if (queue == null) {
+            return null;
+        }
+        QueueDefinition definition = queue.definition();
+        // A named subscription answers for its own messages.
+        boolean parked = definition.paused()
+                || !named(queue, "", 1).isEmpty()
+                || (stats.consumers() == 0 && stats.ready() > 0 && needsNoConsumer(definition, stats));
+        return new ConsumerBacklog(null, stats.ready(), stats.consumers(), stats.unacked(), stats.consumed(), parked);
+    }
+
+    /** How many definitions it has read since the last call. */
+    public int takeScannedCount() {
+        int count = scannedCount;
+        scannedCount = 0;
+        return count;
+    }
+
+    /** Dead letters wait for a person. A queue with a TTL and a dead-letter exchange may only serve as a delay. */
+    private boolean needsNoConsumer(QueueDefinition queue, QueueStats stats) {
+        if (queue.hasDeadLetterExchange()) {
+            return queue.ttl().ms() > 0 && stats.consumed() == 0;
+        }
+        if (queue.hasDeadLetterQueue()) {
+            return false;
+        }
+        noteRoutes();
+        // An exchange also takes delayed messages to ordinary queues. Those have had a consumer.
+        return queue.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
+                || deadLetterQueueIds.contains(queue.queueId())
+                || (stats.consumed() == 0 && !keysByExchange.isEmpty() && followsDeadLetterExchange(queue));
+    }
+
+    private boolean followsDeadLetterExchange(QueueDefinition queue) {
+        return deadLetterKeys.contains(queue.name())
+                || deadLetterKeys.contains(queue.options().get(QueueOption.ALIAS))
+                || group.queues().exchanges().anyBindingOf(queue.queueId(), this::takesDeadLetters);
+    }
+
+    private boolean takesDeadLetters(BindingSpec binding) {
+        Set<String> keys = keysByExchange.get(binding.source());
+        String key = binding.key();
+        return keys != null
+                && (keys.contains("") || keys.contains(key) || key.isEmpty() || key.contains("#") || key.contains("*"));
+    }
+
+    private void noteRoutes() {
+        if (knowsRoutes) {
+            return;
+        }
+        knowsRoutes = true;
+        scannedCount = group.queues().all().size();
+        for (Queue each : group.queues().all()) {
+            QueueDefinition source = each.definition();
+            if (source.hasDeadLetterQueue()) {
+                deadLetterQueueIds.add(source.deadLetterQueueId());
+            } else if (source.hasDeadLetterExchange() && !DelayHeader.isDelayQueue(source.name())) {
+                String exchange = source.options().get(QueueOption.DEAD_LETTER_EXCHANGE);
+                String key = source.options().get(QueueOption.DEAD_LETTER_KEY);
+                keysByExchange
+                        .computeIfAbsent(exchange, any -> new LinkedHashSet<>())
+                        .add(key);
+                if (exchange.equals(ExchangeSpec.DEFAULT_NAME) && !key.isEmpty()) {
+                    deadLetterKeys.add(key);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.sluice.queuegroups.shard.leader;
+
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a leader look for stuck queues every few seconds, one walk at a time.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+final class BacklogWalks {
+    private static final Logger LOG = LoggerFactory.getLogger(BacklogWalks.class);
+    private static final long PAUSE_MS = 2_000;
+    private static final long LONGEST_PAUSE_MS = 30_000;
+
+    /** A long walk is followed by a long pause, so that walks take about 2 % of a thread at most. */
+    private static final int PAUSE_FACTOR = 50;
+
+    private final Recovery.Reads reads;
+    private final LongSupplier clockMs;
+    private long dueMs;
+
+    /** @param clockMs the cluster's clock */
+    BacklogWalks(Recovery.Reads reads, LongSupplier clockMs) {
+        this.reads = reads;
+        this.clockMs = clockMs;
+    }
+
+    void walkIfDue() {
+        if (clockMs.getAsLong() < dueMs) {
+            return;
+        }
+        dueMs = Long.MAX_VALUE;
+        reads.worker().executeBlocking(this::walk, false).onComplete(tookMs -> {
+            if (tookMs.failed()) {
+                LOG.error("looking for stuck queues failed, will try again", tookMs.cause());
+            }
+            long pauseMs = tookMs.failed() ? LONGEST_PAUSE_MS : PAUSE_FACTOR * tookMs.result();
+            dueMs = clockMs.getAsLong() + Math.max(PAUSE_MS, Math.min(LONGEST_PAUSE_MS, pauseMs));
+        });
+    }
+
+    private long walk() {
+        long startMs = clockMs.getAsLong();
+        while (reads.machine().read(now -> reads.figures().walk(now, clockMs.getAsLong()))) {
+            // Entries go on in between.
+        }
+        return clockMs.getAsLong() - startMs;
+    }
+}

@@ -1,0 +1,310 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static io.sluice.queuegroups.machine.Harness.ORIGIN;
+import static io.sluice.queuegroups.machine.Harness.TENANT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.config.HeapAccount;
+import io.sluice.metrics.Events;
+import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.api.command.DefineGroupCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.OpenProducerCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.ReceiveCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
+import io.sluice.queuegroups.api.command.UnsubscribeCommand;
+import io.sluice.queuegroups.shard.RecordingMeters;
+import io.sluice.queuegroups.shard.figures.DroppedMessages;
+import io.sluice.queuegroups.shard.figures.NodeFigures;
+import io.sluice.queuegroups.shard.figures.ShardFigures;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Which queues and subscriptions the metrics name for alarms. */
+final class StuckQueuesTest {
+    private static final long OTHER = TENANT + 1;
+
+    private final RecordingMeters meters = new RecordingMeters();
+    private final NodeFigures node = new NodeFigures(meters, new Tenants(), HeapAccount.unlimited());
+    private final ShardFigures figures =
+            new ShardFigures(0, node, new DroppedMessages("shard-0", node, new Events(() -> 0)), group -> {});
+    private Harness h = new Harness();
+    private final int epoch = h.openProducer(1);
+    private long sequence = 1;
+    private long sender = 1;
+    private boolean suspended;
+
+    private final class Tenants implements TenantLookup {
+        @Override
+        public int weight(long tenantId) {
+            return 1;
+        }
+
+        @Override
+        public String name(long tenantId) {
+            return tenantId == TENANT ? "acme" : "other";
+        }
+
+        @Override
+        public boolean isSuspended(long tenantId) {
+            return suspended;
+        }
+    }
+
+    StuckQueuesTest() {
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        figures.leading();
+    }
+
+    /** Returns the number of steps. */
+    private int walk() {
+        while (figures.update(h.machine)) {
+            // As the leader does.
+        }
+        int steps = 1;
+        while (figures.walk(h.machine, h.nowMs)) {
+            steps++;
+        }
+        return steps;
+    }
+
+    /** What has the sign after a walk, as {@code queue} or {@code queue subscription}. */
+    private List<String> having(String sign, int most) {
+        walk();
+        return List.of("sluice_queue_", "sluice_subscription_").stream()
+                .flatMap(kind -> meters.series(kind + sign, most).entrySet().stream())
+                .filter(series -> series.getValue() > 0)
+                .map(series -> series.getKey().replaceFirst("^.*?/", "").replace(" subscription", ""))
+                .toList();
+    }
+
+    private void queue(long id, Map<String, ?> options) {
+        h.queue(id, QueueOptions.DEFAULT.with(options));
+    }
+
+    private ShardCommand publishing(long queueId, int count) {
+        ByteBuffer bytes = Messages.encode(Harness.plain(sequence, count));
+        var section = new PublishCommand.Section(queueId, count, bytes.remaining(), 0);
+        sequence += count;
+        return new PublishCommand(epoch, sequence - count, false, List.of(section), bytes)
+                .from(TENANT, GROUP, ORIGIN, 1);
+    }
+
+    private void publish(int count, long... queueIds) {
+        LongStream.of(queueIds).forEach(id -> h.apply(publishing(id, count)));
+    }
+
+    /** A consumer comes, settles so many messages, and leaves. */
+    private void visit(long queueId, SubscriptionSpec spec, SettleCommand.Settlement settlement) {
+        List<Harness.Sent> sent = h.apply(h.subscribe(++sender, queueId, 10, spec));
+        int consumer = Harness.only(sent, ShardEvent.Subscribed.class).get(0).epoch();
+        h.apply(h.settle(sender, consumer, 1, settlement));
+        h.apply(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, sender));
+    }
+
+    @Test
+    void oneTenantsTenThousandQueuesLeaveRoomForAnotherTenantsOne() {
+        for (long id = 100; id < 10_100; id += 100) {
+            h.applyUnverified(LongStream.range(id, id + 100)
+                    .mapToObj(each -> new DefineQueueCommand(
+                                    h.nextControlIndex(), each, 0, "q" + each, QueueOptions.DEFAULT)
+                            .forGroup(TENANT, GROUP))
+                    .toArray(ShardCommand[]::new));
+            h.applyUnverified(LongStream.range(id, id + 100)
+                    .mapToObj(each -> publishing(each, 1))
+                    .toArray(ShardCommand[]::new));
+        }
+        List<String> before = having("unattended", 50);
+        h.nowMs += 600_000;
+        ByteBuffer bytes = Messages.encode(Harness.plain(1, 1));
+        List<Harness.Sent> opened = h.applyUnverified(
+                new DefineGroupCommand(h.nextControlIndex(), GroupForm.WORK, "other", "g").forGroup(OTHER, 99),
+                new DefineQueueCommand(h.nextControlIndex(), 20_000, 0, "single", QueueOptions.DEFAULT)
+                        .forGroup(OTHER, 99),
+                new OpenProducerCommand("p", "key").from(OTHER, 99, ORIGIN, 7));
+        int otherEpoch =
+                Harness.only(opened, ShardEvent.ProducerOpened.class).get(0).epoch();
+        h.applyUnverified(new PublishCommand(
+                        otherEpoch,
+                        1,
+                        false,
+                        List.of(new PublishCommand.Section(20_000, 1, bytes.remaining(), 0)),
+                        bytes)
+                .from(OTHER, 99, ORIGIN, 7));
+
+        List<String> after = having("unattended", 50);
+        assertThat(after).hasSize(50).contains("single").containsAll(before.subList(0, 49));
+        assertThat(meters.series("sluice_queue_waiting", 50)).hasSize(50);
+        assertThat(meters.series("sluice_stuck_left_out", 50)).containsExactly(Map.entry("tenant acme", 9_951.0));
+        assertThat(walk()).isGreaterThan(20);
+    }
+
+    @Test
+    void aStuckQueueComesBeforeABusyOneAndKeepsItsSeries() {
+        List.of(10L, 11L, 12L).forEach(id -> queue(id, Map.of()));
+        h.apply(h.subscribe(++sender, 12, 1));
+        publish(2, 12);
+        h.nowMs += 1_000;
+        publish(1, 10);
+        assertThat(having("stuck", 1)).containsExactly("q10");
+
+        h.nowMs += 60_000;
+        assertThat(having("stuck", 1)).as("q12 is older").containsExactly("q10");
+        assertThat(having("stuck", 5)).containsExactly("q10", "q12");
+        assertThat(having("unattended", 5)).containsExactly("q10");
+
+        h.apply(new DeleteQueueCommand(h.nextControlIndex(), 10).forGroup(TENANT, GROUP));
+        assertThat(having("stuck", 5)).containsExactly("q12");
+        suspended = true;
+        assertThat(having("stuck", 5)).isEmpty();
+        suspended = false;
+        figures.following();
+        assertThat(having("oldest_age_seconds", 5)).isEmpty();
+        figures.leading();
+        assertThat(having("stuck", 5)).containsExactly("q12");
+    }
+
+    @Test
+    void messagesThatAreMeantToWaitAreNotStuck() {
+        queue(10, Map.of());
+        h.queue(11, QueueOptions.DEFAULT, 10);
+        queue(12, Map.of("paused", true));
+        queue(13, Map.of("delayMs", 3_600_000L));
+        queue(14, Map.of("form", "stream"));
+        queue(15, Map.of("form", "topic", "paused", true, "subscriptions", Map.of("a", "#")));
+        publish(1, 10, 11, 12, 13, 14, 15);
+        h.tick(600_000);
+
+        assertThat(having("stuck", 50)).containsExactly("q11");
+    }
+
+    @Test
+    void queuesBehindADeadLetterExchangeAndQueuesThatOnlyDelayNeedNoConsumer() {
+        RoutedGroup group = new RoutedGroup().raised();
+        h = group.home();
+        group.queue(10, Map.of("x-dead-letter-exchange", "amq.direct", "x-dead-letter-routing-key", "dead"));
+        group.queue(11, Map.of());
+        group.queue(12, Map.of());
+        group.queue(
+                13, Map.of("x-message-ttl", 60_000, "x-dead-letter-exchange", "", "x-dead-letter-routing-key", "q14"));
+        group.queue(14, Map.of());
+        group.bind("amq.direct", 11, "dead");
+        group.bind("amq.direct", 12, "work");
+        LongStream.rangeClosed(10, 14).forEach(id -> group.bind("amq.fanout", id, ""));
+        group.publish("amq.fanout", Harness.plain(1, 1));
+        assertThat(having("unattended", 50)).containsExactly("q10", "q12");
+
+        group.drain(14, SettleCommand.Outcome.ACK);
+        group.publish("amq.fanout", Harness.plain(2, 1));
+        assertThat(having("unattended", 50)).containsExactly("q10", "q12", "q14");
+    }
+
+    @Test
+    void aQueueIsAttendedWhilePullReceiversFinishItsMessagesButNotWhileTheyExpire() {
+        queue(10, Map.of());
+        queue(11, Map.of("ttlMs", 1_000L));
+        publish(3, 10, 11);
+        walk();
+        h.nowMs += 500;
+        publish(1, 11);
+        var request = new ReceiveCommand.Request(1, 10, "", 1, 1 << 20, 0, 1_000);
+        List<Harness.Sent> sent = h.apply(new ReceiveCommand(List.of(request)).from(TENANT, GROUP, ORIGIN, 9));
+        assertThat(having("unattended", 50)).containsExactly("q11");
+        long tag = Harness.only(sent, Effect.Deliver.class).get(0).firstTag();
+        h.apply(new SettleReceiptsCommand(List.of(
+                        new SettleReceiptsCommand.Settlement(10, 0, tag, 0, SettleReceiptsCommand.Action.ACK, 0)))
+                .from(TENANT, GROUP, ORIGIN, 9));
+        h.tick(600);
+        assertThat(h.stats(11).counters().expired()).isEqualTo(3);
+        assertThat(having("unattended", 50)).containsExactly("q11");
+
+        h.tick(61_000);
+        assertThat(having("unattended", 50)).containsExactly("q10");
+    }
+
+    @Test
+    void anAbsentSessionIsNotStuck() {
+        MqttTopic topic = new MqttTopic(FormatVersion.NEWEST, Map.of("subscriptions", Map.of("backend", "#")));
+        h = topic.h;
+        topic.device("d", "a").leave();
+        topic.publish("a", 1, 2, 8);
+
+        assertThat(having("stuck", 50)).containsExactly("q10 backend");
+        assertThat(meters.series("sluice_subscription_lag", 50).values()).containsExactly(2.0, 2.0);
+    }
+
+    @Test
+    void theLastOfManySubscriptionsIsFound() {
+        queue(10, Map.of("form", "topic"));
+        for (int i = 0; i < 700; i++) {
+            h.applyUnverified(h.subscribe(++sender, 10, 10, new SubscriptionSpec("s" + i, "", true)));
+        }
+        h.applyUnverified(h.subscribe(++sender, 10, 10, new SubscriptionSpec("z", "", true)));
+        h.applyUnverified(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, sender));
+        publish(1, 10);
+
+        assertThat(having("unattended", 5)).containsExactly("q10 z");
+        assertThat(walk()).isEqualTo(2);
+    }
+
+    @Test
+    void deadLettersNameTheirQueueOrSubscriptionForFiveMinutes() {
+        queue(9, Map.of());
+        h.queue(10, QueueOptions.DEFAULT, 9);
+        h.queue(11, QueueOptions.DEFAULT.with(Map.of("form", "topic", "subscriptions", Map.of("a", "#", "b", "#"))), 9);
+        publish(2, 10, 11);
+        walk();
+        visit(10, SubscriptionSpec.NONE, Harness.discard(1, 2));
+        visit(11, new SubscriptionSpec("a", "", true), Harness.ack(1, 2));
+        visit(11, new SubscriptionSpec("b", "", true), Harness.discard(1, 2));
+
+        assertThat(having("new_dead_letters", 2)).containsExactly("q10", "q11 b");
+        assertThat(meters.series("sluice_subscription_new_dead_letters", 1).values())
+                .containsExactly(2.0);
+        h.nowMs += 301_000;
+        assertThat(having("new_dead_letters", 50)).isEmpty();
+    }
+
+    @Test
+    void aStreamCountsWhatItsSlowestSubscriptionHasYetToGet() {
+        queue(10, Map.of("form", "stream", "subscriptions", Map.of("a", "#", "b", "#")));
+        publish(2, 10);
+        h.tick(5_000);
+        publish(1, 10);
+        visit(10, new SubscriptionSpec("a", "", true), Harness.ack(1, 3));
+        visit(10, new SubscriptionSpec("b", "", true), Harness.ack(1, 2));
+        h.tick(2_000);
+
+        assertThat(details().after(500).figures())
+                .containsEntry("waiting", 1L)
+                .containsEntry("oldestWaitingMs", 2_500L);
+        walk();
+        assertThat(meters.series("sluice_queue_waiting", 5).values()).containsExactly(1.0);
+
+        visit(10, new SubscriptionSpec("b", "", true), Harness.ack(1, 1));
+        assertThat(details().after(500).figures()).containsEntry("waiting", 0L).doesNotContainKey("oldestWaitingMs");
+        assertThat(details().stats().ready()).isEqualTo(3);
+        assertThat(having("oldest_age_seconds", 5)).isEmpty();
+    }
+
+    private QueueDetails details() {
+        return Objects.requireNonNull(h.machine.queues().details(GROUP, 10));
+    }
+}
