@@ -80,6 +80,8 @@ backup:
   url: ""
   claimName: ""
   keep: 14
+  # Whether to copy all files each time, as a bucket with an object lock needs.
+  full: false
   # MB a second.
   rate: 32
   # A backup that takes longer is ended, so that the next one can start.
@@ -88,7 +90,7 @@ backup:
   secretName: ""
   # In place of keys: a service account that has a role at the store.
   serviceAccountName: ""
-  # Further variables, such as AWS_REGION and AWS_ENDPOINT_URL.
+  # Further variables, such as AWS_REGION, AWS_ENDPOINT_URL and AWS_S3_ADDRESSING_STYLE.
   env: {}
   resources:
     requests:

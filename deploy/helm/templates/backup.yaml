@@ -48,6 +48,9 @@ spec:
                 - {{ $backup.url | default "/backups" | quote }}
                 - --keep={{ int $backup.keep }}
                 - --rate={{ int $backup.rate }}
+                {{- if $backup.full }}
+                - --full
+                {{- end }}
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true

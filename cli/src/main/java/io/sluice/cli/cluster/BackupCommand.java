@@ -40,6 +40,9 @@ public final class BackupCommand implements Runnable {
     @Option(names = "--rate", paramLabel = "MB", description = "copy at most so many MB a second (default: 32)")
     private int rate = 32;
 
+    @Option(names = "--full", description = "copy also the files that DIR has, which renews their object lock")
+    private boolean full;
+
     @Option(names = "--list", description = "only list the backups in DIR")
     private boolean list;
 
@@ -67,6 +70,9 @@ public final class BackupCommand implements Runnable {
         if ((keep != null || deletes) && (list || verify)) {
             throw CliException.usage("--keep, --prune and --delete change DIR: leave out --list and --verify");
         }
+        if (full && (deletes || list || verify)) {
+            throw CliException.usage("--full takes a backup: leave out --prune, --delete, --list and --verify");
+        }
         if (keep != null && !delete.isEmpty()) {
             throw CliException.usage("give either --keep or --delete");
         }
@@ -77,11 +83,20 @@ public final class BackupCommand implements Runnable {
             } else if (deletes) {
                 prune(folder);
             } else {
-                take(folder, admin.api());
+                take(store, folder, admin.api());
+            }
+            if ((deletes || keep != null) && store.keepsDeletedFiles()) {
+                warn("the bucket keeps versions, so deleting backups frees no room. Give it a lifecycle rule"
+                        + " that expires noncurrent versions and expired delete markers, but no current objects."
+                        + " If it has one, allow this key s3:GetLifecycleConfiguration.");
             }
         } catch (IOException e) {
             throw new CliException(describe(e));
         }
+    }
+
+    private void warn(String text) {
+        spec.commandLine().getErr().println("warning: " + text);
     }
 
     private static String describe(IOException failure) {
@@ -90,15 +105,19 @@ public final class BackupCommand implements Runnable {
                 : String.valueOf(failure.getMessage());
     }
 
-    private void take(BackupFolder folder, AdminApi api) throws IOException {
+    private void take(BackupStore store, BackupFolder folder, AdminApi api) throws IOException {
         Closeable lock = folder.lock();
         try (lock) {
             ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
 
-            BackupDownload download = new BackupDownload(api, folder, (long) rate << 20, progress);
+            BackupDownload download = new BackupDownload(api, folder, (long) rate << 20, full, progress);
             BackupManifest manifest = download.run();
             progress.end("Backup %s is complete and verified: %s bytes, of which %s were copied."
                     .formatted(download.id(), Figures.count(manifest.bytes()), Figures.count(download.copiedBytes())));
+            if (download.sharesFiles() && store.locksFiles()) {
+                warn("the bucket has an object lock, and this backup relies on older files, whose locks end before its"
+                        + " own. Add --full to write and lock each file anew.");
+            }
             if (admin.printsJson()) {
                 admin.printer().print(row(download.id(), manifest).put("copiedBytes", download.copiedBytes()));
             }

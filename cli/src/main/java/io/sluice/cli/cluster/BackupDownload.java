@@ -15,8 +15,10 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,22 +34,29 @@ final class BackupDownload {
     private final AdminApi api;
     private final BackupFolder folder;
     private final long bytesPerSecond;
+    private final boolean full;
     private final ProgressLine progress;
     private final Instant begunAt = Instant.now();
 
     /** Sound segments of the last backup. The name of a segment is never used for other bytes. */
     private final Map<String, Part> known = new HashMap<>();
 
+    /** The SHA-256 of each file that this backup has written. */
+    private final Set<String> written = new HashSet<>();
+
+    private boolean sharesFiles;
     private String branch = "";
     private String path = "";
     private long totalBytes;
     private long doneBytes;
     private long copiedBytes;
 
-    BackupDownload(AdminApi api, BackupFolder folder, long bytesPerSecond, ProgressLine progress) {
+    /** @param full whether to write also the files that the folder has */
+    BackupDownload(AdminApi api, BackupFolder folder, long bytesPerSecond, boolean full, ProgressLine progress) {
         this.api = api;
         this.folder = folder;
         this.bytesPerSecond = bytesPerSecond;
+        this.full = full;
         this.progress = progress;
     }
 
@@ -59,9 +68,15 @@ final class BackupDownload {
         return copiedBytes;
     }
 
+    /** Whether it relies on a file that was written before it began. */
+    boolean sharesFiles() {
+        return sharesFiles;
+    }
+
     BackupManifest run() throws IOException {
         JsonNode recorded = patiently(() -> api.get(AdminApi.path("backups"))).path("last");
-        branch = BackupIds.branch(recorded.path("id").asText());
+        branch = recorded.path("branch")
+                .asText(BackupIds.branch(recorded.path("id").asText()));
         List<String> own = folder.ids(branch);
         BackupManifest last = checkLast(own.isEmpty() ? folder.ids() : own);
         JsonNode begun = begin();
@@ -136,7 +151,7 @@ final class BackupDownload {
             last = folder.manifest(lastId);
             for (Part part : last.parts()) {
                 progress.update(() -> "checked " + known.size() + " files of the last backup", true);
-                if (part.name().startsWith("segments/") && folder.has(part)) {
+                if (!full && part.name().startsWith("segments/") && folder.has(part)) {
                     known.put(part.name(), part);
                 }
             }
@@ -185,7 +200,9 @@ final class BackupDownload {
             List<Part> parts = new ArrayList<>();
             for (JsonNode file : log.path("files")) {
                 Part part = known.get(file.path("name").asText());
-                parts.add(part == null ? copy(log, file) : part);
+                part = part == null ? copy(log, file) : part;
+                parts.add(part);
+                sharesFiles |= !written.contains(part.sha256());
                 doneBytes += file.path("bytes").asLong();
             }
             logs.add(new BackupManifest.Log(
@@ -210,12 +227,13 @@ final class BackupDownload {
                 .path("sha256")
                 .asText();
         Part part = new Part(name, file.path("bytes").asLong(), sha256);
-        if (!folder.has(part)) {
+        if (!written.contains(sha256) && (full || !folder.has(part))) {
             folder.add(part, out -> {
                 for (long offset = 0; offset < part.bytes(); ) {
                     offset += copyPiece(query, offset, out);
                 }
             });
+            written.add(sha256);
             copiedBytes += part.bytes();
         }
         return part;

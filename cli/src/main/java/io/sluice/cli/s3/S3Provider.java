@@ -5,11 +5,14 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -25,6 +28,8 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** Opens {@code s3://BUCKET/PREFIX} with the variables that the tools of AWS read. */
 public final class S3Provider implements BackupStore.Provider {
+    static final String ADDRESSING = "AWS_S3_ADDRESSING_STYLE";
+
     private static final Pattern LOCATION =
             Pattern.compile("(?i:s3)://([A-Za-z0-9][\\w.-]{1,254})((?:/(?!\\.\\.?(?:/|$))[^/?#]+){0,50})/?");
     private static final int ATTEMPTS = 6;
@@ -43,20 +48,23 @@ public final class S3Provider implements BackupStore.Provider {
                     + " and keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
         }
         try {
-            return new S3Store(client(environment), location.group(1), (location.group(2) + "/").substring(1));
+            return new S3Store(
+                    client(environment, location.group(1)), location.group(1), (location.group(2) + "/").substring(1));
         } catch (SdkException e) {
             throw new IOException("the settings for " + url + " cannot be used: " + e.getMessage(), e);
         }
     }
 
-    private static S3Client client(Map<String, String> environment) throws IOException {
-        Optional<String> endpoint = first(environment, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+    private static S3Client client(Map<String, String> environment, String bucket) throws IOException {
+        Optional<String> named = first(environment, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+        URI endpoint = named.isEmpty() ? null : endpoint(named.get());
         S3ClientBuilder builder = S3Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
                         .connectionTimeout(Duration.ofSeconds(10))
                         .socketTimeout(Duration.ofSeconds(60)))
                 .region(Region.of(
                         first(environment, "AWS_REGION", "AWS_DEFAULT_REGION").orElse("us-east-1")))
+                .forcePathStyle(isInPath(environment, endpoint, bucket))
                 .credentialsProvider(credentials(environment))
                 // Many other stores know neither signed chunks nor trailing checksums. Uploads carry Content-MD5.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -64,11 +72,30 @@ public final class S3Provider implements BackupStore.Provider {
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                 .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(Duration.ofMinutes(30))
                         .retryStrategy(retries -> retries.maxAttempts(ATTEMPTS)));
-        return endpoint.isEmpty()
+        return endpoint == null
                 ? builder.crossRegionAccessEnabled(true).build()
-                : builder.endpointOverride(endpoint(endpoint.get()))
-                        .forcePathStyle(true)
-                        .build();
+                : builder.endpointOverride(endpoint).build();
+    }
+
+    /** Refuses {@code virtual} where the SDK would silently use the path all the same. */
+    private static boolean isInPath(Map<String, String> environment, @Nullable URI endpoint, String bucket)
+            throws IOException {
+        String style = first(environment, ADDRESSING).orElse("auto").toLowerCase(Locale.ROOT);
+        if (!List.of("auto", "path", "virtual").contains(style)) {
+            throw new IOException(ADDRESSING + " is '" + style + "': give path, virtual or auto");
+        }
+        if (style.equals("virtual") && endpoint != null) {
+            if (endpoint.getHost().matches("[0-9.]+|\\[.*")) {
+                throw new IOException(ADDRESSING + "=virtual needs a host name in AWS_ENDPOINT_URL, not an IP address:"
+                        + " give the name, or use path");
+            }
+            String inner = endpoint.getScheme().equals("https") ? "[a-z0-9-]" : "[a-z0-9.-]";
+            if (!bucket.matches("[a-z0-9]" + inner + "{1,61}[a-z0-9]")) {
+                throw new IOException("bucket '" + bucket + "' cannot be part of a host name: set " + ADDRESSING
+                        + "=path, or use a bucket whose name has only a-z, 0-9 and hyphens");
+            }
+        }
+        return style.equals("path") || (style.equals("auto") && endpoint != null);
     }
 
     private static URI endpoint(String text) throws IOException {

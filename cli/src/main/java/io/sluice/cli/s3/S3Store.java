@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -35,6 +36,10 @@ import software.amazon.awssdk.utils.StringUtils;
  */
 record S3Store(S3Client client, String bucket, String prefix) implements BackupStore {
     private static final String SHA256 = "sha256";
+
+    /** How the stores of Tencent, Alibaba, Huawei and Volcengine refuse a bucket in the path. */
+    private static final Set<String> WANTS_VIRTUAL_HOST = Set.of(
+            "PathStyleDomainForbidden", "SecondLevelDomainForbidden", "VirtualHostDomainRequired", "InvalidPathAccess");
 
     @Override
     public String describe(String name) {
@@ -141,6 +146,20 @@ record S3Store(S3Client client, String bucket, String prefix) implements BackupS
         return StoreLease.take(this);
     }
 
+    @Override
+    public boolean keepsDeletedFiles() {
+        return traits().hasVersions() && !traits().expiresVersionsBelow(prefix + BackupFolder.OBJECTS);
+    }
+
+    @Override
+    public boolean locksFiles() {
+        return traits().locksNewObjects();
+    }
+
+    private BucketTraits traits() {
+        return new BucketTraits(client, bucket, prefix + BackupFolder.MARKER);
+    }
+
     private <T> T call(String verb, String name, Supplier<T> request) throws IOException {
         String failed = "cannot " + verb + " " + describe(name);
         try {
@@ -149,25 +168,28 @@ record S3Store(S3Client client, String bucket, String prefix) implements BackupS
             throw new NoSuchFileException(
                     describe(name), null, e.awsErrorDetails().errorCode());
         } catch (AwsServiceException e) {
-            throw new IOException(
-                    "%s (HTTP %d, %s): %s"
-                            .formatted(
-                                    failed,
-                                    e.statusCode(),
-                                    Objects.requireNonNullElse(
-                                            e.awsErrorDetails().errorCode(), "no code"),
-                                    remedy(e.statusCode())),
-                    e);
+            String code = Objects.requireNonNullElse(e.awsErrorDetails().errorCode(), "no code");
+            String remedy = WANTS_VIRTUAL_HOST.contains(code)
+                    ? "this store wants the bucket in the host name: set " + S3Provider.ADDRESSING + "=virtual"
+                    : remedy(e.statusCode());
+            throw new IOException("%s (HTTP %d, %s): %s".formatted(failed, e.statusCode(), code, remedy), e);
         } catch (SdkException | UncheckedIOException e) {
-            throw new IOException(
-                    failed + " (" + e.getMessage() + "): check AWS_ENDPOINT_URL, the network and the credentials", e);
+            throw new IOException(failed + " (" + e.getMessage() + "): " + remedy(e), e);
         }
+    }
+
+    /** The SDK has no class of exception for missing credentials. */
+    private static String remedy(RuntimeException failure) {
+        return String.valueOf(failure.getMessage()).startsWith("Unable to load credentials")
+                ? "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE; renew a session of single sign-on"
+                        + " with `aws sso login`"
+                : "check AWS_ENDPOINT_URL, " + S3Provider.ADDRESSING + ", the network and the credentials";
     }
 
     private static String remedy(int status) {
         return switch (status) {
             case 401, 403 -> "check the credentials, their rights on the bucket, and this machine's clock";
-            case 404 -> "make the bucket, or check its name and AWS_ENDPOINT_URL";
+            case 404 -> "make the bucket, or check its name, AWS_ENDPOINT_URL and " + S3Provider.ADDRESSING;
             case 301, 307, 400 -> "check AWS_REGION and AWS_ENDPOINT_URL";
             default -> "check the store, and run the command again";
         };

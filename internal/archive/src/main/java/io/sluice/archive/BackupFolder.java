@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackupFolder {
     public static final String MARKER = "backup.lock";
-
-    static final String OBJECTS = "objects/";
+    public static final String OBJECTS = "objects/";
 
     private static final String SUFFIX = ".manifest";
     private static final int READ_ATTEMPTS = 3;

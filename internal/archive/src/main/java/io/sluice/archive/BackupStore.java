@@ -87,6 +87,16 @@ public interface BackupStore extends Closeable {
     /** Leaves the file {@link BackupFolder#MARKER}. */
     WriteLock lock() throws IOException;
 
+    /** Whether deleted files are known to take room for ever, as in a bucket with versions and no rule for them. */
+    default boolean keepsDeletedFiles() {
+        return false;
+    }
+
+    /** Whether the store is known to protect each file for a time that begins when it is written. */
+    default boolean locksFiles() {
+        return false;
+    }
+
     @Override
     default void close() {}
 }

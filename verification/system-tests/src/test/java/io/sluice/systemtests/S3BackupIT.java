@@ -69,6 +69,7 @@ class S3BackupIT {
                 namesWhatIsWrong();
                 outlastsFaults(relay, store);
                 replacesADamagedObject(s3, store);
+                warnsOfVersionsAndLocks(s3);
                 // These sort before the manifest, which so comes on the second page.
                 for (int i = 0; i < KEYS_A_PAGE; i++) {
                     store.touch("." + i);
@@ -117,6 +118,16 @@ class S3BackupIT {
         assertThat(store.list("locks/")).isEmpty();
     }
 
+    private void warnsOfVersionsAndLocks(SeaweedServer s3) {
+        s3.makeLockedBucket("locked");
+        assertThat(backup(0, "s3://locked")).doesNotContain("warning");
+        assertThat(backup(0, "s3://locked")).contains("object lock", "--full").doesNotContain("versions");
+        assertThat(backup(0, "s3://locked", "--full", "--keep=1"))
+                .contains("frees no room", "noncurrent")
+                .doesNotContain("object lock");
+        backup(0, "s3://locked", "--verify");
+    }
+
     private void replacesADamagedObject(SeaweedServer s3, BackupStore store) throws IOException {
         BackupFolder folder = new BackupFolder(store);
         BackupManifest.Part largest = folder.manifest(folder.choose(null)).parts().stream()
@@ -126,7 +137,7 @@ class S3BackupIT {
         s3.put("site a/sluice/objects/" + largest.sha256(), "x".repeat((int) largest.bytes()));
         assertThat(backup(1, URL, "--verify")).contains(largest.sha256(), "checksum");
         assertThatThrownBy(this::restore).hasMessageContaining(largest.sha256());
-        backup(0, URL, "--keep=1");
+        assertThat(backup(0, URL, "--keep=1")).doesNotContain("warning");
         backup(0, URL, "--verify");
         assertThat(folder.ids()).hasSize(1);
         assertThat(store.list("objects/").keySet())

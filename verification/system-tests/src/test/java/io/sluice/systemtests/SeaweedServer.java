@@ -60,6 +60,8 @@ final class SeaweedServer implements AutoCloseable {
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
                 .endpointOverride(URI.create("http://127.0.0.1:" + port))
                 .forcePathStyle(true)
+                // As in S3Provider: an upload in signed chunks can be refused here.
+                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(() -> AwsBasicCredentials.create(KEY, SECRET))
                 .build();
@@ -74,6 +76,15 @@ final class SeaweedServer implements AutoCloseable {
     void awaitBucket() {
         Eventually.succeeds(() -> client.createBucket(create -> create.bucket("vault")));
         Eventually.succeeds(() -> put("ready", "x".repeat(10_000)));
+    }
+
+    /** It has versions too. */
+    void makeLockedBucket(String name) {
+        client.createBucket(create -> create.bucket(name).objectLockEnabledForBucket(true));
+        client.putObjectLockConfiguration(put -> put.bucket(name)
+                .objectLockConfiguration(lock -> lock.objectLockEnabled("Enabled")
+                        .rule(rule -> rule.defaultRetention(
+                                keep -> keep.mode("GOVERNANCE").days(1)))));
     }
 
     /** Returns its ETag. */
