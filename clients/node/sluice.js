@@ -317,7 +317,7 @@ class Client {
   needs(options) {
     const used = Object.keys(options).filter((name) => options[name] || (name === "start" && options[name] === 0));
     if (used.length && !(this.features & SUBSCRIPTION_OPTIONS)) {
-      const remedy = "upgrade all its nodes, then connect again";
+      const remedy = "upgrade all its nodes and raise a held format version, then connect again";
       throw new SluiceError("UNAVAILABLE", `the server does not know ${used.join(", ")}: ${remedy}`);
     }
   }

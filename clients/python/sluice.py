@@ -678,7 +678,7 @@ class Client:
         """Those of the options that are set. Refuses them if the server would ignore them."""
         used = {name: value for name, value in options.items() if value}
         if used and not self._features & _SUBSCRIPTION_OPTIONS:
-            remedy = "upgrade all its nodes, then connect again"
+            remedy = "upgrade all its nodes and raise a held format version, then connect again"
             raise SluiceError("UNAVAILABLE", f"the server does not know {', '.join(used)}: {remedy}")
         return used
 

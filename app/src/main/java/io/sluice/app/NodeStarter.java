@@ -172,7 +172,7 @@ final class NodeStarter {
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
         Path folder = data.path().toAbsolutePath();
-        LOG.info("node {} serves, start {} on {}", config.node().id(), data.boot(), folder);
+        LOG.info("node {} serves on {}", config.node().id(), folder);
         return new Node(endpoints.readyLine(data.path()), readiness, reports, gateway, certificate, parts);
     }
 

@@ -171,7 +171,7 @@ final class RoutedShards implements DataShards {
                 .map(count -> RoutingDoor.Answer.applied(count != ShardRouter.UNCHANGED))
                 .recover(failure -> refusal(command.type(), failure)
                         .map(Optional::orElseThrow)
-                        .map(failed -> RoutingDoor.Answer.refused(failed.code(), failed.message())));
+                        .map(failed -> RoutingDoor.Answer.refused(failed.code(), failed.explanation())));
     }
 
     private static Future<Optional<ShardEvent.Failed>> refusal(CommandType type, Throwable failure) {

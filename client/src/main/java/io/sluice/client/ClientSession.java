@@ -128,7 +128,8 @@ final class ClientSession {
 
     /** Why the client does not send something that the server would not understand. */
     static String unsupported(String what) {
-        return "the server does not know " + what + ": upgrade all its nodes, then connect again";
+        return "the server does not know " + what
+                + ": upgrade all its nodes and raise a held format version, then connect again";
     }
 
     Router router() {

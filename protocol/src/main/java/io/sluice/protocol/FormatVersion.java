@@ -8,5 +8,9 @@ public final class FormatVersion {
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 5;
 
+    /** Ends each refusal of what the version in force lacks. Only a node itself knows whether it holds the version. */
+    public static final String REMEDY =
+            "finish the upgrade of all nodes, with `sluice version raise` if the version is held";
+
     private FormatVersion() {}
 }

@@ -145,7 +145,7 @@ public record SubscriptionSpec(
     /** Why a cluster with that {@link FormatVersion} cannot take one that has no other problem, or null. */
     public @Nullable String problemInVersion(int version) {
         if (start.kind() == StartPosition.Kind.LAST && !FormatFeature.START_AT_LAST.isIn(version)) {
-            return "not all nodes know the start 'last' yet: finish their upgrade";
+            return "not all nodes allow the start 'last' yet: " + FormatVersion.REMEDY;
         }
         return FormatFeature.LARGE_SELECTORS.isIn(version) ? null : Selector.problem(where, version);
     }

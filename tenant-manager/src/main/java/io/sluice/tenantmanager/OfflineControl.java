@@ -18,12 +18,10 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.directory.TenantDirectory;
 import io.sluice.tenantmanager.service.ControlShard;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The control machine while no node runs. <em>Confined to:</em> one thread. */
 public final class OfflineControl {
@@ -83,9 +81,14 @@ public final class OfflineControl {
     }
 
     /** Spreads the shards over other nodes. @param origin for the audit log */
-    public void resetMembership(List<String> nodes, int replicaCount, String origin) {
+    public void resetMembership(List<String> nodes, int replicaCount, String origin, long nowMs) {
         MembershipReset.apply(
-                state, nodes, replicaCount, keys.ids(), new ControlCommand.Note("restore cluster", "cluster", origin));
+                state,
+                nodes,
+                replicaCount,
+                keys.ids(),
+                new ControlCommand.Note("restore cluster", "cluster", origin),
+                nowMs);
     }
 
     /** After {@link #resetMembership}, for logs that end at different moments. Returns what is lost, for people. */
@@ -98,13 +101,18 @@ public final class OfflineControl {
         return DefinedStreams.of(state);
     }
 
-    /** Records the last backup under a new branch, which later ids inherit. @param source null for survivors */
-    public void branchOff(@Nullable BackupManifest source, String branch) {
-        RecordBackup last =
-                source == null ? state.lastBackup() : new RecordBackup("", source.takenMs(), source.bytes());
-        if (last != null && state.has(FormatFeature.BACKUP_RECORDS)) {
-            state.lastBackup(new RecordBackup(
-                    BackupIds.of(Instant.ofEpochMilli(last.takenMs()), branch), last.takenMs(), last.bytes()));
+    /** Records the backup that this state came from as the last one. */
+    public void restoredFrom(String id, BackupManifest source) {
+        if (state.has(FormatFeature.BACKUP_RECORDS)) {
+            state.lastBackup(new RecordBackup(id, source.takenMs(), source.bytes()));
+        }
+    }
+
+    /** Adds a new branch to the record of the last backup. Later backups inherit it. */
+    public void branchOff(String branch) {
+        RecordBackup last = state.lastBackup();
+        if (last != null) {
+            state.lastBackup(new RecordBackup(BackupIds.inherited(last.id(), branch), last.takenMs(), last.bytes()));
         }
     }
 

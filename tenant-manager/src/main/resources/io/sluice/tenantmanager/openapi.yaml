@@ -2729,6 +2729,10 @@ components:
                 properties:
                   id:
                     type: string
+                    description: After a restore, the backup that was restored, until the next one is taken
+                  branch:
+                    type: string
+                    description: The end of the ids of this cluster's own backups; empty if it was never restored
                   taken:
                     type: string
                     format: date-time

@@ -2,6 +2,7 @@ package io.sluice.gatewayamqp091;
 
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.MappedNames;
@@ -58,7 +59,7 @@ record QueueDeclaration(String name, boolean serverNamed, LocalQueueSpec spec) {
         QueueOptions options = RabbitArguments.inVersion(spec.options(), version);
         if (options.since() > version) {
             throw ReplyCode.PRECONDITION_FAILED.because("a length of 0 and reject-publish-dlx need format version "
-                    + options.since() + ": finish the upgrade of all nodes (queue '" + name + "')");
+                    + options.since() + ": " + FormatVersion.REMEDY + " (queue '" + name + "')");
         }
         return new QueueDeclaration(
                 name,

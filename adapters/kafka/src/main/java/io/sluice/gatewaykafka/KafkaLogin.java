@@ -9,6 +9,7 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
@@ -165,7 +166,7 @@ final class KafkaLogin {
         if (turnedAway) {
             end("");
         } else if (!FormatFeature.KAFKA.isIn(link.node().directory().version())) {
-            link.report("a login was put off: not all nodes know this protocol yet; finish their upgrade");
+            link.report("a login was put off: not all nodes allow this protocol yet; " + FormatVersion.REMEDY);
             end("");
         } else {
             Credential shown = new Credential.Key(tenant, message.secret()).orCertificate(link.peer()::certificates);

@@ -177,7 +177,7 @@ final class KafkaLoginTest {
         rig.node.tenants.version = FormatVersion.NEWEST;
         rig.node.tenants.gate(AdapterRig.ACME).maxConnections = 0;
         assertShutOut(rig.logIn());
-        assertThat(rig.events()).contains("finish their upgrade", "connections is 0");
+        assertThat(rig.events()).contains("finish the upgrade", "version raise", "connections is 0");
         rig.node.tenants.gate(AdapterRig.ACME).maxConnections = 1;
         rig.node.drain();
         assertShutOut(rig.logIn());

@@ -14,6 +14,7 @@ import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.OfflineLog;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.OfflineShards;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.tenantmanager.OfflineControl;
@@ -90,7 +91,8 @@ final class ClusterRebuild implements Closeable {
         for (int shard = 0; shard < former.replicas().size(); shard++) {
             replay(source, ClusterMap.log(shard), shards.machine(shard));
         }
-        control.resetMembership(options.nodes(former.staying()), options.replicaCount(former), origin);
+        control.resetMembership(
+                options.nodes(former.staying()), options.replicaCount(former), origin, System.currentTimeMillis());
     }
 
     private void replay(Logs source, String name, LogStateMachine machine) throws IOException {
@@ -131,9 +133,13 @@ final class ClusterRebuild implements Closeable {
         return losses;
     }
 
-    /** Keeps the new cluster's backups apart from those of the former one. @param source null for survivors */
-    void branchOff(@Nullable BackupManifest source) {
-        control.branchOff(source, BackupIds.newBranch(Instant.now()));
+    /** Keeps the new cluster's backups apart from those of the former one. */
+    void branchOff() {
+        control.branchOff(BackupIds.newBranch(Instant.now()));
+    }
+
+    void restoredFrom(String id, BackupManifest source) {
+        control.restoredFrom(id, source);
     }
 
     /** Holds expiry if the options ask for it. Returns lines about what is past its time. */
@@ -213,6 +219,11 @@ final class ClusterRebuild implements Closeable {
                         : "Bring each folder to its node, and start all with exactly these ids in cluster.nodes:\n");
         nodes.forEach(node -> text.append(
                 "  ./sluice up --data %s --node-id %s --cluster-name %s%n".formatted(folder(node), node, cluster)));
+        int version = Math.max(1, control.cluster().version());
+        if (version < FormatVersion.NEWEST) {
+            text.append("The start raises the format to %d, unless each node has --cluster-hold-format-version %d.%n"
+                    .formatted(FormatVersion.NEWEST, version));
+        }
         return text + "Each folder has admin.token and cluster.secret; delete them if your settings name others.\n"
                 + "Never start a former node beside the new ones.";
     }

@@ -57,7 +57,7 @@ public record RecoverCommand(RebuildOptions options) {
             rebuild.load(name -> newest(name, scratch), "from survivors");
             out.println("The lost nodes may have confirmed more than the survivors know. This may be lost:");
             rebuild.align().forEach(loss -> out.println("  " + loss));
-            rebuild.branchOff(null);
+            rebuild.branchOff();
             out.print(rebuild.settleExpiry());
             if (!options.has("--accept-loss")) {
                 throw new StartRefused("nothing was changed: if the other nodes are lost for good, add --accept-loss");

@@ -58,7 +58,8 @@ public record RestoreCommand(RebuildOptions options, Map<String, String> environ
                 rebuild.load(
                         name -> open(backups, id, log(manifest, name), scratch.resolve(name), copied),
                         "from backup " + id);
-                rebuild.branchOff(manifest);
+                rebuild.restoredFrom(id, manifest);
+                rebuild.branchOff();
                 return "Restored the state of " + Instant.ofEpochMilli(manifest.takenMs()) + ".\n"
                         + rebuild.settleExpiry() + rebuild.write(manifest.cluster());
             }

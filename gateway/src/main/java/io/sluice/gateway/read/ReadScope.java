@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.StreamPage;
@@ -69,7 +70,7 @@ public record ReadScope(
     void ask(int shard, StreamRead read, Consumer<List<StreamPage.Part>> answer) {
         Future<StreamPage> page = FormatFeature.KAFKA.isIn(directory.version())
                 ? router.read(shard, read)
-                : Future.failedFuture("not all nodes can read by offset yet");
+                : Future.failedFuture("not all nodes allow reads by offset yet: " + FormatVersion.REMEDY);
         page.onComplete(result -> loop.execute(() -> answer.accept(
                 result.succeeded()
                         ? result.result().parts()

@@ -431,9 +431,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             retry();
         } else if (failed.code() == ErrorCode.NOT_FOUND) {
             // Perhaps the shard took this gateway for lost: the client may subscribe again.
-            closedByShard(ErrorCode.UNAVAILABLE, failed.message());
+            closedByShard(ErrorCode.UNAVAILABLE, failed.explanation());
         } else {
-            closedByShard(failed.code(), failed.message());
+            closedByShard(failed.code(), failed.explanation());
         }
     }
 

@@ -10,6 +10,7 @@ import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.PresenceState;
@@ -110,7 +111,8 @@ final class PresenceSession {
                     "key " + scope.principal.keyName() + " has no permission in queue group " + name);
         }
         if (claim.mode().since() > scope.loop.directory().version()) {
-            return Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know this mode of CLAIM yet: finish their upgrade");
+            return Refusal.of(
+                    ErrorCode.FORBIDDEN, "not all nodes allow this mode of CLAIM yet: " + FormatVersion.REMEDY);
         }
         if (find(name) != null) {
             return Refusal.of(

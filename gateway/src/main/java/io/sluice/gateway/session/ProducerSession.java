@@ -435,7 +435,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
                 } else {
                     // The shard does not know this producer (any more): the client opens it again and learns what is
                     // stored.
-                    close(ErrorCode.UNAVAILABLE, failed.message());
+                    close(ErrorCode.UNAVAILABLE, failed.explanation());
                 }
             }
             default -> {}

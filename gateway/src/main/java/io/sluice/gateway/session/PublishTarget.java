@@ -11,6 +11,7 @@ import io.sluice.gateway.trace.ProducerTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.LocalQueueIds;
@@ -101,7 +102,7 @@ final class PublishTarget {
     private Checked checkRouted(Batch publish) {
         if ((Features.inVersion(directory.version()) & Features.EXCHANGES) == 0) {
             return Checked.not(
-                    Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know exchanges yet: finish their upgrade"));
+                    Refusal.of(ErrorCode.FORBIDDEN, "not all nodes allow exchanges yet: " + FormatVersion.REMEDY));
         }
         List<Section> sections = new ArrayList<>(publish.sections().size());
         int position = publish.messages().position();
@@ -139,7 +140,7 @@ final class PublishTarget {
     private Checked checkQueues(Batch publish) {
         if (publish.mandatory() && !FormatFeature.MANDATORY_PUBLISH.isIn(directory.version())) {
             return Checked.not(
-                    Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know mandatory yet: finish their upgrade"));
+                    Refusal.of(ErrorCode.FORBIDDEN, "not all nodes allow mandatory yet: " + FormatVersion.REMEDY));
         }
         List<Section> sections = new ArrayList<>(publish.sections().size());
         int position = publish.messages().position();

@@ -5,6 +5,7 @@ import io.sluice.gateway.shards.ShardCall;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -33,7 +34,8 @@ final class RoutingSession {
         if (change.feature() == FormatFeature.POLICIES) {
             throw Refusal.of(ErrorCode.FORBIDDEN, "a client cannot change policies: use the admin API");
         } else if (!scope.allows(change.feature())) {
-            throw Refusal.of(ErrorCode.CONFLICT, "not all nodes know this type of exchange yet: finish their upgrade");
+            throw Refusal.of(
+                    ErrorCode.CONFLICT, "not all nodes allow this type of exchange yet: " + FormatVersion.REMEDY);
         } else if (problem != null) {
             throw Refusal.of(ErrorCode.TOO_LARGE, problem);
         }
@@ -62,7 +64,7 @@ final class RoutingSession {
                 ShardCall.FOR_A_WHILE,
                 event -> answer.complete(
                         event instanceof ShardEvent.Failed failed
-                                ? RoutingDoor.Answer.refused(failed.code(), failed.message())
+                                ? RoutingDoor.Answer.refused(failed.code(), failed.explanation())
                                 : RoutingDoor.Answer.applied(event instanceof ShardEvent.RoutingApplied)));
         return answer.future();
     }

@@ -20,6 +20,7 @@ import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ClientTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.RefusalCause;
@@ -138,7 +139,7 @@ final class SessionScope {
         if ((Features.inVersion(loop.directory().version()) & feature) == 0) {
             throw Refusal.of(
                     ErrorCode.UNAVAILABLE,
-                    "not all nodes know the options of this " + request + " yet: finish their upgrade");
+                    "not all nodes allow the options of this " + request + " yet: " + FormatVersion.REMEDY);
         }
     }
 

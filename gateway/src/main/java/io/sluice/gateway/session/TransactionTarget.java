@@ -6,6 +6,7 @@ import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.TagSettlement;
@@ -45,8 +46,7 @@ final class TransactionTarget {
     @Nullable
     Refusal refusal(Batch publish, List<Long> groupIds) {
         if (!scope.allows(FormatFeature.OUTBOXES)) {
-            return Refusal.of(
-                    ErrorCode.FORBIDDEN, "this transaction needs format version 3: finish the upgrade of all nodes");
+            return Refusal.of(ErrorCode.FORBIDDEN, "this transaction needs format version 3: " + FormatVersion.REMEDY);
         }
         if (groupIds.isEmpty()
                 && publish.receipts().isEmpty()

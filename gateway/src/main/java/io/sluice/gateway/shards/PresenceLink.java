@@ -78,7 +78,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
             owner.claimed(answer);
             sendNext();
         } else if (event instanceof ShardEvent.Failed failed) {
-            lose(failed.code(), failed.message());
+            lose(failed.code(), failed.explanation());
         } else {
             on(event);
         }
@@ -174,7 +174,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
     private void changed(List<Waiting> batch, ShardEvent event) {
         ShardEvent.Failed refusal = event instanceof ShardEvent.Failed failed ? failed : null;
         if (refusal != null && refusal.code() == ErrorCode.NOT_FOUND && !leaving) {
-            lose(ErrorCode.UNAVAILABLE, refusal.message());
+            lose(ErrorCode.UNAVAILABLE, refusal.explanation());
         }
         for (Waiting each : batch) {
             if (owner != null) {

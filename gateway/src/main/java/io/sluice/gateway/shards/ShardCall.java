@@ -52,7 +52,7 @@ public final class ShardCall {
 
     private void on(ShardEvent event) {
         if (event instanceof ShardEvent.Failed failed && failed.code() == ErrorCode.UNAVAILABLE) {
-            whyUnavailable = failed.message();
+            whyUnavailable = failed.explanation();
             request.retryAfterPause();
         } else {
             request.end();

@@ -43,7 +43,7 @@ public final class Refusal extends RuntimeException {
     }
 
     public static Refusal of(ShardEvent.Failed failed) {
-        return new Refusal(failed.code(), failed.message(), 0, failed.cause());
+        return new Refusal(failed.code(), failed.explanation(), 0, failed.cause());
     }
 
     /** Whether the heap account refused. That lasts until the tenant frees something. */

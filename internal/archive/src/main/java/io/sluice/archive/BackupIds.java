@@ -14,6 +14,7 @@ import java.util.TreeMap;
  */
 public final class BackupIds {
     private static final String RESTORED = "_r";
+    private static final String INHERITED = "+";
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -25,6 +26,17 @@ public final class BackupIds {
 
     public static String newBranch(Instant restored) {
         return RESTORED + TIME.format(restored);
+    }
+
+    /** How a restored cluster records a backup from before: its id, and then the branch of the later ones. */
+    public static String inherited(String recorded, String branch) {
+        return inFolder(recorded) + INHERITED + branch;
+    }
+
+    /** The id of the backup that a cluster's record stands for. */
+    public static String inFolder(String recorded) {
+        int endChars = recorded.indexOf(INHERITED + RESTORED);
+        return endChars < 0 ? recorded : recorded.substring(0, endChars);
     }
 
     /** Empty for a cluster that was never restored. */

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api;
 
 import io.sluice.config.HeapUse;
+import io.sluice.protocol.FormatVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,13 @@ public enum RefusalCause {
 
     public String text() {
         return text;
+    }
+
+    /** A refusal as people should read it. The text of {@link #TOO_NEW} between nodes lacks a part of the remedy. */
+    public static String explain(String text) {
+        return of(text) == TOO_NEW
+                ? "not all nodes of the queue group's shard allow this yet: " + FormatVersion.REMEDY
+                : text;
     }
 
     /** The text of {@link #NO_QUEUE} in a transaction. */

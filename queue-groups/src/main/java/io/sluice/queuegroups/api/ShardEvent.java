@@ -248,6 +248,11 @@ public sealed interface ShardEvent extends Effect {
         public RefusalCause cause() {
             return RefusalCause.of(message);
         }
+
+        /** For clients. */
+        public String explanation() {
+            return RefusalCause.explain(message);
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
@@ -194,7 +195,7 @@ final class ShardRequests {
      */
     private Future<Long> logOwn(ShardCommand command) {
         if (!command.isKnownIn(replica.machine().machineVersion())) {
-            return Future.failedFuture(refusal(ErrorCode.UNAVAILABLE, ShardCommand.TOO_NEW));
+            return Future.failedFuture(refusal(ErrorCode.UNAVAILABLE, RefusalCause.explain(ShardCommand.TOO_NEW)));
         }
         long sender = ++nextInternalSender;
         ShardCommand numbered =

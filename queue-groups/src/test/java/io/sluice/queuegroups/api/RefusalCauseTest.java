@@ -14,6 +14,7 @@ class RefusalCauseTest {
                 .isEqualTo(RefusalCause.SEND_THE_REST);
         assertThat(RefusalCause.of("not all nodes of the queue group's shard can do this yet: finish their upgrade"))
                 .isEqualTo(RefusalCause.TOO_NEW);
+        assertThat(RefusalCause.explain(ShardCommand.TOO_NEW)).contains("version raise");
         assertThat(RefusalCause.of(HeapUse.BACKLOG.refusal())).isEqualTo(RefusalCause.NO_HEAP);
         assertThat(RefusalCause.of("")).isEqualTo(RefusalCause.OTHER);
         assertThat(RefusalCause.of("the group does not exist")).isEqualTo(RefusalCause.OTHER);

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.balance;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.api.Zones;
 import io.sluice.tenantmanager.control.placement.ReplicaPlan;
@@ -107,7 +108,7 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
         return state.has(FormatFeature.PLANNED_REPLICAS)
                 ? "Replicas move by themselves, unless a placement names their nodes."
                         + " Give the other zones enough running nodes with free heap and disk."
-                : "Replicas move once all nodes are upgraded and the format version is raised.";
+                : "Replicas move only in a newer format version: " + FormatVersion.REMEDY + ".";
     }
 
     private static Optional<Finding> finding(String title, String detail) {

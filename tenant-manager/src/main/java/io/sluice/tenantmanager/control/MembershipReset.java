@@ -21,7 +21,8 @@ public final class MembershipReset {
             List<String> nodes,
             int replicaCount,
             List<String> secretIds,
-            ControlCommand.Note note) {
+            ControlCommand.Note note,
+            long nowMs) {
         ClusterMap before = state.cluster();
         ClusterMap map = new ClusterMap(
                         before.version(),
@@ -43,6 +44,7 @@ public final class MembershipReset {
                 .forEach((shard, use) -> state.placements(
                         state.placements().with(shard, new Placements.Assignment(use.role(), use.tenant(), false))));
         state.advance(state.lastIndex() + INDEX_GAP, state.timeMs());
-        state.record(new ControlEntry(state.timeMs(), AuditRecord.NODES, "", "", note), note.details(), "done");
+        long timeMs = Math.max(state.timeMs(), nowMs);
+        state.recordAt(timeMs, new ControlEntry(timeMs, AuditRecord.NODES, "", "", note), note.details(), "done");
     }
 }

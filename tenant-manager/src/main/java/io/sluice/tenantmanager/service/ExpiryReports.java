@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -20,7 +21,7 @@ import java.util.function.Function;
 /** Asks the data shards what is past its time. Safe for any thread. */
 public final class ExpiryReports {
     public static final String TOO_EARLY =
-            "holding expiry needs format " + FormatFeature.EXPIRY_HOLDS.since() + ": finish the upgrade of all nodes";
+            "holding expiry needs format " + FormatFeature.EXPIRY_HOLDS.since() + ": " + FormatVersion.REMEDY;
 
     private static final long WAIT_MS = 5_000;
 

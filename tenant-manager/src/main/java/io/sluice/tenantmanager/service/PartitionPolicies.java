@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.NamePattern;
 import io.sluice.protocol.PolicyKey;
 import io.sluice.protocol.PolicySpec;
@@ -38,8 +39,8 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
 
     private static final String NO_EXCHANGE =
             ", which has partitions and so cannot have a dead-letter-exchange:" + " give the queue a deadLetterQueue";
-    private static final String NOT_YET = ", and a queue with partitions takes no policy before format version 5:"
-            + " finish the upgrade of all nodes";
+    private static final String NOT_YET =
+            ", and a queue with partitions takes no policy before format version 5: " + FormatVersion.REMEDY;
 
     /** Why the group cannot have this valid policy, for people, or null. */
     public static @Nullable String problem(ControlState state, GroupRecord group, PolicySpec policy) {

@@ -4,6 +4,7 @@ import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.RoutingChange;
@@ -127,7 +128,7 @@ public final class RoutingChanges {
 
     private @Nullable String invalid(GroupRecord group, RoutingChange change) {
         if (!state.has(change.feature())) {
-            return "this change needs format version " + change.feature().since() + ": finish the upgrade of all nodes";
+            return "this change needs format version " + change.feature().since() + ": " + FormatVersion.REMEDY;
         }
         if (!(change instanceof RoutingChange.PutPolicy put)) {
             return change.problem();

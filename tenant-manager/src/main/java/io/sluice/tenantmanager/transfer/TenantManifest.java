@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.transfer;
 
 import io.sluice.archive.ArchiveReader;
 import io.sluice.archive.Item;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.tenantmanager.control.EntryCodec;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
@@ -51,7 +52,7 @@ record TenantManifest(
         }
         if (item.format() > clusterFormat) {
             throw new IOException("the archive has format " + item.format() + ", and this cluster is at "
-                    + clusterFormat + ": upgrade it first");
+                    + clusterFormat + ": " + FormatVersion.REMEDY);
         }
         try {
             TenantManifest manifest = EntryCodec.mapper()

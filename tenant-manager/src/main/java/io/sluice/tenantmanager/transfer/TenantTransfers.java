@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.transfer;
 import io.sluice.archive.ArchiveReader;
 import io.sluice.archive.ArchiveWriter;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -110,8 +111,8 @@ public final class TenantTransfers implements AutoCloseable {
             return Future.failedFuture(new TransferRefused(new Refused(
                     ControlResult.Reason.CONFLICT,
                     "",
-                    "export and import need format " + FormatFeature.TENANT_TRANSFER.since()
-                            + ": finish the upgrade of all nodes")));
+                    "export and import need format " + FormatFeature.TENANT_TRANSFER.since() + ": "
+                            + FormatVersion.REMEDY)));
         }
         if (!places.tryAcquire()) {
             return Future.failedFuture(TransferRefused.unavailable(

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -127,20 +128,34 @@ class BackupIT {
         }
     }
 
+    private static void assertKnowsItsPast(LocalNode node, String backupId, Instant restoredAt) throws IOException {
+        JsonObject last = new JsonObject(node.admin("GET", "/v1/backups", "")).getJsonObject("last");
+        assertThat(last.getString("id")).isEqualTo(backupId);
+        assertThat(last.getString("branch")).startsWith("_r");
+        assertThat(new JsonObject(node.admin("GET", "/v1/audit", ""))
+                        .getJsonArray("audit").stream().map(JsonObject.class::cast))
+                .filteredOn(record -> record.getString("action").equals("restore cluster"))
+                .singleElement()
+                .satisfies(record -> assertThat(record.getInstant("time")).isAfter(restoredAt));
+    }
+
     @Test
     void aBackupUnderLoadRestoresEachMessageOnce() throws Exception {
+        String id;
         try (LocalCluster first = start(1, "first")) {
             LocalNode node = first.node(0);
             order(node);
             assertThat(node.admin("GET", "/metrics", "")).contains("sluice_backup_age_seconds -1");
 
-            String id = backUpUnderLoad(node).getString("id");
+            id = backUpUnderLoad(node).getString("id");
 
             assertThat(node.admin("GET", "/v1/backups", "")).contains(id);
             assertThat(node.admin("GET", "/metrics", "")).containsPattern("sluice_backup_age_seconds \\d");
         }
+        Instant restoredAt = Instant.now();
         assertDone(restore("restored", "n1"));
         try (LocalCluster restored = start(1, "restored")) {
+            assertKnowsItsPast(restored.node(0), id, restoredAt);
             assertEachMessageIsThereOnce(restored.node(0));
         }
 

@@ -13,6 +13,7 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.vertx.core.Future;
@@ -57,7 +58,7 @@ public final class AdapterSession {
     /** @param clusterVersion the format that all nodes know; presences and transactions need it */
     public void logIn(Login login, int clusterVersion) {
         if (!FormatFeature.BROKER_PROTOCOLS.isIn(clusterVersion)) {
-            client.refused(ErrorCode.UNAVAILABLE, "not all nodes know this protocol yet: finish their upgrade");
+            client.refused(ErrorCode.UNAVAILABLE, "not all nodes allow this protocol yet: " + FormatVersion.REMEDY);
             linger(client::close);
         } else {
             core.open(login);

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control.queues;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
@@ -89,7 +90,7 @@ public final class FormRules {
                     field + "form",
                     has
                             + ", which cannot change: delete the queue and make it anew,"
-                            + " or first raise the format version to 3");
+                            + " or first reach format version 3: " + FormatVersion.REMEDY);
         }
         for (QueueRecord other : group.queues().values()) {
             if (queue.form() != GroupForm.WORK

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control.queues;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
@@ -45,8 +46,8 @@ public final class PartitionRules {
             return Refused.conflict(
                     field + "partitions",
                     "topic " + group.name() + "/" + queue.name() + " can get more partitions only from format version "
-                            + FormatFeature.TOPIC_GROWTH.since() + " on, since its subscriptions would miss messages:"
-                            + " finish the upgrade of all nodes");
+                            + FormatFeature.TOPIC_GROWTH.since() + " on, since its subscriptions would miss messages: "
+                            + FormatVersion.REMEDY);
         }
         if (queue.partitions() == 1 || FormatFeature.PARTITION_OPTIONS.isIn(version)) {
             return null;
@@ -58,7 +59,7 @@ public final class PartitionRules {
                         field + option.label(),
                         "queue " + group.name() + "/" + queue.name() + " can have both partitions and " + option
                                 + " only from format version " + FormatFeature.PARTITION_OPTIONS.since()
-                                + " on: finish the upgrade of all nodes, or set " + option + " to '" + standard + "'");
+                                + " on: " + FormatVersion.REMEDY + ", or set " + option + " to '" + standard + "'");
             }
         }
         return null;

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control.rules;
 
 import io.sluice.config.LogSettings;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
@@ -16,7 +17,7 @@ public final class ClusterRules {
     /**
      * Refuses what some node could not read in the control log.
      *
-     * @param since the {@link io.sluice.protocol.FormatVersion} that a node must know for it
+     * @param since the {@link FormatVersion} that a node must know for it
      */
     public static @Nullable Refused refuseNewer(int since, ClusterMap cluster) {
         if (since <= Math.max(1, cluster.version())) {
@@ -27,7 +28,10 @@ public final class ClusterRules {
                 .map(ClusterMap.Member::id)
                 .collect(Collectors.joining(", "));
         return new Refused(
-                ControlResult.Reason.UNAVAILABLE, "", "not all nodes can do this yet: upgrade " + behind + " first");
+                ControlResult.Reason.UNAVAILABLE,
+                "",
+                "this needs format version " + since + ", which is not yet allowed by " + behind + ": "
+                        + FormatVersion.REMEDY);
     }
 
     /** The first one forms the cluster as its sender sees it; all later ones find it formed. */

@@ -257,13 +257,18 @@ public final class ControlState {
     }
 
     public void record(ControlEntry entry, String what, String result) {
+        recordAt(counters.timeMs(), entry, what, result);
+    }
+
+    /** For what happened outside the log, while its time stood still. */
+    public void recordAt(long timeMs, ControlEntry entry, String what, String result) {
         Counters c = counters;
         long sequence = c.auditSequence() + 1;
         ControlCommand command = entry.command();
         boolean fair = has(FormatFeature.FAIR_AUDIT);
         AuditRecord record = new AuditRecord(
                 sequence,
-                c.timeMs(),
+                timeMs,
                 entry.who(),
                 entry.from(),
                 command.action(),

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.cluster;
 
+import io.sluice.archive.BackupIds;
 import io.sluice.tenantmanager.backup.Backups;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.RecordBackup;
@@ -103,7 +104,8 @@ public final class BackupHandlers {
                 : JsonObject.of(
                         "last",
                         new JsonObject()
-                                .put("id", last.id())
+                                .put("id", BackupIds.inFolder(last.id()))
+                                .put("branch", BackupIds.branch(last.id()))
                                 .put("taken", Views.time(last.takenMs()))
                                 .put("ageMs", Math.max(0, backups.nowMs() - last.takenMs()))
                                 .put("bytes", last.bytes()));

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.monitoring;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.rest.request.Declined;
@@ -50,7 +51,7 @@ public final class UsageHandlers {
             request.refuse(Problem.of(new ControlResult.Refused(
                     ControlResult.Reason.CONFLICT,
                     "",
-                    "usage is recorded from format version 3 on: upgrade all nodes and raise the version")));
+                    "usage is recorded from format version 3 on: " + FormatVersion.REMEDY)));
             return;
         }
         boolean operator = request.caller().isOperator();

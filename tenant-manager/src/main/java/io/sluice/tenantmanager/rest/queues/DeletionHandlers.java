@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.MergeNames;
@@ -122,7 +123,8 @@ public final class DeletionHandlers {
             return Future.succeededFuture(retire.forGood());
         };
         if (!state.has(FormatFeature.KEPT_QUEUES)) {
-            return forGood.apply("that needs format version " + FormatFeature.KEPT_QUEUES.since());
+            return forGood.apply(
+                    "that needs format version " + FormatFeature.KEPT_QUEUES.since() + ": " + FormatVersion.REMEDY);
         }
         if (tenant == null || group == null) {
             // The log decides whether it exists, since this replica may lag.

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.Selector;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
@@ -73,7 +74,7 @@ public final class RedriveHandlers {
         if (!text.isEmpty() && body.containsKey("positions")) {
             problem = "positions name the messages already: leave one of the two out";
         } else if (!text.isEmpty() && !state.has(FormatFeature.SELECTORS)) {
-            problem = "needs format version 3: finish the upgrade of all nodes";
+            problem = "needs format version 3: " + FormatVersion.REMEDY;
         }
         if (problem != null) {
             throw Declined.invalid("where", problem);

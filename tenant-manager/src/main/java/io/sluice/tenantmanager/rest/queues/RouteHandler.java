@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.queuegroups.api.RouteProbe;
@@ -32,8 +33,7 @@ public record RouteHandler(ControlState state, AdmissionControl admission, DataS
         Message message = Message.of("").withKey(body.getString("key", "")).withHeaders(headers);
         String invalid = state.has(FormatFeature.ROUTE_PROBES)
                 ? MessageWriter.problem(message)
-                : "this needs format version " + FormatFeature.ROUTE_PROBES.since()
-                        + ": finish the upgrade of all nodes";
+                : "this needs format version " + FormatFeature.ROUTE_PROBES.since() + ": " + FormatVersion.REMEDY;
         if (invalid != null) {
             request.refuse(Problem.invalid("", invalid));
             return;

@@ -57,7 +57,7 @@ class ClusterRulesTest {
         ControlResult.Refused refused = ClusterRules.refuseNewer(2, state.cluster());
         assertThat(refused).isNotNull();
         assertThat(refused.reason()).isEqualTo(ControlResult.Reason.UNAVAILABLE);
-        assertThat(refused.message()).contains("upgrade n2 first");
+        assertThat(refused.message()).contains("format version 2", "allowed by n2:", "upgrade", "version raise");
         enter("n2", 3, nodes, 2, 3);
         assertThat(ClusterRules.refuseNewer(2, state.cluster())).isNull();
         assertThat(ClusterRules.refuseNewer(3, state.cluster())).isNotNull();

@@ -52,7 +52,7 @@ class DefinitionAlignmentTest {
                 .withGroup(group, 0));
         state.cluster(ClusterMap.EMPTY.formed(List.of("n1", "n2", "n3"), 2, 3));
         MembershipReset.apply(
-                state, List.of("n1"), 3, List.of(), new ControlCommand.Note("restore cluster", "cluster", ""));
+                state, List.of("n1"), 3, List.of(), new ControlCommand.Note("restore cluster", "cluster", ""), 0);
     }
 
     private List<String> align(long groupId, long queueId, long revision) {

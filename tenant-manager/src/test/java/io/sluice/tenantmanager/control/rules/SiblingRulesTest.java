@@ -156,7 +156,7 @@ class SiblingRulesTest {
         refused(put("work", Map.of("deadLetterQueue", "dead")), "set partitions of 'dead' to 3");
         refused(put("work", Map.of("deadLetterExchange", "x")), "queue orders/work cannot have both");
         refused(put("work", Map.of("deadLetterExchange", "x")), "use deadLetterQueue");
-        refused(put("work", Map.of("ackTimeoutMs", 5_000)), "finish the upgrade of all nodes, or set ackTimeoutMs");
+        refused(put("work", Map.of("ackTimeoutMs", 5_000)), "if the version is held, or set ackTimeoutMs");
         refused(put("work", Map.of("poison", "dead-letter")), "or set poison to 'stay'");
         refused(put("work", Map.of("dedupeHeader", "id")), "set dedupeScope to 'key'");
         refused(put("topic", Map.of("partitions", 4)), "would miss messages");
