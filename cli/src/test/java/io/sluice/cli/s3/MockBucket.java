@@ -1,11 +1,9 @@
 package io.sluice.cli.s3;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,39 +18,33 @@ final class MockBucket implements AutoCloseable {
 
     volatile String refusal = "AccessDenied";
 
-    private final HttpServer server =
-            HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
-
-    MockBucket() throws IOException {
-        server.createContext("/", this::answer);
-        server.start();
-    }
+    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+    private final int port = vertx.createHttpServer()
+            .requestHandler(this::answer)
+            .listen(0, "127.0.0.1")
+            .await()
+            .actualPort();
 
     String url(String host) {
-        return "http://" + host + ":" + server.getAddress().getPort();
+        return "http://" + host + ":" + port;
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        String url = exchange.getRequestURI().toString();
-        requests.add(exchange.getRequestHeaders().getFirst("Host") + url + " "
-                + exchange.getRequestHeaders().getFirst("Authorization"));
-        try (exchange) {
-            if (exchange.getRequestMethod().equals("HEAD")) {
-                objectHeaders.forEach(exchange.getResponseHeaders()::add);
-                exchange.sendResponseHeaders(200, -1);
-                return;
-            }
-            String part =
-                    bodies.keySet().stream().filter(url::contains).findAny().orElse(null);
-            byte[] body = (part == null ? "<Error><Code>" + refusal + "</Code></Error>" : bodies.get(part))
-                    .getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(part == null ? 403 : 200, body.length);
-            exchange.getResponseBody().write(body);
+    private void answer(HttpServerRequest request) {
+        String url = request.uri();
+        requests.add(request.getHeader("Host") + url + " " + request.getHeader("Authorization"));
+        String part = bodies.keySet().stream().filter(url::contains).findAny().orElse(null);
+        if (request.method().equals(HttpMethod.HEAD)) {
+            objectHeaders.forEach(request.response()::putHeader);
+            request.response().end();
+        } else if (part == null) {
+            request.response().setStatusCode(403).end("<Error><Code>" + refusal + "</Code></Error>");
+        } else {
+            request.response().end(bodies.get(part));
         }
     }
 
     @Override
     public void close() {
-        server.stop(0);
+        vertx.close().await();
     }
 }

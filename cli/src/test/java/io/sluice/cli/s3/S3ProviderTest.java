@@ -21,8 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class S3ProviderTest {
     private final MockBucket bucket = new MockBucket();
 
-    S3ProviderTest() throws IOException {}
-
     @AfterEach
     void stop() {
         bucket.close();
