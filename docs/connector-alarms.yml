@@ -31,6 +31,13 @@ groups:
         annotations:
           summary: "Connector {{ $labels.connector }} has new dead letters"
           runbook: connectors/sink.md#watching-a-sink
+      - alert: SluiceConnectorTablePaused
+        expr: max by (job, connector, table, reason) (sluice_connect_table_paused) > 0
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Connector {{ $labels.connector }} does not capture {{ $labels.table }}: {{ $labels.reason }}"
+          runbook: connectors/capture.md#paused-tables
       - alert: SluiceConnectorWarns
         expr: sluice_connect_warnings > 0
         labels: {severity: ticket}

@@ -56,10 +56,18 @@ record Comparisons(List<TableConnector> connectors, Consumer<String> out) {
         List<Boolean> results = new ArrayList<>();
         try (SqlSession from = capture.spec().database().open();
                 SqlSession to = spec.database().open()) {
-            List<SqlTable> tables = capture.tables(from);
+            List<SqlTable> hidden = new ArrayList<>();
+            List<SqlTable> tables = capture.tables(from, hidden);
             from.rollback();
             TableComparison.prepare(from);
             TableComparison.prepare(to);
+            for (SqlTable table : hidden) {
+                if (sink.copyOf(to, table) != null) {
+                    lines.accept(table.schema() + "." + table.name()
+                            + ": cannot be compared, since the user may not read all its rows: see --check");
+                    results.add(false);
+                }
+            }
             for (SqlTable table : tables) {
                 CopyTarget.Copy copy = sink.copyOf(to, table);
                 if (copy != null) {

@@ -60,7 +60,7 @@ record StatusPages(List<ConnectorStatus> statuses) {
         }
     }
 
-    private String metrics() {
+    String metrics() {
         StringBuilder text = new StringBuilder();
         series(text, "messages_total", "Messages that were published or written.", ConnectorStatus::messageCount);
         series(text, "dead_letters_total", "Messages that did not fit their table.", ConnectorStatus::deadLetterCount);
@@ -76,7 +76,28 @@ record StatusPages(List<ConnectorStatus> statuses) {
                         .formatted(status.name(), phase.label(), phase == current ? 1 : 0));
             }
         }
+        pausedTables(text);
         return text.toString();
+    }
+
+    private void pausedTables(StringBuilder text) {
+        series(
+                text,
+                "paused_tables",
+                "Tables that a capture goes on without.",
+                status -> status.pausedTables().size());
+        text.append("# HELP sluice_connect_table_paused 1 for each paused table, with cause and remedy.\n")
+                .append("# TYPE sluice_connect_table_paused gauge\n");
+        for (ConnectorStatus status : statuses) {
+            status.pausedTables()
+                    .forEach((table, reason) ->
+                            text.append("sluice_connect_table_paused{connector=\"%s\",table=\"%s\",reason=\"%s\"} 1\n"
+                                    .formatted(status.name(), label(table), label(reason))));
+        }
+    }
+
+    private static String label(String value) {
+        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
     private void series(StringBuilder text, String what, String help, ToLongFunction<ConnectorStatus> value) {

@@ -470,6 +470,16 @@ final class CaptureIT {
     }
 
     @Test
+    void aUniqueIndexIsAKeyAndATableWithoutOneHoldsUpOnlyItsChildren() throws Exception {
+        new PausedTableCases(rig, jdbc).aUniqueIndexIsAKeyAndATableWithoutOneHoldsUpOnlyItsChildren(newDatabase());
+    }
+
+    @Test
+    void aTableThatIsLockedOrUnreadableOrMissingHoldsUpNoOther() throws Exception {
+        new PausedTableCases(rig, jdbc).aTableThatIsLockedOrUnreadableOrMissingHoldsUpNoOther(postgres.password());
+    }
+
+    @Test
     void checkNamesEachMissingRightWithAStatementThatGrantsIt() throws Exception {
         sql(
                 jdbc,

@@ -35,6 +35,10 @@ final class ChangeScript {
 
     /** @param columns beside the key {@code id}, each as NAME:TYPE or NAME:TYPE:PARENT */
     ChangeScript table(String name, String... columns) {
+        return keyedTable(name, "id", columns);
+    }
+
+    ChangeScript keyedTable(String name, String key, String... columns) {
         StringJoiner all = new StringJoiner(",").add("{'name':'id','baseType':'integer'}");
         StringJoiner keys = new StringJoiner(",");
         for (String column : columns) {
@@ -47,8 +51,8 @@ final class ChangeScript {
         return add(
                 "table",
                 name,
-                "{'schema':'public','name':'%s','columns':[%s],'key':['id'],'foreignKeys':[%s]}"
-                        .formatted(name, all, keys));
+                "{'schema':'public','name':'%s','columns':[%s],'key':['%s'],'foreignKeys':[%s]}"
+                        .formatted(name, all, key, keys));
     }
 
     ChangeScript add(String op, String table, String body) {

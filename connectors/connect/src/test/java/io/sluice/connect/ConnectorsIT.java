@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.client.Checkpoint;
 import io.sluice.client.SluiceClient;
+import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
@@ -17,6 +18,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -51,6 +53,29 @@ final class ConnectorsIT {
     @Test
     void outboxFindsLateRowsAndRepeatsNone() throws Exception {
         new DatabaseContract(rig, jdbc).outboxFindsLateRowsAndRepeatsNone();
+    }
+
+    @Test
+    void sinkTriesARefusedMessageAgainAfterItsTableHasChanged() throws Exception {
+        new DatabaseContract(rig, jdbc).sinkTriesARefusedMessageAgainAfterItsTableHasChanged(SqlDialect.H2);
+    }
+
+    @Test
+    void misfitsThatArriveTogetherShareOneReadingOfTheCatalogue() throws Exception {
+        try (ConnectorSet sink = rig.start(inserting)) {
+            awaitStatus(sink, "active");
+            sql(jdbc, "SET QUERY_STATISTICS TRUE");
+            rig.publish(
+                    "g/rows", Collections.nCopies(50, Message.of("too long")).toArray(Message[]::new));
+            eventually(
+                    () -> assertThat(sink.statuses().get(0).deadLetterCount()).isEqualTo(50));
+        }
+        assertThat(sql(
+                        jdbc,
+                        "SELECT execution_count FROM information_schema.query_statistics"
+                                + " WHERE sql_statement LIKE 'SELECT column_name%'"))
+                .singleElement()
+                .isIn("1", "2", "3", "4", "5");
     }
 
     @Test

@@ -11,10 +11,12 @@ import io.sluice.connect.jdbc.JdbcDatabase;
 import io.sluice.connect.jdbc.PositionRow;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlSession;
+import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.protocol.Message;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Queue;
 
 /** What outbox and sink do in every database. */
@@ -85,6 +87,60 @@ record DatabaseContract(Rig rig, String jdbc) {
                 .hasSize(5)
                 .asString()
                 .containsSubsequence("too long", "'1E+999999999' is no", "not JSON", "has no value");
+    }
+
+    /** Each message follows its statement at once, long before the sink would read the definition by the clock. */
+    void sinkTriesARefusedMessageAgainAfterItsTableHasChanged(SqlDialect dialect) throws Exception {
+        boolean maria = dialect == SqlDialect.MARIADB;
+        String alter = "ALTER TABLE shaped " + (maria ? "MODIFY " : "ALTER COLUMN ");
+        String type = maria ? " " : " SET DATA TYPE ";
+        String moods = "CREATE TYPE mood AS ENUM ('a'%s)";
+        boolean named = dialect == SqlDialect.POSTGRESQL;
+        sql(
+                jdbc,
+                named ? moods.formatted("") : "SELECT 1",
+                "CREATE TABLE shaped (id INT NOT NULL UNIQUE, n DECIMAL(3, 1), i SMALLINT, v INT NOT NULL, m "
+                        + (named ? "mood)" : "ENUM ('a'))"));
+        List<List<String>> steps = List.of(
+                List.of("'n':1.25,'v':0", alter + "n" + type + "DECIMAL(5, 2)"),
+                List.of("'i':100000,'v':0", alter + "i" + type + "INT"),
+                List.of("'v':null", alter + (maria ? "v INT NULL" : "v DROP NOT NULL")),
+                List.of("'i':'text'", alter + "i" + type + "VARCHAR(9)"),
+                List.of(
+                        "'m':'b'",
+                        named
+                                ? "ALTER TYPE mood RENAME TO former; " + moods.formatted(", 'b'")
+                                        + "; ALTER TABLE shaped ALTER m TYPE mood USING m::text::mood"
+                                : alter + "m" + type + "ENUM ('a', 'b')"),
+                List.of(
+                        "'n':'again'",
+                        "DROP TABLE shaped",
+                        "CREATE TABLE shaped (id INT, n VARCHAR(9) PRIMARY KEY, i INT, v INT, m INT)"));
+        try (ConnectorSet sink = rig.start(connector(
+                "in",
+                "sink",
+                jdbc,
+                "table: shaped, queue: g/rows, round: false, columns: {id: $.id, n: $.n, i: $.i, v: $.v, m: $.m}"))) {
+            ConnectorStatus status = sink.statuses().get(0);
+            publishAndAwait(status, "'v':0");
+            for (List<String> step : steps) {
+                sql(jdbc, step.subList(1, step.size()).toArray(String[]::new));
+                publishAndAwait(status, step.get(0));
+            }
+            assertThat(rig.reasons()).isEmpty();
+            assertThat(status.failureCount()).as("%s", status).isZero();
+        }
+        assertThat(sql(jdbc, "SELECT n FROM shaped")).containsExactly("again");
+    }
+
+    /** So many rows make PostgreSQL's driver prepare the statement on the server. */
+    private void publishAndAwait(ConnectorStatus status, String fields) throws Exception {
+        long count = status.messageCount() + status.deadLetterCount() + 6;
+        Message row = Message.of(("{'id':" + count + "," + fields + "}").replace('\'', '"'));
+        rig.publish("g/rows", row, row, row, row, row, row);
+        eventually(() -> assertThat(status.messageCount() + status.deadLetterCount())
+                .as("%s", status)
+                .isEqualTo(count));
     }
 
     void aSuccessorFencesItsPredecessor() throws Exception {

@@ -197,6 +197,56 @@ final class SinkIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void triesARefusedMessageAgainAfterItsTableHasChanged(SqlDialect dialect) throws Exception {
+        use(dialect);
+        new DatabaseContract(rig, jdbc).sinkTriesARefusedMessageAgainAfterItsTableHasChanged(dialect);
+    }
+
+    /** In PostgreSQL, its user cannot suspend foreign keys. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aPausedCopyHoldsUpNoParentAndFollowsANewKey(SqlDialect dialect) throws Exception {
+        use(dialect);
+        String copy = sink(CREATING);
+        if (dialect == SqlDialect.POSTGRESQL) {
+            copy = asNewUser("pausing", copy);
+            sql(jdbc, "GRANT CREATE ON SCHEMA public TO pausing");
+        }
+        sql(
+                jdbc + (dialect == SqlDialect.POSTGRESQL ? "&user=pausing" : ""),
+                "CREATE TABLE u (id INT NOT NULL UNIQUE)");
+        script.snapshotOfAll("a", "b", "c", "u").table("a").table("u");
+        script.table("b", "a:integer:a").table("c", "b:integer:b", "code:text");
+        for (int id = 1; id <= 3; id++) {
+            script.add("snapshot", "a", "{'id':%d}".formatted(id))
+                    .add("snapshot", "b", "{'id':%d,'a':%1$d}".formatted(id))
+                    .add("snapshot", "c", "{'id':%d,'b':%1$d,'code':'same'}".formatted(id));
+        }
+        script.add("update", "u", "{'id':1}").commit();
+        script.add("forget", "b", "{'paused':true}")
+                .add("forget", "c", "{'paused':true}")
+                .commit();
+        script.add("delete", "a", "{'id':1}").commit();
+        try (ConnectorSet sink = rig.start(copy)) {
+            awaitRows(sink, "c", "2|2|same", "3|3|same");
+        }
+        script.add("delete", "a", "{'id':2}").commit();
+        try (ConnectorSet sink = rig.start(copy)) {
+            awaitRows(sink, "b, c, u", "3|3|3|3|same|1");
+            assertThat(sink.statuses().get(0).summary()).contains("paused public.b");
+            script.add("insert", "c", "{'id':4,'b':3,'code':null}")
+                    .about("begin-snapshot", "b", "c")
+                    .table("b", "a:integer:a")
+                    .keyedTable("c", "code", "b:integer:b", "code:text")
+                    .add("snapshot", "c", "{'id':null,'b':null,'code':'new'}")
+                    .commit();
+            awaitRows(sink, "c", "null|null|new");
+            assertThat(sink.statuses().get(0).warningCount()).isZero();
+        }
+    }
+
     @Test
     void anOrdinaryUserCopiesACycleAndIsToldOfTriggers() throws Exception {
         String copy = asNewUser("plain", sink(CREATING));

@@ -62,7 +62,16 @@ record CapturePosition(WalMark wal, Map<String, TableMark> tables, List<Overlap>
     }
 
     SnapshotNeed greatestNeed() {
-        return tables.values().stream().map(TableMark::need).reduce(SnapshotNeed.NONE, SnapshotNeed::or);
+        return tables.values().stream()
+                .filter(mark -> !mark.equals(TableMark.PAUSED))
+                .map(TableMark::need)
+                .reduce(SnapshotNeed.NONE, SnapshotNeed::or);
+    }
+
+    List<String> paused() {
+        return tables.keySet().stream()
+                .filter(table -> TableMark.PAUSED.equals(tables.get(table)))
+                .toList();
     }
 
     /** Whether a past or a coming snapshot has the changes of this transaction to this table. */

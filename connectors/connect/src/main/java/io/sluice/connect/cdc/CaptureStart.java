@@ -52,7 +52,7 @@ record CaptureStart(Tenure tenure, SourceTables source) {
         } else if (!isPublished()) {
             throw source.lost();
         }
-        return new CaptureCheckpoint(position(wal, source.publish(session), SnapshotNeed.NONE), 0, 0, false);
+        return new CaptureCheckpoint(position(wal, publish(), SnapshotNeed.NONE), 0, 0, false);
     }
 
     /**
@@ -81,11 +81,15 @@ record CaptureStart(Tenure tenure, SourceTables source) {
                         || source.publication(tenure.database()).exists())) {
             rollBackSinks();
         }
-        PgCatalog catalog = source.publish(tenure.database());
+        TableChoice choice = publish();
         if (need != SnapshotNeed.VALUES) {
             slot.renew();
         }
-        return position(WalMark.at(slot.start()), catalog, need);
+        return position(WalMark.at(slot.start()), choice, need);
+    }
+
+    private TableChoice publish() throws SQLException {
+        return new TablePublisher(tenure.database(), source).publish(Map.of(), Map.of());
     }
 
     /** A new slot waits for all transactions on its server, also for a sink that waits for this capture's commit. */
@@ -102,9 +106,11 @@ record CaptureStart(Tenure tenure, SourceTables source) {
                 .isEmpty();
     }
 
-    private static CapturePosition position(WalMark wal, PgCatalog catalog, SnapshotNeed need) {
+    private static CapturePosition position(WalMark wal, TableChoice choice, SnapshotNeed need) {
+        PgCatalog catalog = choice.captured();
         Map<String, TableMark> marks = new LinkedHashMap<>();
         catalog.tables().forEach(table -> marks.put(table.fullName(), TableMark.of(need, catalog, table)));
+        choice.paused().keySet().forEach(table -> marks.put(table, TableMark.PAUSED));
         return new CapturePosition(wal, marks, List.of());
     }
 }

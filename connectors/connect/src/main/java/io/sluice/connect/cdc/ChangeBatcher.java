@@ -81,6 +81,11 @@ final class ChangeBatcher {
         return open;
     }
 
+    /** Whether the first snapshot has begun, before which a reader can use no message. */
+    boolean hasBegun() {
+        return stored.seq() > 0 || !entries.isEmpty();
+    }
+
     boolean isEmpty() {
         return entries.isEmpty();
     }

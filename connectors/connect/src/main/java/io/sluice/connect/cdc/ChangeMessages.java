@@ -63,6 +63,21 @@ record ChangeMessages(boolean many) {
                         .toString());
     }
 
+    /** Begins a snapshot of all tables but the paused ones. */
+    static Message beginningAll(List<PgTable> tables, List<String> paused) {
+        ObjectNode body = JSON.createObjectNode();
+        tables.stream().map(PgTable::fullName).forEach(body.putArray(ChangeLayout.TABLES)::add);
+        paused.forEach(table -> body.withArrayProperty(ChangeLayout.PAUSED).add(table));
+        return message(ChangeLayout.BEGIN_SNAPSHOT, ChangeLayout.BEGIN_SNAPSHOT, body.toString());
+    }
+
+    static Message pausing(String table) {
+        return message(
+                ChangeLayout.FORGET,
+                table,
+                JSON.createObjectNode().put(ChangeLayout.PAUSED, true).toString());
+    }
+
     static Message describing(TableDescription table) {
         return message(
                 ChangeLayout.TABLE, table.fullName(), JSON.valueToTree(table).toString());

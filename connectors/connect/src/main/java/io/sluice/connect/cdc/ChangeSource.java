@@ -5,6 +5,7 @@ import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.jdbc.SqlTable;
+import io.sluice.connect.jdbc.UniqueKeys;
 import io.sluice.connect.postgres.PgCatalog;
 import io.sluice.connect.postgres.PgQueries;
 import io.sluice.connect.postgres.PgSnapshot;
@@ -23,6 +24,7 @@ import io.sluice.protocol.Message;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Publishes a snapshot of PostgreSQL tables, and then each of their changes once. A table whose rows have changed
@@ -31,6 +33,7 @@ import java.util.List;
 public final class ChangeSource implements TableConnector {
     private final ConnectorSpec spec;
     private final SourceTables source;
+    private final OversizedRows oversized;
 
     public ChangeSource(String name, YamlSection settings) {
         spec = ConnectorSpec.of(name, settings, "tables", "exclude");
@@ -42,6 +45,7 @@ public final class ChangeSource implements TableConnector {
             throw settings.wrong("exclude", "needs the setting tables");
         }
         source = new SourceTables(spec, spec.hasManyTables() ? TablePatterns.of(settings) : null);
+        oversized = new OversizedRows(source);
     }
 
     @Override
@@ -49,11 +53,16 @@ public final class ChangeSource implements TableConnector {
         return spec;
     }
 
-    /** The tables that it captures. */
-    public List<SqlTable> tables(SqlSession database) throws SQLException {
+    /** Its tables. @param hidden gets those of a list whose rows the user may not all read */
+    public List<SqlTable> tables(SqlSession database, List<SqlTable> hidden) throws SQLException {
         List<SqlTable> tables = new ArrayList<>();
         for (PgTable table : source.read(database).tables()) {
-            tables.add(SqlTable.read(database, table.fullName()));
+            SqlTable found = UniqueKeys.keyed(database, SqlTable.read(database, table.fullName()));
+            if (spec.hasManyTables() && (!table.readable() || table.filtered())) {
+                hidden.add(found);
+            } else {
+                tables.add(found);
+            }
         }
         return tables;
     }
@@ -62,7 +71,7 @@ public final class ChangeSource implements TableConnector {
     public void check(SqlSession database, SluiceClient client) throws SQLException {
         PgQueries.setUp(database);
         source.slot(database).check();
-        var unused = source.check(database);
+        source.requireSome(database, source.choose(database, Map.of(), Map.of()));
         QueueProbes.requireQueue(client, spec.queue());
         if (spec.hasManyTables() && QueueProbes.isState(client, spec.queue())) {
             throw new ConnectorProblem(
@@ -82,6 +91,8 @@ public final class ChangeSource implements TableConnector {
 
     @Override
     public void checkRights(SqlSession database, SluiceClient client) throws SQLException {
+        PgCatalog catalog = source.read(database);
+        source.check(database, catalog);
         ReplicationSlot slot = source.slot(database);
         if (!slot.isActive()) {
             WalStream.tryToConnect(spec.database());
@@ -91,7 +102,6 @@ public final class ChangeSource implements TableConnector {
                         || !source.publication(database).exists())) {
             throw source.lost();
         }
-        PgCatalog catalog = source.read(database);
         String subject = "a message";
         Message longest = ChangeMessages.marker(ChangeLayout.COMMIT);
         for (PgTable table : catalog.tables()) {
@@ -116,11 +126,11 @@ public final class ChangeSource implements TableConnector {
     public void run(Tenure tenure) throws SQLException, InterruptedException {
         try {
             ChangeBatcher batcher = new ChangeBatcher(tenure, spec, new CaptureStart(tenure, source).find());
-            TableWatch watch = new TableWatch(tenure.database(), source, batcher);
+            TableWatch watch = new TableWatch(tenure, source, batcher, oversized);
             while (tenure.lasts()) {
                 watch.inspect();
                 if (watch.isSnapshotDue()) {
-                    new SnapshotPublisher(tenure, source, batcher, watch.catalog()).publish();
+                    new SnapshotPublisher(tenure, source, batcher, watch).publish();
                 } else {
                     new WalFollower(tenure, source, batcher, watch).follow();
                 }

@@ -1,12 +1,10 @@
 package io.sluice.connect.cdc;
 
 import io.sluice.connect.change.ChangeLayout;
-import io.sluice.connect.postgres.PgCatalog;
 import io.sluice.connect.postgres.PgSnapshot;
 import io.sluice.connect.postgres.PgTable;
 import io.sluice.connect.run.ConnectorStatus.Phase;
 import io.sluice.connect.run.Tenure;
-import io.sluice.protocol.Message;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -15,20 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Publishes the rows of all tables that need a snapshot. <em>Confined to:</em> the connector's thread. */
-record SnapshotPublisher(Tenure tenure, SourceTables source, ChangeBatcher batcher, PgCatalog catalog) {
+record SnapshotPublisher(Tenure tenure, SourceTables source, ChangeBatcher batcher, TableWatch watch) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotPublisher.class);
     private static final long POLL_MS = 100;
     private static final int QUIET_POLLS = 20;
 
     /** Does nothing if one of the tables was altered just now. The next inspection finds that. */
     void publish() throws SQLException, InterruptedException {
-        List<PgTable> tables = catalog.tables().stream()
+        List<PgTable> tables = watch.catalog().tables().stream()
                 .filter(table -> batcher.position().needOf(table.fullName()) != SnapshotNeed.NONE)
                 .toList();
         awaitWriters(tables);
         try (PgSnapshot snapshot = new PgSnapshot(source.spec().database())) {
             PgSnapshot.Visibility visibility = snapshot.begin(source.name(), tables);
-            if (!source.read(snapshot.session()).tables().containsAll(tables)) {
+            if (!source.read(snapshot.session(), batcher.position().tables())
+                    .tables()
+                    .containsAll(tables)) {
                 return;
             }
             batcher.attendWith(waiting -> giveWay(snapshot, waiting));
@@ -83,30 +83,32 @@ record SnapshotPublisher(Tenure tenure, SourceTables source, ChangeBatcher batch
         }
         Set<String> names = tables.stream().map(PgTable::fullName).collect(Collectors.toSet());
         batcher.advance(batcher.position().overlapping(new CapturePosition.Overlap(names, visibility)));
-        Message begin = ChangeMessages.about(ChangeLayout.BEGIN_SNAPSHOT, tables);
-        if (tables.size() == catalog.tables().size()) {
-            batcher.addFirst(begin);
+        if (tables.size() == watch.catalog().tables().size()) {
+            batcher.addFirst(
+                    ChangeMessages.beginningAll(tables, batcher.position().paused()));
         } else {
-            batcher.add(begin, batcher.position());
+            batcher.add(ChangeMessages.about(ChangeLayout.BEGIN_SNAPSHOT, tables), batcher.position());
         }
         for (PgTable table : tables) {
-            batcher.add(ChangeMessages.describing(catalog.describe(table)), batcher.position());
+            batcher.add(ChangeMessages.describing(watch.catalog().describe(table)), batcher.position());
         }
     }
 
     private void copy(PgSnapshot snapshot, PgTable table) throws SQLException, InterruptedException {
         LOG.info("{}: taking a snapshot of {}", source.spec().name(), table.fullName());
-        RowLayout layout = RowLayout.of(catalog, table);
+        RowLayout layout = RowLayout.of(watch.catalog(), table);
         PgSnapshot.Rows rows = snapshot.rows(table);
         for (PgSnapshot.Row next = rows.next(); next != null; next = rows.next()) {
             PgSnapshot.Row row = next;
             batcher.addRow(
                     source.messages().row(ChangeLayout.SNAPSHOT, layout, row.values()),
                     batcher.position(),
-                    () -> row.isOutdated(tenure.database(), table)
-                            ? null
-                            : layout.nameOf(row.values())
-                                    + " cannot be published: shorten or delete it, or raise the limit");
+                    () -> row.isOutdated(tenure.database(), table) ? null : adviceFor(layout, row));
         }
+    }
+
+    private String adviceFor(RowLayout layout, PgSnapshot.Row row) {
+        watch.tooLarge(layout, row.values());
+        return layout.nameOf(row.values()) + " cannot be published: shorten or delete it, or raise the limit";
     }
 }

@@ -9,6 +9,8 @@ import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.connect.settings.TablePatterns;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,21 +40,49 @@ record SourceTables(ConnectorSpec spec, @Nullable TablePatterns patterns) {
         return patterns == null ? PgCatalog.of(session, name(), spec.table()) : PgCatalog.of(session, name(), patterns);
     }
 
-    /** Throws the first problem, and changes nothing. */
-    PgCatalog check(SqlSession session) throws SQLException {
+    /** @param marks each table keeps the unique index that is its key in these */
+    PgCatalog read(SqlSession session, Map<String, TableMark> marks) throws SQLException {
         PgCatalog catalog = read(session);
-        new TableChecks(session, spec.hasManyTables()).check(catalog);
-        publication(session).check(catalog.tables());
-        return catalog;
+        return catalog.with(catalog.tables().stream()
+                .map(table ->
+                        marks.getOrDefault(table.fullName(), TableMark.PAUSED).withItsKey(table))
+                .toList());
     }
 
-    /** Returns the tables once all of them are published. */
-    PgCatalog publish(SqlSession session) throws SQLException {
-        PgCatalog catalog = check(session);
-        while (publication(session).align(catalog.tables())) {
-            catalog = check(session);
+    /** Throws the first problem of any table, and changes nothing. */
+    void check(SqlSession session, PgCatalog catalog) throws SQLException {
+        new TableChecks(session, spec.hasManyTables()).check(catalog);
+        publication(session).check(catalog.tables());
+    }
+
+    /**
+     * Pauses the tables that have a problem, or throws that of a capture of one table. Changes nothing.
+     *
+     * @param known further problems, by {@code schema.table}
+     */
+    TableChoice choose(SqlSession session, Map<String, TableMark> marks, Map<String, String> known)
+            throws SQLException {
+        PgCatalog catalog = read(session, marks);
+        Map<String, String> problems = new HashMap<>(known);
+        if (spec.hasManyTables()) {
+            problems.putAll(new TableChecks(session, true).problems(catalog));
+            problems.putAll(publication(session)
+                    .problems(catalog.tables().stream()
+                            .filter(table -> !problems.containsKey(table.fullName()))
+                            .toList()));
+        } else {
+            check(session, catalog);
         }
-        return catalog;
+        return TableChoice.of(catalog, problems);
+    }
+
+    /** Throws the first problem if all tables are paused. */
+    void requireSome(SqlSession session, TableChoice choice) throws SQLException {
+        if (choice.captured().tables().isEmpty()) {
+            check(session, choice.all());
+            String table = choice.paused().keySet().iterator().next();
+            throw new ConnectorProblem(table + " is paused: " + choice.paused().get(table));
+        }
     }
 
     ConnectorProblem lost() {

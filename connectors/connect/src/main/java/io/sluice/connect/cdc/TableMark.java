@@ -15,7 +15,8 @@ import java.util.zip.CRC32;
  * Checksums of a table's entries in the catalogue. They show the statements that change rows without an event, also
  * those that ran while the connector was down. Checkpoints store the components in this order.
  *
- * @param identity the table itself, its place in the publication, and its primary key
+ * @param identity the table itself, its place in the publication, and the columns of its key
+ * @param keyVersions those of the key's columns, and the unique index that stands in for a primary key
  */
 @JsonFormat(shape = JsonFormat.Shape.ARRAY)
 record TableMark(
@@ -28,6 +29,12 @@ record TableMark(
         Sum leaves,
         Sum files,
         Sum description) {
+    private static final Sum NO_LIST = new Sum(0, -1);
+
+    /** Of a table whose changes are left out. No table matches it, so each release takes a snapshot next. */
+    static final TableMark PAUSED =
+            new TableMark(SnapshotNeed.ROWS, NO_LIST, NO_LIST, NO_LIST, NO_LIST, NO_LIST, NO_LIST, NO_LIST, NO_LIST);
+
     /** Stands for a list, and recognises one that has only grown. */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     record Sum(int count, long crc) {
@@ -48,7 +55,7 @@ record TableMark(
         return new TableMark(
                 need,
                 Sum.of(identityOf(table)),
-                Sum.of(versionsOf(keyOf(table))),
+                Sum.of(keyVersionsOf(table)),
                 Sum.of(columnsOf(table)),
                 Sum.of(versionsOf(table.columns())),
                 Sum.of(catalog.typeDefinitions(table)),
@@ -61,6 +68,16 @@ record TableMark(
         return new TableMark(next, identity, keyVersions, columns, versions, types, leaves, files, description);
     }
 
+    /** Chooses among a table's unique indexes one with the key that this mark has. */
+    PgTable withItsKey(PgTable table) {
+        return table.indexes().stream()
+                .filter(index -> table.keyIndex() != 0)
+                .map(table::keyedBy)
+                .filter(keyed -> identity.begins(identityOf(keyed)))
+                .findFirst()
+                .orElse(table);
+    }
+
     /**
      * What the changes since this mark call for. New files alone mean TRUNCATE or VACUUM FULL, and call for nothing.
      *
@@ -69,7 +86,10 @@ record TableMark(
     SnapshotNeed compare(SqlSession session, PgCatalog catalog, PgTable table, boolean many) throws SQLException {
         boolean rewritten = !files.begins(filesOf(table));
         boolean relabelled = !types.begins(catalog.typeDefinitions(table));
-        boolean keysChanged = (rewritten && !keyVersions.begins(versionsOf(keyOf(table))))
+        // Between an index and its successor, two rows may have shared a key.
+        boolean byIndex =
+                table.keyIndex() != 0 || keyVersions.count() > table.key().size();
+        boolean keysChanged = ((rewritten || byIndex) && !keyVersions.equals(Sum.of(keyVersionsOf(table))))
                 || (relabelled
                         && keyOf(table).stream()
                                 .anyMatch(column ->
@@ -124,9 +144,20 @@ record TableMark(
         return columns.stream().map(PgTable.Column::version).toList();
     }
 
+    private static List<String> keyVersionsOf(PgTable table) {
+        List<String> all = new ArrayList<>(versionsOf(keyOf(table)));
+        if (table.keyIndex() != 0) {
+            all.add("index " + table.keyIndex());
+        }
+        return all;
+    }
+
     private static List<String> leavesOf(PgTable table) {
         return table.leaves().stream()
-                .map(leaf -> leaf.oid() + leaf.fullName() + leaf.attachment())
+                .map(leaf -> leaf.oid()
+                        + leaf.fullName()
+                        + leaf.attachment()
+                        + (table.isPublishedByLeaves() ? " " + leaf.member() : ""))
                 .toList();
     }
 

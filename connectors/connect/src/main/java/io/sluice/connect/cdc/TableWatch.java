@@ -5,10 +5,13 @@ import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.postgres.PgCatalog;
 import io.sluice.connect.postgres.PgQueries;
 import io.sluice.connect.postgres.PgTable;
+import io.sluice.connect.run.Tenure;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +25,9 @@ final class TableWatch {
     private final SqlSession session;
     private final SourceTables source;
     private final ChangeBatcher batcher;
+    private final Tenure tenure;
+    private final OversizedRows oversized;
+    private final TablePublisher publisher;
     private final boolean many;
     private final Set<String> warnedOfChildren = new HashSet<>();
     private PgCatalog catalog;
@@ -30,8 +36,11 @@ final class TableWatch {
     /** Older changes are read before the snapshot. After it, they would bring back values from before an ALTER. */
     private long snapshotLsn;
 
-    TableWatch(SqlSession session, SourceTables source, ChangeBatcher batcher) throws SQLException {
-        this.session = session;
+    TableWatch(Tenure tenure, SourceTables source, ChangeBatcher batcher, OversizedRows oversized) throws SQLException {
+        this.session = tenure.database();
+        this.tenure = tenure;
+        this.oversized = oversized;
+        this.publisher = new TablePublisher(session, source);
         this.source = source;
         this.batcher = batcher;
         this.many = source.spec().hasManyTables();
@@ -39,6 +48,7 @@ final class TableWatch {
         this.snapshotLsn = PgQueries.endOfWal(session);
     }
 
+    /** Has no paused table. */
     PgCatalog catalog() {
         return catalog;
     }
@@ -49,8 +59,15 @@ final class TableWatch {
             throw source.lost();
         }
 
-        catalog = source.publish(session);
+        TableChoice choice =
+                publisher.publish(batcher.position().tables(), oversized.problems(tenure, batcher.position()));
+        catalog = choice.captured();
+        tenure.status().pause(choice.problems());
         Set<String> gone = new LinkedHashSet<>(batcher.position().tables().keySet());
+        for (String table : choice.paused().keySet()) {
+            gone.remove(table);
+            pause(table);
+        }
         for (PgTable table : catalog.tables()) {
             gone.remove(table.fullName());
             compare(table);
@@ -61,13 +78,24 @@ final class TableWatch {
                     source.spec().name(),
                     table);
             CapturePosition after = batcher.position().with(table, null);
-            if (many && batcher.position().needOf(table) != SnapshotNeed.FIRST) {
+            if (many && batcher.hasBegun() && batcher.position().needOf(table) != SnapshotNeed.FIRST) {
                 batcher.add(ChangeMessages.marker(ChangeLayout.FORGET).withKey(table), after);
             }
             batcher.advance(after);
         }
         need = batcher.position().greatestNeed();
         session.commit();
+    }
+
+    private void pause(String table) throws SQLException, InterruptedException {
+        TableMark old = batcher.position().tables().get(table);
+        if (old != null && !old.equals(TableMark.PAUSED)) {
+            CapturePosition after = batcher.position().with(table, TableMark.PAUSED);
+            if (batcher.hasBegun()) {
+                batcher.add(ChangeMessages.pausing(table), after);
+            }
+            batcher.advance(after);
+        }
     }
 
     private void compare(PgTable table) throws SQLException, InterruptedException {
@@ -99,6 +127,11 @@ final class TableWatch {
             }
         }
         batcher.advance(batcher.position().with(name, now));
+    }
+
+    /** Sluice has refused this row. Returns only if the connector must wait for it. */
+    void tooLarge(RowLayout layout, List<@Nullable String> row) {
+        oversized.pause(catalog, layout, row);
     }
 
     /** Notes that a table needs a snapshot. */

@@ -205,11 +205,13 @@ final class WalFollower implements WalListener {
 
     private @Nullable String adviceFor(RowLayout layout, List<@Nullable String> row) {
         TableMark mark = batcher.position().tables().get(layout.table());
-        return mark == null || mark.need() != SnapshotNeed.NONE
-                ? null
-                : layout.nameOf(row)
-                        + " cannot be published. Raise the limit, or shorten the row and ask for a new snapshot: "
-                        + ChangeLayout.askForSnapshot(source.spec().name());
+        if (mark == null || mark.need() != SnapshotNeed.NONE) {
+            return null;
+        }
+        watch.tooLarge(layout, row);
+        return layout.nameOf(row)
+                + " cannot be published. Raise the limit, or shorten the row and ask for a new snapshot: "
+                + ChangeLayout.askForSnapshot(source.spec().name());
     }
 
     private @Nullable ChangedRows readerOf(String leaf) throws SQLException {

@@ -14,6 +14,9 @@ public final class ChangeLayout {
     /** The field of {@link #BEGIN_SNAPSHOT} and {@link #TRUNCATE} that lists their tables. */
     public static final String TABLES = "tables";
 
+    /** A field of {@link #FORGET} that is true, or of a snapshot of all tables that lists the paused ones. */
+    public static final String PAUSED = "paused";
+
     public static final String BEGIN_SNAPSHOT = "begin-snapshot";
     public static final String END_SNAPSHOT = "end-snapshot";
     public static final String TABLE = "table";

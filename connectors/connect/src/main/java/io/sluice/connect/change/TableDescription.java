@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The body of a {@link ChangeLayout#TABLE} message.
  *
- * @param key the columns of the primary key
+ * @param key the columns of the primary key, or of the unique index that stands in for it
  */
 public record TableDescription(
         String schema, String name, List<Column> columns, List<String> key, List<ForeignKey> foreignKeys) {

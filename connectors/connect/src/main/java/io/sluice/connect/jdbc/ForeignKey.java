@@ -65,17 +65,26 @@ public record ForeignKey(String name, Side child, Side parent, boolean acts, boo
         return List.copyOf(keys.values());
     }
 
-    /** A query for the rows of the child, named {@code c}, that have no parent. More conditions can follow. */
+    /** A query for the rows of the child that have no parent. More conditions can follow. */
     public String orphans() {
+        return "SELECT " + String.join(", ", child.columns()) + " FROM " + child.rows() + " c" + withoutParent("c");
+    }
+
+    /** Deletes the rows of {@link #orphans}. More conditions can follow. */
+    public String orphansDeletion(SqlDialect dialect) {
+        return "DELETE FROM " + child.rows()
+                + (dialect == SqlDialect.MARIADB ? withoutParent(child.rows()) : " c" + withoutParent("c"));
+    }
+
+    private String withoutParent(String alias) {
         StringJoiner given = new StringJoiner(" AND ");
         StringJoiner joined = new StringJoiner(" AND ");
         for (int i = 0; i < child.columns().size(); i++) {
-            given.add("c." + child.columns().get(i) + " IS NOT NULL");
-            joined.add(
-                    "p." + parent.columns().get(i) + " = c." + child.columns().get(i));
+            given.add(alias + "." + child.columns().get(i) + " IS NOT NULL");
+            joined.add("p." + parent.columns().get(i) + " = " + alias + "."
+                    + child.columns().get(i));
         }
-        return "SELECT " + String.join(", ", child.columns()) + " FROM " + child.rows() + " c WHERE " + given
-                + " AND NOT EXISTS (SELECT 1 FROM " + parent.rows() + " p WHERE " + joined + ")";
+        return " WHERE " + given + " AND NOT EXISTS (SELECT 1 FROM " + parent.rows() + " p WHERE " + joined + ")";
     }
 
     public String dropSql() {

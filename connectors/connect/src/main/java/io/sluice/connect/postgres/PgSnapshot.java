@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -112,6 +113,24 @@ public final class PgSnapshot implements AutoCloseable {
                 session,
                 "SELECT * FROM (" + select(table) + " LIMIT " + SAMPLED_ROWS
                         + ") sample ORDER BY octet_length(ROW(sample.*)::text) DESC LIMIT 1");
+    }
+
+    /** The row with these values of the key, or null. It waits only a moment for a lock. */
+    public static @Nullable Row find(SqlSession session, PgTable table, List<String> key) throws SQLException {
+        PGConnection connection = session.connection().unwrap(PGConnection.class);
+        StringJoiner condition = new StringJoiner(" AND ", " WHERE ", "");
+        for (int i = 0; i < key.size(); i++) {
+            condition.add(
+                    session.dialect().quote(table.key().get(i)) + " = '" + connection.escapeLiteral(key.get(i)) + "'");
+        }
+        session.execute("SET LOCAL lock_timeout = 100");
+        Rows rows = copy(session, select(table) + condition + " LIMIT 1");
+        Row row = rows.next();
+        if (row != null) {
+            // The session is free once the end of the copy is read.
+            var unused = rows.next();
+        }
+        return row;
     }
 
     private static String select(PgTable table) {

@@ -11,6 +11,9 @@ import java.util.List;
  * @param sql its quoted name
  * @param inherited whether it has children that are not partitions
  * @param filtered whether a policy may hide rows from this user
+ * @param keyIndex the unique index that gives the key, or 0 for a primary key or none
+ * @param indexes those that could give the key, oldest first
+ * @param parents the tables that it or its partitions refer to
  * @param membership changes whenever the publication may have missed changes of the table
  * @param leaves the tables that store its rows, oldest first: itself, or its partitions
  */
@@ -28,6 +31,9 @@ public record PgTable(
         String membership,
         List<Column> columns,
         List<String> key,
+        long keyIndex,
+        List<UniqueIndex> indexes,
+        List<Long> parents,
         List<TableDescription.ForeignKey> foreignKeys,
         List<Leaf> leaves) {
     /**
@@ -58,6 +64,9 @@ public record PgTable(
      * @param file changes when the table is rewritten
      * @param attachment changes when the partition is attached again
      * @param full whether it has REPLICA IDENTITY FULL
+     * @param identified whether it has any replica identity, without which it refuses updates while it is published
+     * @param narrowed whether a publication lists its columns, so that it would refuse updates with a full identity
+     * @param member its own entry in the connector's publication, or 0
      */
     public record Leaf(
             long oid,
@@ -68,7 +77,43 @@ public record PgTable(
             boolean foreign,
             boolean logged,
             boolean full,
+            boolean identified,
+            boolean narrowed,
+            long member,
             boolean owned) {}
+
+    /** One of the {@link io.sluice.connect.jdbc.UniqueKeys}. */
+    public record UniqueIndex(long oid, List<String> columns) {}
+
+    public PgTable keyedBy(UniqueIndex index) {
+        return new PgTable(
+                oid,
+                schema,
+                name,
+                sql,
+                kind,
+                inherited,
+                readable,
+                owned,
+                filtered,
+                false,
+                membership,
+                columns,
+                index.columns(),
+                index.oid(),
+                indexes,
+                parents,
+                foreignKeys,
+                leaves);
+    }
+
+    /**
+     * Whether its partitions are published one by one. Without a primary key, a new partition has no replica identity,
+     * and would refuse updates if its root were published.
+     */
+    public boolean isPublishedByLeaves() {
+        return kind.equals("p") && (keyIndex != 0 || key.isEmpty());
+    }
 
     public String fullName() {
         return schema + "." + name;

@@ -2,8 +2,11 @@ package io.sluice.connect.run;
 
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientState;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +31,7 @@ public final class ConnectorStatus implements ClientListener {
     private String summarized = "";
     private long reportedCount;
     private final Set<String> warnings = new LinkedHashSet<>();
+    private Map<String, String> paused = Map.of();
     private volatile long setAsideCount;
     private volatile long behindSinceMs;
 
@@ -89,11 +93,29 @@ public final class ConnectorStatus implements ClientListener {
         warnings.remove(warning);
     }
 
+    /** A capture goes on without these tables. @param tables cause and remedy of each, which quote no row */
+    public synchronized void pause(Map<String, String> tables) {
+        paused.keySet().stream()
+                .filter(table -> !tables.containsKey(table))
+                .forEach(table -> LOG.info("{}: {} is no longer paused", name, table));
+        tables.forEach((table, reason) -> {
+            if (!reason.equals(paused.get(table))) {
+                LOG.warn("{}: {} is paused: {}", name, table, reason);
+            }
+        });
+        paused = Collections.unmodifiableMap(new LinkedHashMap<>(tables));
+    }
+
+    /** Cause and remedy by table. An instance that stands by does not know them. */
+    public synchronized Map<String, String> pausedTables() {
+        return phase == Phase.STANDBY ? Map.of() : paused;
+    }
+
     public synchronized long warningCount() {
         return warnings.size();
     }
 
-    /** The state with dead letters, lag and warnings, but without its reason, which may quote rows. */
+    /** The state with dead letters, lag, warnings and paused tables, but without its reason, which may quote rows. */
     public synchronized String summary() {
         StringJoiner notes = new StringJoiner("; ", ": ", "").setEmptyValue("");
         if (setAsideCount > 0) {
@@ -103,6 +125,13 @@ public final class ConnectorStatus implements ClientListener {
             notes.add(lagSeconds() + " s behind");
         }
         warnings.forEach(notes::add);
+        Map<String, String> tables = pausedTables();
+        tables.entrySet().stream()
+                .limit(MAX_WARNINGS)
+                .forEach(table -> notes.add(table.getKey() + " is paused: " + table.getValue()));
+        if (tables.size() > MAX_WARNINGS) {
+            notes.add((tables.size() - MAX_WARNINGS) + " more tables are paused");
+        }
         return name + ": " + phase().label() + notes;
     }
 

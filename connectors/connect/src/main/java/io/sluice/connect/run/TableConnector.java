@@ -5,7 +5,7 @@ import io.sluice.connect.jdbc.SqlSession;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Copies between one table and one queue. It keeps nothing from one run to the next. */
+/** Copies between one table and one queue. It relies on nothing from one run to the next. */
 public interface TableConnector {
     ConnectorSpec spec();
 

@@ -100,18 +100,33 @@ final class CopyTable {
         return table.column(field);
     }
 
+    /** Whether a row or a key of the source has a value for each column of the copy's key. */
+    boolean hasKeyIn(JsonNode body) {
+        for (SqlColumn column : table.key()) {
+            JsonNode value = valueOf(column, body);
+            if (value.isMissingNode() || value.isNull()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static JsonNode valueOf(SqlColumn column, JsonNode body) {
+        JsonNode exact = body.path(column.name());
+        return exact.isMissingNode()
+                ? body.propertyStream()
+                        .filter(field -> field.getKey().equalsIgnoreCase(column.name()))
+                        .map(Map.Entry::getValue)
+                        .findFirst()
+                        .orElse(exact)
+                : exact;
+    }
+
+    /** @param body has passed {@link #hasKeyIn} */
     List<@Nullable Object> key(JsonNode body) throws Misfit {
         List<@Nullable Object> values = new ArrayList<>();
         for (SqlColumn column : table.key()) {
-            JsonNode value = body.has(column.name())
-                    ? body.path(column.name())
-                    : body.propertyStream()
-                            .filter(field -> field.getKey().equalsIgnoreCase(column.name()))
-                            .map(Map.Entry::getValue)
-                            .findFirst()
-                            .orElseThrow(() -> new Misfit("column " + column.name()
-                                    + " is not in the source's primary key of " + table.name()));
-            values.add(convert(column, value));
+            values.add(convert(column, valueOf(column, body)));
         }
         return values;
     }

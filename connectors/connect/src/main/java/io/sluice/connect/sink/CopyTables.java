@@ -66,13 +66,17 @@ final class CopyTables {
             throw new ConnectorProblem(
                     "table " + table.name() + " has no primary key: add that of the source, or exclude the table");
         }
-        if (foreignKeys == null) {
-            foreignKeys = ForeignKey.readAll(session);
-        }
-        CopyTable copy = new CopyTable(session, table, foreignKeys, rounding.apply(table.name()));
+        CopyTable copy = new CopyTable(session, table, foreignKeys(), rounding.apply(table.name()));
         copy.statements().requireUpserts();
         requireNoTrigger(table, copy.statements().rules().trigger());
         return copy;
+    }
+
+    List<ForeignKey> foreignKeys() throws SQLException {
+        if (foreignKeys == null) {
+            foreignKeys = ForeignKey.readAll(session);
+        }
+        return foreignKeys;
     }
 
     private void requireNoTrigger(SqlTable table, String trigger) throws SQLException {

@@ -5,7 +5,6 @@ import io.sluice.connect.compare.CopyTarget;
 import io.sluice.connect.jdbc.RowStatements;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.jdbc.SqlTable;
-import io.sluice.connect.jdbc.TableRules;
 import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.PublishProbe;
 import io.sluice.connect.run.QueueProbes;
@@ -13,6 +12,7 @@ import io.sluice.connect.run.TableConnector;
 import io.sluice.connect.run.Tenure;
 import io.sluice.connect.settings.YamlSection;
 import io.sluice.connect.sink.SinkSettings.Mode;
+import io.sluice.connect.sink.SinkTable.MappedRow;
 import io.sluice.protocol.Message;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -51,10 +51,7 @@ public final class JdbcSink implements TableConnector, CopyTarget {
 
     @Override
     public void check(SqlSession database, SluiceClient client) throws SQLException {
-        SqlTable table = mapping(database, ColumnValues.Rounding.REFUSE).table();
-        if (settings.mode() == Mode.UPSERT) {
-            new RowStatements(database, table, true).requireUpserts();
-        }
+        var unused = new SinkTable(database, spec, settings, ColumnValues.Rounding.REFUSE);
         QueueProbes.requireQueue(client, spec.queue());
         QueueProbes.requireUndivided(client, spec.queue());
         QueueProbes.requireQueue(client, settings.deadLetters());
@@ -67,8 +64,9 @@ public final class JdbcSink implements TableConnector, CopyTarget {
 
     @Override
     public void checkRights(SqlSession database, SluiceClient client) throws SQLException {
-        RowMapping mapping = mapping(database, ColumnValues.Rounding.REFUSE);
-        RowStatements statements = new RowStatements(database, mapping.table(), true);
+        SinkTable table = new SinkTable(database, spec, settings, ColumnValues.Rounding.REFUSE);
+        RowMapping mapping = table.mapping();
+        RowStatements statements = table.statements();
         if (settings.mode() == Mode.UPSERT) {
             statements.requireRights(mapping.written(), "INSERT", "UPDATE", "DELETE");
         } else {
@@ -96,36 +94,24 @@ public final class JdbcSink implements TableConnector, CopyTarget {
         return new Copy(SqlTable.read(target, spec.table()), columns);
     }
 
-    private RowMapping mapping(SqlSession database, ColumnValues.Rounding rounding) throws SQLException {
-        return new RowMapping(database.dialect(), SqlTable.read(database, spec.table()), settings, rounding);
-    }
-
-    /** Also returns when the table's definition has changed, and is then run again. */
     @Override
     public void run(Tenure tenure) throws SQLException, InterruptedException, ExecutionException {
-        SqlSession database = tenure.database();
-
-        RowMapping mapping =
-                mapping(database, ColumnValues.Rounding.of(settings.round(), tenure.status(), spec.table()));
-        RowStatements statements = new RowStatements(database, mapping.table(), true);
+        SinkTable table = new SinkTable(
+                tenure.database(),
+                spec,
+                settings,
+                ColumnValues.Rounding.of(settings.round(), tenure.status(), spec.table()));
         SinkProgress progress = new SinkProgress(tenure, spec, settings);
-        TableWriter writer = new TableWriter(tenure, spec, settings, mapping, statements, progress);
-        SinkFeed<RowChange> feed = new SinkFeed<>(tenure, spec, settings.form(), progress, mapping::map);
-        long readNs = System.nanoTime();
+        TableWriter writer = new TableWriter(tenure, spec, settings, table, progress);
+        SinkFeed<MappedRow> feed = new SinkFeed<>(tenure, spec, settings.form(), progress, table::map);
         while (tenure.lasts()) {
-            List<RowChange> batch = feed.next();
+            List<MappedRow> batch = feed.next();
             if (batch.isEmpty()) {
                 // So the health check shows a database that is away, also without messages.
                 var unused = tenure.position().read();
                 feed.reportIdle();
             } else {
-                if (System.nanoTime() - readNs > DEFINITION_NS) {
-                    if (!SqlTable.read(database, spec.table()).equals(mapping.table())
-                            || !TableRules.read(database, mapping.table()).equals(statements.rules())) {
-                        break;
-                    }
-                    readNs = System.nanoTime();
-                }
+                table.refreshIfOld();
                 tenure.status().behindSince(batch.get(0).delivery().timestampMs());
                 writer.write(batch);
             }

@@ -37,6 +37,7 @@ final class KeyChecks {
 
     private final SqlSession session;
     private final boolean allowed;
+    private final PausedCopies paused;
     private final Set<ForeignKey> whole = new LinkedHashSet<>();
     private final Map<Lookup, List<List<@Nullable Object>>> suspects = new LinkedHashMap<>();
     private boolean suspended;
@@ -44,24 +45,25 @@ final class KeyChecks {
     /** @param condition finds the children that one list of values names */
     private record Lookup(ForeignKey key, String condition) {}
 
-    KeyChecks(SqlSession session, boolean allowed) {
+    KeyChecks(SqlSession session, boolean allowed, PausedCopies paused) {
         this.session = session;
         this.allowed = allowed;
+        this.paused = paused;
     }
 
     /** Ends the open transaction. */
     static boolean canSuspend(SqlSession session) throws SQLException {
-        KeyChecks trial = new KeyChecks(session, true);
+        boolean can = false;
         try {
-            trial.suspend();
+            suspend(session);
+            can = true;
         } catch (SQLException e) {
             if (!session.dialect().isDenial(e)) {
                 throw e;
             }
         }
-        boolean can = trial.suspended;
         session.rollback();
-        trial.reset();
+        resume(session);
         return can;
     }
 
@@ -78,12 +80,32 @@ final class KeyChecks {
     /** Does nothing if the user lacks the right. */
     void suspend() throws SQLException {
         if (allowed && !suspended) {
-            session.execute(
-                    session.dialect() == SqlDialect.MARIADB
-                            ? "SET foreign_key_checks = 0"
-                            : "SET LOCAL session_replication_role = replica");
+            suspend(session);
             suspended = true;
         }
+    }
+
+    private static void suspend(SqlSession session) throws SQLException {
+        session.execute(
+                session.dialect() == SqlDialect.MARIADB
+                        ? "SET foreign_key_checks = 0"
+                        : "SET LOCAL session_replication_role = replica");
+    }
+
+    private static void resume(SqlSession session) throws SQLException {
+        if (session.dialect() == SqlDialect.MARIADB) {
+            session.execute("SET foreign_key_checks = 1");
+        }
+    }
+
+    /** The orphans of a paused copy must be gone before a deferred check of the database would find them. */
+    private boolean watches(ForeignKey key) {
+        return suspended || paused.hasChildOf(key);
+    }
+
+    /** The table may have got only a part of this transaction or snapshot. */
+    void pausing(String table) throws SQLException {
+        whole.addAll(paused.keysOf(table));
     }
 
     /** If the database refuses the statements for a foreign key, they are repeated with its checks suspended. */
@@ -133,19 +155,17 @@ final class KeyChecks {
         Set<String> primary = copy.table().key().stream().map(SqlColumn::sql).collect(Collectors.toSet());
         copy.fromChildren().stream()
                 .filter(key ->
-                        suspended && !primary.equals(Set.copyOf(key.parent().columns())))
+                        watches(key) && !primary.equals(Set.copyOf(key.parent().columns())))
                 .forEach(whole::add);
     }
 
     void emptied(CopyTable copy) {
-        if (suspended) {
-            whole.addAll(copy.fromChildren());
-        }
+        copy.fromChildren().stream().filter(this::watches).forEach(whole::add);
     }
 
     private void suspect(
             ForeignKey key, CopyTable copy, Function<SqlColumn, String> inChild, List<List<@Nullable Object>> values) {
-        if (!suspended || whole.contains(key)) {
+        if (!watches(key) || whole.contains(key)) {
             return;
         }
         // A child's integer may be too narrow for the parent's value.
@@ -155,7 +175,7 @@ final class KeyChecks {
         Lookup lookup = new Lookup(
                 key,
                 copy.table().key().stream()
-                        .map(column -> "c." + inChild.apply(column) + " = " + mark.apply(column))
+                        .map(column -> inChild.apply(column) + " = " + mark.apply(column))
                         .collect(Collectors.joining(" AND ")));
         List<List<@Nullable Object>> known = suspects.computeIfAbsent(lookup, unused -> new ArrayList<>());
         known.addAll(values);
@@ -167,9 +187,6 @@ final class KeyChecks {
 
     /** Call it before each commit. */
     void verify() throws SQLException {
-        for (ForeignKey key : whole) {
-            requireNoOrphan(key, "", List.of());
-        }
         suspects.keySet().removeIf(lookup -> whole.contains(lookup.key()));
         for (Map.Entry<Lookup, List<List<@Nullable Object>>> each : suspects.entrySet()) {
             List<List<@Nullable Object>> all = each.getValue();
@@ -186,11 +203,20 @@ final class KeyChecks {
                         some);
             }
         }
+        // A deletion from a paused copy adds more keys.
+        while (!whole.isEmpty()) {
+            ForeignKey key = whole.iterator().next();
+            whole.remove(key);
+            requireNoOrphan(key, "", List.of());
+        }
     }
 
     private void requireNoOrphan(ForeignKey key, String condition, List<List<@Nullable Object>> values)
             throws SQLException {
-        if (!key.valid()) {
+        if (paused.hasChildOf(key)) {
+            deleteOrphans(key, condition, values);
+            return;
+        } else if (!key.valid()) {
             return;
         }
         try (PreparedStatement query = session.prepare(key.orphans() + condition)) {
@@ -210,10 +236,21 @@ final class KeyChecks {
         }
     }
 
+    private void deleteOrphans(ForeignKey key, String condition, List<List<@Nullable Object>> values)
+            throws SQLException {
+        suspend();
+        try (PreparedStatement deletion = session.prepare(key.orphansDeletion(session.dialect()) + condition)) {
+            session.bind(deletion, values);
+            if (deletion.executeUpdate() > 0) {
+                whole.addAll(paused.keysBelow(key));
+            }
+        }
+    }
+
     /** Call it after each commit and rollback. */
     void reset() throws SQLException {
-        if (suspended && session.dialect() == SqlDialect.MARIADB) {
-            session.execute("SET foreign_key_checks = 1");
+        if (suspended) {
+            resume(session);
         }
         suspended = false;
         whole.clear();

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Chooses the type in MariaDB for a column of PostgreSQL. Stateless. */
 final class MariaTypes {
-    private static final String EXACT = " CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin";
+    static final String EXACT = " CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin";
     private static final Pattern DECIMAL = Pattern.compile("numeric\\((\\d{1,2}),(\\d{1,2})\\)");
 
     /** An index of InnoDB has up to 3,072 bytes. */

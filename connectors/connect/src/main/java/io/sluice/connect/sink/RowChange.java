@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param values of the mapped columns, or for a deletion of the primary key
  * @param reason why the message is set aside or stops the sink; otherwise empty
  */
-record RowChange(Delivery delivery, Effect effect, List<@Nullable Object> values, int bodyBytes, String reason)
-        implements SinkFeed.Mapped {
+record RowChange(Delivery delivery, Effect effect, List<@Nullable Object> values, int bodyBytes, String reason) {
     enum Effect {
         WRITE,
         DELETE,

@@ -88,7 +88,8 @@ final class RowMapping {
             throw new ConnectorProblem("the database computes all of the sink's columns: add another one to columns");
         }
         if (mode != Mode.INSERT && table.key().isEmpty()) {
-            throw new ConnectorProblem("table " + table.name() + " has no primary key: add one, or use mode: insert");
+            throw new ConnectorProblem("table " + table.name() + " has no primary key: add one, or a unique index on"
+                    + " NOT NULL columns that the sink writes, or use mode: insert");
         }
         for (SqlColumn column : table.columns()) {
             boolean needed = (mode != Mode.DELETE && column.required())

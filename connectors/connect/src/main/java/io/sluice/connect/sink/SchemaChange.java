@@ -77,6 +77,18 @@ record SchemaChange(
                 .toList();
     }
 
+    boolean pausesTable() {
+        return body.path(ChangeLayout.PAUSED).asBoolean();
+    }
+
+    /** The tables that a snapshot of all tables leaves out. */
+    List<String> pausedTables() {
+        return body.path(ChangeLayout.PAUSED)
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+    }
+
     TableDescription description() {
         return JSON.convertValue(body, TableDescription.class);
     }

@@ -3,6 +3,7 @@ package io.sluice.connect.sink;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.jdbc.SqlTable;
+import io.sluice.connect.jdbc.UniqueKeys;
 import io.sluice.connect.settings.TablePatterns;
 import io.sluice.connect.settings.YamlSection;
 import java.sql.SQLException;
@@ -37,8 +38,15 @@ record SchemaSettings(TablePatterns tables, String schema, boolean create, boole
         return schemaOf(target, source) + source.substring(source.indexOf('.'));
     }
 
+    /** The quoted name of the copy. */
+    String sqlOf(SqlSession target, String source) throws SQLException {
+        return target.dialect().quote(schemaOf(target, source)) + "."
+                + target.dialect().quote(source.substring(source.indexOf('.') + 1));
+    }
+
     @Nullable
     SqlTable findCopy(SqlSession target, String source) throws SQLException {
-        return SqlTable.describe(target, copyOf(target, source));
+        SqlTable copy = SqlTable.describe(target, copyOf(target, source));
+        return copy == null ? null : UniqueKeys.keyed(target, copy);
     }
 }

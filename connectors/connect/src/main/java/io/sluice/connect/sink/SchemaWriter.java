@@ -1,5 +1,6 @@
 package io.sluice.connect.sink;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sluice.client.Delivery;
 import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.change.TableDescription;
@@ -27,6 +28,7 @@ final class SchemaWriter {
     private final SchemaSettings settings;
     private final TableLedger ledger;
     private final CopyTables copies;
+    private final PausedCopies paused;
     private final KeyChecks checks;
     private final RowRuns runs;
     private final OwnSource ownSource;
@@ -35,6 +37,9 @@ final class SchemaWriter {
     private final Map<String, TableDescription> described = new LinkedHashMap<>();
 
     private final Set<String> replaced = new LinkedHashSet<>();
+    /** Tables with changes that lack the copy's key. Those are from before a new key, if a snapshot follows them. */
+    private final Set<String> unkeyed = new LinkedHashSet<>();
+
     private boolean dirty;
     private int rowCount;
 
@@ -46,7 +51,9 @@ final class SchemaWriter {
         this.ownSource = new OwnSource(session, spec, settings);
         this.copies = new CopyTables(
                 session, settings, table -> ColumnValues.Rounding.of(settings.round(), tenure.status(), table));
-        this.checks = new KeyChecks(session, copies.canSuspend());
+        this.paused = new PausedCopies(session, settings, copies, tenure.status());
+        paused.set(ledger.paused());
+        this.checks = new KeyChecks(session, copies.canSuspend(), paused);
         this.runs = new RowRuns(spec, checks);
     }
 
@@ -71,15 +78,19 @@ final class SchemaWriter {
         switch (change.op()) {
             case ChangeLayout.SNAPSHOT, ChangeLayout.INSERT, ChangeLayout.UPDATE, ChangeLayout.DELETE -> {
                 if (ledger.takes(table)) {
-                    runs.add(copies.get(table), change);
-                    dirty = true;
-                    rowCount++;
+                    add(copies.get(table), change);
                 }
             }
             case ChangeLayout.BEGIN_SNAPSHOT -> {
-                ledger.replacing(change.tables(), change.seq() == 1);
+                ledger.replacing(change.tables(), change.seq() == 1, change.pausedTables());
                 change.tables().stream().filter(ledger::takes).forEach(replaced::add);
                 ownSource.refuse(replaced);
+                paused.set(ledger.paused());
+                for (String each : change.tables()) {
+                    unkeyed.remove(each);
+                    paused.withdraw(each);
+                    tenure.status().withdraw(forgotten(each));
+                }
             }
             case ChangeLayout.TABLE -> {
                 if (ledger.takes(table)) {
@@ -88,12 +99,7 @@ final class SchemaWriter {
             }
             case ChangeLayout.TRUNCATE ->
                 empty(change.tables().stream().filter(ledger::takes).toList());
-            case ChangeLayout.FORGET -> {
-                if (ledger.takes(table)) {
-                    tenure.status().warn(table + " is no longer captured, and its copy keeps the old rows");
-                }
-                ledger.forget(table);
-            }
+            case ChangeLayout.FORGET -> forget(table, change.pausesTable());
             case ChangeLayout.END_SNAPSHOT, ChangeLayout.COMMIT -> {}
             default ->
                 throw new ConnectorProblem(
@@ -101,10 +107,40 @@ final class SchemaWriter {
         }
     }
 
+    private void add(CopyTable copy, SchemaChange change) throws SQLException, Misfit {
+        JsonNode oldKey = change.oldKey();
+        if (copy.hasKeyIn(change.body()) && (oldKey == null || copy.hasKeyIn(oldKey))) {
+            runs.add(copy, change);
+            dirty = true;
+            rowCount++;
+        } else {
+            unkeyed.add(change.table());
+        }
+    }
+
+    private void forget(String table, boolean pauses) throws SQLException {
+        if (pauses) {
+            ledger.pause(table);
+        } else {
+            paused.withdraw(table);
+            if (ledger.takes(table) && settings.findCopy(session, table) != null) {
+                tenure.status().warn(forgotten(table));
+            }
+            ledger.forget(table);
+        }
+        paused.set(ledger.paused());
+        checks.pausing(table);
+    }
+
+    private static String forgotten(String table) {
+        return table + " is no longer captured, and its copy keeps the old rows";
+    }
+
     /** MariaDB commits at each change of a table, and PostgreSQL refuses one while checks are deferred. */
     private void prepareTables() throws SQLException {
         runs.flush();
-        List<String> statements = new TablePlan(session, settings, tenure.status(), described).statements(replaced);
+        List<String> statements =
+                new TablePlan(session, settings, tenure.status(), described).statements(replaced, ledger::hasCopied);
         if (!statements.isEmpty()) {
             session.rollback();
             checks.reset();
@@ -154,8 +190,9 @@ final class SchemaWriter {
             }
             if (!checks.isSuspended()
                     && copy.fromChildren().stream()
-                            .anyMatch(key ->
-                                    key.acts() && !names.contains(key.child().table()))) {
+                            .anyMatch(key -> key.acts()
+                                    && !paused.hasChildOf(key)
+                                    && !names.contains(key.child().table()))) {
                 throw checks.cannotSuspend("emptying " + copy.table().name() + " would cascade to other tables");
             }
             checks.inAnyOrder(copy.statements()::deleteAll);
@@ -164,7 +201,11 @@ final class SchemaWriter {
     }
 
     /** Returns the number of changed rows. */
-    int commit(StreamMark position) throws SQLException, InterruptedException {
+    int commit(StreamMark position) throws SQLException, InterruptedException, Misfit {
+        if (!unkeyed.isEmpty()) {
+            throw new Misfit(
+                    "a column of the copy's key is not in the source's primary key of " + String.join(", ", unkeyed));
+        }
         runs.flush();
         ledger.store();
         session.patiently(() -> {
@@ -186,6 +227,7 @@ final class SchemaWriter {
         runs.clear();
         described.clear();
         replaced.clear();
+        unkeyed.clear();
         dirty = false;
         rowCount = 0;
     }

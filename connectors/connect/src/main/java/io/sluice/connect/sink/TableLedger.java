@@ -15,10 +15,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The source's tables that a {@link SchemaSink} has met, kept in its checkpoint. It shows a table that the sink lists
- * only after it has skipped some of its changes. <em>Confined to:</em> the connector's thread.
+ * only after it has skipped some of its changes, and the tables that the capture has paused. <em>Confined to:</em>
+ * the connector's thread.
  */
 final class TableLedger {
     private final Tenure tenure;
@@ -26,16 +28,42 @@ final class TableLedger {
     private final Map<String, Boolean> skipped = new TreeMap<>();
     private final Map<String, Boolean> listed = new HashMap<>();
     private final Set<String> replaced = new HashSet<>();
+    private final Set<String> paused = new TreeSet<>();
+    private final Set<String> copied = new HashSet<>();
     private boolean changed;
 
     TableLedger(Tenure tenure, SchemaSettings settings) {
         this.tenure = tenure;
         this.settings = settings;
-        tenure.checkpoint()
-                .value()
-                .lines()
-                .forEach(line -> skipped.put(
-                        URLDecoder.decode(line.substring(1), StandardCharsets.UTF_8), line.startsWith("-")));
+        tenure.checkpoint().value().lines().forEach(line -> {
+            String table = URLDecoder.decode(line.substring(1), StandardCharsets.UTF_8);
+            if (line.startsWith("~")) {
+                paused.add(table);
+            } else {
+                skipped.put(table, line.startsWith("-"));
+            }
+        });
+        skipped.forEach((table, skips) -> {
+            if (!skips) {
+                copied.add(table);
+            }
+        });
+    }
+
+    /** Whether an earlier transaction has brought this table. */
+    boolean hasCopied(String table) {
+        return copied.contains(table);
+    }
+
+    /** The listed tables whose copies get no changes until their next snapshot. */
+    List<String> paused() {
+        return paused.stream().filter(settings.tables()::matches).toList();
+    }
+
+    void pause(String table) {
+        changed |= paused.add(table);
+        skipped.remove(table, true);
+        replaced.remove(table);
     }
 
     List<String> incomplete() {
@@ -70,12 +98,15 @@ final class TableLedger {
         return takes;
     }
 
-    /** A snapshot of these tables begins. @param all whether the source has no others */
-    void replacing(List<String> tables, boolean all) throws SQLException {
+    /** A snapshot of these tables begins. @param all whether the source has no others but {@code leftOut} */
+    void replacing(List<String> tables, boolean all, List<String> leftOut) throws SQLException {
         if (all) {
-            skipped.keySet().retainAll(tables);
+            skipped.keySet().removeIf(table -> !tables.contains(table) && !leftOut.contains(table));
+            paused.clear();
+            leftOut.forEach(this::pause);
             replaced.clear();
         }
+        tables.forEach(paused::remove);
         tables.forEach(table -> skipped.putIfAbsent(table, false));
         tables.stream().filter(this::takes).forEach(replaced::add);
         changed = true;
@@ -94,6 +125,7 @@ final class TableLedger {
 
     void forget(String table) {
         changed |= skipped.remove(table) != null;
+        changed |= paused.remove(table);
         listed.remove(table);
         replaced.remove(table);
     }
@@ -101,6 +133,7 @@ final class TableLedger {
     /** The snapshots of the last transaction are in the database. */
     void committed() throws InterruptedException {
         replaced.forEach(table -> changed |= skipped.replace(table, true, false));
+        copied.addAll(replaced);
         replaced.clear();
         store();
     }
@@ -109,6 +142,8 @@ final class TableLedger {
     void store() throws InterruptedException {
         if (changed) {
             StringJoiner lines = new StringJoiner("\n");
+            // An earlier release reads each line as a table, and the last line of a table counts.
+            paused.forEach(table -> lines.add("~" + URLEncoder.encode(table, StandardCharsets.UTF_8)));
             skipped.forEach((table, skips) ->
                     lines.add((skips ? "-" : "+") + URLEncoder.encode(table, StandardCharsets.UTF_8)));
             tenure.checkpoint().commit(tenure.client().transaction(), lines.toString());

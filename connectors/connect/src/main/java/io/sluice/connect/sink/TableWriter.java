@@ -3,7 +3,6 @@ package io.sluice.connect.sink;
 import io.sluice.client.DamagedBodyException;
 import io.sluice.client.Delivery;
 import io.sluice.connect.jdbc.ForeignKey;
-import io.sluice.connect.jdbc.RowStatements;
 import io.sluice.connect.jdbc.SqlRefusal;
 import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.Tenure;
@@ -11,6 +10,7 @@ import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.connect.sink.RowChange.Effect;
 import io.sluice.connect.sink.SinkSettings.Mode;
 import io.sluice.connect.sink.SinkSettings.Truncation;
+import io.sluice.connect.sink.SinkTable.MappedRow;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import java.nio.charset.StandardCharsets;
@@ -33,31 +33,30 @@ final class TableWriter {
     private final Tenure tenure;
     private final ConnectorSpec spec;
     private final SinkSettings settings;
-    private final RowMapping mapping;
-    private final RowStatements statements;
+    private final SinkTable table;
     private final SinkProgress progress;
     private final long startMs = System.currentTimeMillis();
 
-    TableWriter(
-            Tenure tenure,
-            ConnectorSpec spec,
-            SinkSettings settings,
-            RowMapping mapping,
-            RowStatements statements,
-            SinkProgress progress) {
+    TableWriter(Tenure tenure, ConnectorSpec spec, SinkSettings settings, SinkTable table, SinkProgress progress) {
         this.tenure = tenure;
         this.spec = spec;
         this.settings = settings;
-        this.mapping = mapping;
-        this.statements = statements;
+        this.table = table;
         this.progress = progress;
     }
 
     /** Halves a batch that the database refuses, until the message at fault is alone. */
-    void write(List<RowChange> batch) throws SQLException, InterruptedException {
-        if (batch.size() == 1) {
-            writeAlone(batch.get(0));
-        } else if (!batch.stream().allMatch(this::isOrdinary) || commit(batch) != null) {
+    void write(List<MappedRow> given) throws SQLException, InterruptedException {
+        if (given.size() == 1) {
+            writeAlone(table.current(given.get(0)));
+            return;
+        }
+        // The batch's size does not count a compressed body that was refused, so that one is mapped when it is alone.
+        List<MappedRow> batch = given.stream()
+                .map(row -> row.delivery().isCompressed() && !isOrdinary(row.change()) ? row : table.current(row))
+                .toList();
+        List<RowChange> changes = batch.stream().map(MappedRow::change).toList();
+        if (!changes.stream().allMatch(this::isOrdinary) || commit(changes) != null) {
             write(batch.subList(0, batch.size() / 2));
             write(batch.subList(batch.size() / 2, batch.size()));
         }
@@ -68,14 +67,15 @@ final class TableWriter {
                 && !progress.isDead(change.delivery());
     }
 
-    private void writeAlone(RowChange change) throws SQLException, InterruptedException {
+    private void writeAlone(MappedRow row) throws SQLException, InterruptedException {
+        RowChange change = row.change();
         Delivery delivery = change.delivery();
         if (progress.isDead(delivery)) {
             progress.commit(delivery);
         } else if (change.effect() == Effect.STOP) {
             throw new ConnectorProblem(change.reason());
         } else if (change.effect() == Effect.SET_ASIDE) {
-            deadLetter(delivery, change.reason());
+            refuse(row, change.reason());
         } else if (change.effect() == Effect.TRUNCATE && settings.truncate() == Truncation.SKIP) {
             deadLetter(delivery, "the source table was truncated, which this sink does not repeat");
         } else {
@@ -86,8 +86,16 @@ final class TableWriter {
                         + " drop the key, or copy all tables by one cdc and one sink with `tables` ("
                         + refusal.reason() + ")");
             } else if (refusal != null) {
-                deadLetter(delivery, refusal.reason());
+                refuse(row, refusal.reason());
             }
+        }
+    }
+
+    private void refuse(MappedRow row, String reason) throws SQLException, InterruptedException {
+        if (table.confirmsRefusal(row)) {
+            deadLetter(row.delivery(), reason);
+        } else {
+            writeAlone(table.current(row));
         }
     }
 
@@ -133,16 +141,16 @@ final class TableWriter {
         if (alike.get(0).effect() == Effect.TRUNCATE) {
             truncate();
         } else if (alike.get(0).effect() == Effect.DELETE) {
-            statements.delete(rows);
+            table.statements().delete(rows);
         } else if (settings.mode() == Mode.INSERT) {
-            statements.insert(mapping.written(), rows);
+            table.statements().insert(table.mapping().written(), rows);
         } else {
-            statements.upsert(mapping.written(), rows);
+            table.statements().upsert(table.mapping().written(), rows);
         }
     }
 
     private void truncate() throws SQLException {
-        if (statements.isEmpty()) {
+        if (table.statements().isEmpty()) {
             return;
         } else if (!settings.readsStream()) {
             throw new ConnectorProblem(
@@ -155,7 +163,7 @@ final class TableWriter {
                     "the source table was truncated, and " + doubt + ": set truncate: follow to delete all rows of "
                             + spec.table() + ", or truncate: skip to keep them");
         }
-        statements.deleteAll();
+        table.statements().deleteAll();
     }
 
     private @Nullable String doubtAboutTruncation() throws SQLException {
@@ -165,14 +173,15 @@ final class TableWriter {
         for (List<String> other : tenure.database()
                 .rows("SELECT connector, subject FROM sluice_positions WHERE connector <> ?", spec.name())) {
             if (other.get(1)
-                    .matches("(?i)sink (" + Pattern.quote(mapping.table().schema() + ".") + ")?"
-                            + Pattern.quote(mapping.table().name()) + " \\S+")) {
+                    .matches(
+                            "(?i)sink (" + Pattern.quote(table.mapping().table().schema() + ".") + ")?"
+                                    + Pattern.quote(table.mapping().table().name()) + " \\S+")) {
                 return "the sink " + other.get(0) + " writes to the same table";
             }
         }
         return ForeignKey.readAll(tenure.database()).stream()
                 .filter(key -> key.acts()
-                        && key.parent().table().equals(mapping.table().sql())
+                        && key.parent().table().equals(table.mapping().table().sql())
                         && !key.child().table().equals(key.parent().table()))
                 .map(key -> "a foreign key would change " + key.child().table() + " too")
                 .findFirst()

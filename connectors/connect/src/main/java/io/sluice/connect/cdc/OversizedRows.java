@@ -1,0 +1,113 @@
+package io.sluice.connect.cdc;
+
+import io.sluice.connect.change.ChangeLayout;
+import io.sluice.connect.postgres.PgCatalog;
+import io.sluice.connect.postgres.PgSnapshot;
+import io.sluice.connect.postgres.PgTable;
+import io.sluice.connect.run.PublishProbe;
+import io.sluice.connect.run.Tenure;
+import io.sluice.connect.settings.ConnectorProblem;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * For each table, a row that Sluice has refused as too large. The table is paused until that row fits or is gone. These
+ * are only hints: a process without them meets the row again. <em>Confined to:</em> the connector's thread.
+ */
+final class OversizedRows {
+    private static final long MIN_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final String LOCK_NOT_AVAILABLE = "55P03";
+
+    private final SourceTables source;
+    private final Map<String, Suspect> suspects = new LinkedHashMap<>();
+    private long pauseNs;
+    private long probeAtNs;
+
+    /** @param key the texts of its values */
+    private record Suspect(PgTable table, RowLayout layout, List<String> key) {}
+
+    OversizedRows(SourceTables source) {
+        this.source = source;
+    }
+
+    /** Ends the run, so that the next one pauses the row's table. Returns if no other table could go on. */
+    void pause(PgCatalog captured, RowLayout layout, List<@Nullable String> row) {
+        if (TableChoice.of(captured, Map.of(layout.table(), ""))
+                .captured()
+                .tables()
+                .isEmpty()) {
+            return;
+        }
+        for (PgTable table : captured.tables()) {
+            if (table.fullName().equals(layout.table())) {
+                LoggerFactory.getLogger(OversizedRows.class)
+                        .warn("{}: {} is too large to publish", source.spec().name(), layout.nameOf(row));
+                List<String> key = layout.key().stream()
+                        .map(field -> Objects.requireNonNull(field.in(row)))
+                        .toList();
+                if (key.size() == table.key().size()) {
+                    suspects.put(table.fullName(), new Suspect(table, RowLayout.of(captured, table), key));
+                    pauseNs = 0;
+                    probeAtNs = System.nanoTime();
+                    throw new RunEnded();
+                }
+            }
+        }
+    }
+
+    /** Tries the rows again from time to time, and returns cause and remedy by table. */
+    Map<String, String> problems(Tenure tenure, CapturePosition position) throws SQLException {
+        // Until its table is paused, the stream would bring the same change again.
+        List<String> due = suspects.keySet().stream()
+                .filter(table ->
+                        position.tables().getOrDefault(table, TableMark.PAUSED).equals(TableMark.PAUSED))
+                .toList();
+        if (!due.isEmpty() && System.nanoTime() - probeAtNs >= 0) {
+            for (String table : due) {
+                if (fits(tenure, Objects.requireNonNull(suspects.get(table)))) {
+                    suspects.remove(table);
+                }
+            }
+            pauseNs = Math.min(MAX_PAUSE_NS, Math.max(MIN_PAUSE_NS, 2 * pauseNs));
+            probeAtNs = System.nanoTime() + pauseNs;
+        }
+        Map<String, String> problems = new LinkedHashMap<>();
+        suspects.keySet()
+                .forEach(table -> problems.put(
+                        table,
+                        "a row is too large to publish, and the log has its key: shorten or delete it, or raise the"
+                                + " quota messageBytes"));
+        return problems;
+    }
+
+    private boolean fits(Tenure tenure, Suspect suspect) throws SQLException {
+        try {
+            PgSnapshot.Row row = PgSnapshot.find(tenure.database(), suspect.table(), suspect.key());
+            tenure.database().commit();
+            if (row != null) {
+                PublishProbe.require(
+                        tenure.client(),
+                        source.spec().positions(),
+                        source.spec().queue(),
+                        source.messages()
+                                .row(ChangeLayout.SNAPSHOT, suspect.layout(), row.values())
+                                .withHeader(ChangeLayout.SEQ, String.valueOf(Long.MAX_VALUE)),
+                        "the row");
+            }
+            return true;
+        } catch (ConnectorProblem e) {
+            return false;
+        } catch (SQLException e) {
+            // After any other failure, such as a dropped column, only a snapshot can tell.
+            tenure.database().rollback();
+            return !LOCK_NOT_AVAILABLE.equals(e.getSQLState());
+        }
+    }
+}
