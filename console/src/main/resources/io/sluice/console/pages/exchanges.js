@@ -153,6 +153,10 @@ export function queueBindings(tenant, address, query) {
     <a class="name" href="#tenant/${tenant}/exchanges?group=${group}">${row.source}</a>`;
   const link = (/** @type {number} */ at, /** @type {string} */ text) => html`
     <a class="button" href="#tenant/${tenant}/queues/${address}?bindings=${at}">${text}</a>`;
+  // Below format version 5, the node refuses the request.
+  if (entry.problem?.status === 400) {
+    return html`<p>The tab <a href="#tenant/${tenant}/exchanges?group=${group}">Exchanges</a> lists the bindings.</p>`;
+  }
   return html`<h2>Bindings</h2> ${ui.loaded(entry, (/** @type {{bindings: Binding[], next: number}} */ page) => html`
     ${page.bindings.length === 0
       ? html`<p class="faint">No exchange is bound to this queue.</p>`

@@ -26,10 +26,12 @@ export function tenantChoice() {
     person = undefined;
     ui.refresh();
   };
+  // After the rendering. The browser follows `autofocus` only once for a page.
+  queueMicrotask(() => document.activeElement === document.body && document.querySelector("button")?.focus());
   return html`<h2>Choose a tenant</h2>
     <div class="stack">
-      ${tenants.map((tenant, i) => html`
-        <button class="primary" ?autofocus=${i === 0} @click=${choose(tenant)}>Open ${tenant}</button>`)}
+      ${tenants.map((tenant) => html`
+        <button class="primary" @click=${choose(tenant)}>Open ${tenant}</button>`)}
       ${role ? html`<button @click=${choose("")}>Go on as ${role}</button>` : nothing}
       <button class="quiet" @click=${back}>Sign in another way</button>
     </div>`;

@@ -28,7 +28,7 @@ const COLUMNS = [
   ["plan", "Plan", (row) => row.plan, "wide"],
   ["weight", "Weight", (row) => row.weight, "number wide"],
   ["queueCount", "Queues", (row) => count(row.queueCount), "number wide"],
-  ["published", "Published/s", (row) => count(row.published), "number"],
+  ["published", "Published/s", (row) => count(row.published), "number wide"],
   ["waiting", "Waiting", (row) => count(row.waiting), "number"],
   ["created", "Created", (row) => time(row.created), "wide"],
 ];
