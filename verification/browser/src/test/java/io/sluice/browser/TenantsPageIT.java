@@ -19,25 +19,25 @@ class TenantsPageIT {
     void tenantsAreSortedInPagesAndHistoryLinksOnlyThem(LocalCluster cluster) throws Exception {
         LocalNode node = cluster.node(0);
         for (int i = 1; i <= 51; i++) {
-            node.admin("PUT", "/v1/tenants/paged-" + i, "{\"weight\":" + i + "}");
+            node.admin("PUT", "/v1/tenants/zone-" + i, "{\"weight\":" + i + "}");
         }
-        node.admin("POST", "/v1/operators", "{\"name\":\"paged-1\",\"role\":\"viewer\"}");
+        node.admin("POST", "/v1/operators", "{\"name\":\"zone-1\",\"role\":\"viewer\"}");
         browser.open(node.http() + "/console/#token=" + node.adminToken());
         browser.sees("Sign out");
-        browser.go("tenants?find=paged-");
+        browser.go("tenants?find=zone-");
         browser.click("Last");
         browser.sees("51–51 of 51");
-        assertThat(browser.first("tbody a").getText()).isEqualTo("paged-51");
+        assertThat(browser.first("tbody a").getText()).isEqualTo("zone-51");
         browser.click("Weight");
         browser.sees("1–50 of 51");
         browser.click("Next");
         browser.sees("51–51 of 51");
-        assertThat(browser.first("tbody a").getText()).isEqualTo("paged-1");
+        assertThat(browser.first("tbody a").getText()).isEqualTo("zone-1");
         browser.go("history?find=viewer");
-        browser.sees("paged-1");
+        browser.sees("zone-1");
         assertThat(browser.first("tbody td:nth-child(2)").getText()).isEqualTo("–");
-        browser.go("history?find=paged-51");
-        browser.click("paged-51");
+        browser.go("history?find=zone-51");
+        browser.click("zone-51");
         browser.sees("Stored");
     }
 }
