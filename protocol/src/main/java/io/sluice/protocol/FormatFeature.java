@@ -152,6 +152,8 @@ public enum FormatFeature {
     QUEUE_MERGES(5),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
+    /** A deleted subscription is kept for a grace period. */
+    KEPT_SUBSCRIPTIONS(5),
     /** Control entries and shards check again what a change was allowed to do. */
     GUARDED_CHANGES(5);
 

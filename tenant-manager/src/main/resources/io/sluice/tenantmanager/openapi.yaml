@@ -1426,7 +1426,9 @@ paths:
       operationId: deleteSubscription
       x-permission: manage
       summary: Delete a subscription with its messages, and close its consumers
-      description: One that belongs to the definition of its queue must be taken out of that first.
+      description: >-
+        One that belongs to the definition of its queue must be taken out of that first. A durable one of a topic or
+        stream is kept for a grace period.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
@@ -1434,9 +1436,33 @@ paths:
         - $ref: "#/components/parameters/Subscription"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/KeepMs"
+        - $ref: "#/components/parameters/Purge"
       responses:
         "200":
           $ref: "#/components/responses/SubscriptionDeleted"
+        "202":
+          $ref: "#/components/responses/SubscriptionDeleted"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/subscriptions/{subscription}/undelete:
+    post:
+      operationId: undeleteSubscription
+      x-permission: manage
+      summary: Bring a deleted subscription back, with its filter, selector, place and messages
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/Subscription"
+        - $ref: "#/components/parameters/DeletionId"
+        - $ref: "#/components/parameters/UndeleteAs"
+        - $ref: "#/components/parameters/DryRun"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeletionEnded"
+        "202":
+          $ref: "#/components/responses/DeletionEnded"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/subscriptions/{subscription}/purge:
@@ -3126,7 +3152,7 @@ components:
           schema:
             $ref: "#/components/schemas/SubscriptionPage"
     SubscriptionDeleted:
-      description: It is deleted.
+      description: "It is deleted; 202: decided, and `see` is where to look for the end."
       content:
         application/json:
           schema:
@@ -4602,7 +4628,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [queue, group, key]
+          enum: [queue, group, key, subscription]
         key:
           type: string
         permissions:
@@ -4616,6 +4642,8 @@ components:
         queue:
           type: string
         alias:
+          type: string
+        subscription:
           type: string
         deleted:
           type: string
@@ -4638,6 +4666,8 @@ components:
             queue:
               type: string
               description: As `group/queue`.
+            subscription:
+              type: string
             undeleted:
               $ref: "#/components/schemas/DeletedItem"
             merge:
@@ -6169,6 +6199,21 @@ components:
           $ref: "#/components/schemas/Name"
         deleted:
           const: true
+        kept:
+          $ref: "#/components/schemas/DeletedItem"
+        changes:
+          type: array
+          items:
+            $ref: "#/components/schemas/Change"
+        warnings:
+          $ref: "#/components/schemas/Warnings"
+        nodesNotReached:
+          $ref: "#/components/schemas/NodesNotReached"
+        status:
+          $ref: "#/components/schemas/ReadyStatus"
+        see:
+          type: string
+          description: Path that tells when it is done.
     Seek:
       type: object
       additionalProperties: false

@@ -45,6 +45,7 @@ final class ChangeDoorTest {
             "ROUTING",
             "STATS",
             "SUBSCRIPTIONS",
+            "SUBSCRIPTION_SURVEY",
             "SURVEY",
             "USAGE");
 

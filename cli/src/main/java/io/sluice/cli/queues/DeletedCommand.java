@@ -54,6 +54,7 @@ public final class DeletedCommand extends CommandGroup {
         return Printer.plain(item.path("key").asText(item.path("group").asText())
                 + (item.has("queue")
                         ? "/" + item.path("alias").asText(item.path("queue").asText())
-                        : ""));
+                        : "")
+                + (item.has("subscription") ? " " + item.path("subscription").asText() : ""));
     }
 }

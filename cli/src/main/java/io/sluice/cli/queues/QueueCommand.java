@@ -351,7 +351,7 @@ public final class QueueCommand extends CommandGroup {
                 "purged " + name(item, subscription));
     }
 
-    @Command(description = "Delete a queue, which is kept for a grace period; or one subscription, which is not.")
+    @Command(description = "Delete a queue or one subscription, which is kept for a grace period.")
     void delete(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
@@ -367,16 +367,23 @@ public final class QueueCommand extends CommandGroup {
                 "deleted " + name(item, subscription));
     }
 
-    @Command(description = "Bring a deleted queue back, with its messages, subscriptions and bindings.")
+    @Command(
+            description =
+                    "Bring a deleted queue back, with its messages, subscriptions and bindings; or one subscription.")
     void undelete(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
+            @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION) @Nullable
+                    String subscription,
             @Mixin UndeleteOptions options,
             @Option(names = "--force", description = "delete a local queue that has its name now") boolean force,
             @Option(names = "--merge", description = "if its name is taken, give that queue its messages and bindings")
                     boolean merge) {
         TenantItem item = admin.queue(queue);
-        String path = DropOptions.with(path(item) + "/undelete", "force", force);
+        if (subscription != null && (force || merge || options.holdsExpiry())) {
+            throw CliException.usage("--force, --merge and --hold-expiry are for queues, not for --subscription");
+        }
+        String path = DropOptions.with(path(item, subscription) + "/undelete", "force", force);
         options.undelete(admin, item, DropOptions.with(path, "merge", merge));
     }
 

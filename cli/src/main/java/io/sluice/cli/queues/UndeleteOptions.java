@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Brings a deleted queue or group back. */
+/** Brings a deleted queue, group or subscription back. */
 final class UndeleteOptions {
     @Option(
             names = "--as",
@@ -31,6 +31,10 @@ final class UndeleteOptions {
     @Mixin
     private HoldExpiry hold;
 
+    boolean holdsExpiry() {
+        return !hold.addTo("").isEmpty();
+    }
+
     void undelete(AdminOptions admin, TenantItem item, String path) {
         String chosen = DropOptions.with(DropOptions.with(path, "as", as), "id", id);
         JsonNode answer = admin.api().post(hold.addTo(DropOptions.with(chosen, "dryRun", dryRun)), null);
@@ -44,7 +48,12 @@ final class UndeleteOptions {
         JsonNode messages = answer.at("/undeleted/messages");
         admin.done(
                 answer,
-                "undeleted " + item + (as == null ? "" : " as " + as)
+                "undeleted " + subscription(answer) + item + (as == null ? "" : " as " + as)
                         + (messages.isNumber() ? ", messages: " + messages : "") + HoldExpiry.describe(answer));
+    }
+
+    private static String subscription(JsonNode answer) {
+        JsonNode name = answer.at("/undeleted/subscription");
+        return name.isTextual() ? "subscription " + name.asText() + " of " : "";
     }
 }

@@ -1,4 +1,4 @@
-// Deleted queues, groups and keys of a tenant, while they can be brought back.
+// Deleted queues, groups, subscriptions and keys of a tenant, while they can be brought back.
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
@@ -9,14 +9,15 @@ import * as ui from "../ui.js";
 
 /**
  * @typedef {{id: string, group: string, queue?: string, alias?: string, deleted: string, deletedBy: string,
- *   keptUntil: string, key?: string, messages?: number, bytes?: number}} Deleted
+ *   keptUntil: string, key?: string, subscription?: string, messages?: number, bytes?: number}} Deleted
  */
 
 const FORM = "deleted queues";
 const SHOWN = 20;
 
 /** @param {Deleted} row */
-function nameOf({ group, queue, alias, key }) {
+function nameOf({ group, queue, alias, key, subscription }) {
+  if (subscription) return `subscription ${subscription} of ${group}/${alias || queue}`;
   if (key) return `key ${key}`;
   return queue ? `${group}/${alias || queue}` : `group ${group}`;
 }
@@ -70,20 +71,22 @@ async function undeleteKey(tenant, row) {
 
 /** @param {string} tenant @param {Deleted} row */
 function buttons(tenant, row) {
-  const { id, group, queue } = row;
+  const { id, group, queue, subscription } = row;
   const undelete = ui.act(FORM, async () => {
     if (row.key) return undeleteKey(tenant, row);
     let as = "";
     let merge = false;
     const choose = (/** @type {{target: HTMLInputElement}} */ event) => (merge = event.target.checked);
     const enter = (/** @type {{target: HTMLInputElement}} */ event) => (as = event.target.value);
-    const text = html`<p>Its messages, subscriptions and bindings return.</p>
+    const text = html`<p>Its ${subscription ? "filter, place and messages" : "messages, subscriptions and bindings"}
+      return.</p>
       <label>Another name, if its own is taken
         <input pattern=${ui.NAME_PATTERN} title=${ui.NAME_HINT} @input=${enter}></label>
-      ${queue ? html`<label class="choice"><input type="checkbox" name="merge" @change=${choose}>
+      ${queue && !subscription ? html`<label class="choice"><input type="checkbox" name="merge" @change=${choose}>
         Or merge it into the queue that has its name now</label>` : nothing}`;
     if (!(await ui.confirm({ title: `Undelete ${nameOf(row)}?`, action: "Undelete", text, typed: "" }))) return;
-    const path = `tenants/${tenant}/groups/${group}${queue ? `/queues/${queue}` : ""}/undelete`;
+    const below = (queue ? `/queues/${queue}` : "") + (subscription ? `/subscriptions/${subscription}` : "");
+    const path = `tenants/${tenant}/groups/${group}${below}/undelete`;
     const answer = await call("POST", withQuery(path, { id, ...(as ? { as } : {}), ...(merge ? { merge } : {}) }));
     await reload();
     ui.tell(outcome(as || nameOf(row), answer), undefined);

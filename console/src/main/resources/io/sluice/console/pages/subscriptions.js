@@ -99,8 +99,9 @@ function actions(queue, { name, lag, unacked, paused }) {
     const text = `Its consumers are closed, and ${count(lag + unacked)} messages are lost to it.`;
     if (!(await ui.confirm({ title: `Delete ${name}?`, action: "Delete", typed: name, text }))) return;
     await undeclare(queue, name);
-    await call("DELETE", path);
-    await reload(queue);
+    const { kept } = await call("DELETE", path);
+    await reload();
+    ui.tell(`${name} is deleted. ${kept ? "The tenant's list of queues can undelete it." : "That is final."}`, undefined);
   });
   const busy = ui.busy("subscription");
   return html`<button class="quiet" ?disabled=${busy} @click=${pause}>${paused ? "Resume" : "Pause"} it</button>

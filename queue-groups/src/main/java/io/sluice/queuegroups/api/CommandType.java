@@ -29,6 +29,7 @@ public enum CommandType {
     EXPECT_LOCKOUT(15, 4),
     TRUNCATE(62, 4),
     COPY_SUBSCRIPTION(70, 5),
+    KEEP_SUBSCRIPTION(76, 5),
     /** From an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),

@@ -92,6 +92,11 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     public static final ShardQuestion<ExchangeRates.Query, ExchangeRates> EXCHANGE_RATES =
             new ShardQuestion<>(52, ExchangeRates.Query.class, ExchangeRates.class, "exchange-rates", Retry.BRIEF);
 
+    /** What the deletion or undeletion of a subscription would move. From format version 5 on. */
+    public static final ShardQuestion<SubscriptionSurvey.Query, SubscriptionSurvey> SUBSCRIPTION_SURVEY =
+            new ShardQuestion<>(
+                    46, SubscriptionSurvey.Query.class, SubscriptionSurvey.class, "subscription-survey", Retry.BRIEF);
+
     /** Messages of streams by offset. From format version 4 on. */
     public static final ShardQuestion<StreamRead, StreamPage> STREAMS =
             new ShardQuestion<>(30, StreamRead.class, StreamPage.class, "stream-page", Retry.NEVER);

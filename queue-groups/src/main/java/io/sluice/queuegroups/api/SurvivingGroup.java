@@ -14,6 +14,15 @@ public record SurvivingGroup(
         this(shard, tenantId, groupId, name, queues, false);
     }
 
-    /** One queue. @param controlIndex of its definition */
-    public record Defined(String name, long controlIndex, long messageCount) {}
+    /**
+     * One queue.
+     *
+     * @param controlIndex of its definition
+     * @param keptSubscriptions their names, by the ids of their deletions
+     */
+    public record Defined(String name, long controlIndex, long messageCount, Map<Long, String> keptSubscriptions) {
+        public Defined(String name, long controlIndex, long messageCount) {
+            this(name, controlIndex, messageCount, Map.of());
+        }
+    }
 }

@@ -31,6 +31,7 @@ import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.queuegroups.api.command.LeaveGroupCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MessageRange;
@@ -128,8 +129,7 @@ public final class CommandCheck {
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
             case SEEK, TRUNCATE, DROP -> readForStream(type, in);
-            case CHANGE_SUBSCRIPTION -> ChangeSubscriptionCommand.read(in);
-            case COPY_SUBSCRIPTION -> CopySubscriptionCommand.read(in);
+            case CHANGE_SUBSCRIPTION, KEEP_SUBSCRIPTION, COPY_SUBSCRIPTION -> readForSubscription(type, in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);
             case OPEN_PRODUCER -> OpenProducerCommand.read(in);
@@ -174,6 +174,14 @@ public final class CommandCheck {
             case CLAIM -> checkClaim(ClaimCommand.read(in));
             case CHANGE_PRESENCE -> ChangePresenceCommand.read(in);
             default -> EndPresenceCommand.read(in);
+        };
+    }
+
+    private static Payload readForSubscription(CommandType type, PayloadReader in) {
+        return switch (type) {
+            case CHANGE_SUBSCRIPTION -> ChangeSubscriptionCommand.read(in);
+            case KEEP_SUBSCRIPTION -> KeepSubscriptionCommand.read(in);
+            default -> CopySubscriptionCommand.read(in);
         };
     }
 

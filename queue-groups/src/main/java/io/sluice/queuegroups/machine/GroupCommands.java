@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
@@ -70,6 +71,8 @@ final class GroupCommands {
         } else if (group.quarantinedIndex() != 0 && command.type() == CommandType.KEEP_DELETED) {
             // Nothing changes in it anyway. A refusal would hold up the deletion that follows.
             KeepDeletedCommand.read(command.payload());
+        } else if (group.quarantinedIndex() != 0 && command.type() == CommandType.KEEP_SUBSCRIPTION) {
+            KeepSubscriptionCommand.read(command.payload());
         } else if (group.quarantinedIndex() != 0) {
             refuse(command, ErrorCode.UNAVAILABLE, group.quarantineNotice());
         } else if (command.type() == CommandType.PUBLISH && PublishCommand.isTransaction(command.flags())) {
@@ -86,6 +89,7 @@ final class GroupCommands {
     private static boolean reachesKept(CommandType type) {
         return switch (type) {
             case KEEP_DELETED,
+                    KEEP_SUBSCRIPTION,
                     DEFINE_QUEUE,
                     DELETE_QUEUE,
                     DELETE_GROUP,

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import java.util.List;
@@ -116,9 +117,16 @@ public final class ShardAlignment {
         for (Queue queue : group.queues().all()) {
             QueueDefinition defined = queue.definition();
             if (!LocalQueueIds.isLocal(defined.queueId())) {
+                NamedSubscriptions named = queue.named();
                 queues.put(
                         defined.queueId(),
-                        new SurvivingGroup.Defined(defined.name(), defined.controlIndex(), queue.heldMessages()));
+                        new SurvivingGroup.Defined(
+                                defined.name(),
+                                defined.controlIndex(),
+                                queue.heldMessages(),
+                                named == null
+                                        ? new TreeMap<>()
+                                        : named.deleted().names()));
             }
         }
         return new SurvivingGroup(

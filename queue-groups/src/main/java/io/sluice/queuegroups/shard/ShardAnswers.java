@@ -63,6 +63,9 @@ final class ShardAnswers {
                 ShardQuestion.HOME_POLICIES,
                 (machine, query) -> machine.groups().homePolicies(query));
         fromMachine(ShardQuestion.DURABLES, (machine, query) -> machine.groups().durables(query));
+        fromMachine(
+                ShardQuestion.SUBSCRIPTION_SURVEY,
+                (machine, query) -> machine.groups().subscriptionSurvey(query));
         fromMachine(ShardQuestion.ROUTE, RouteProbes::answer);
         fromMachine(
                 ShardQuestion.OUTBOXES, (machine, query) -> machine.outboxes().loads(query));

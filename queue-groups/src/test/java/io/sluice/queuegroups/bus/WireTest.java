@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
@@ -44,6 +45,7 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.Sharing;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
@@ -232,6 +234,15 @@ class WireTest {
         assertThat(roundTrip(registered("sluice.queue-past"), past)).isEqualTo(past);
         ExchangeRates rates = new ExchangeRates(List.of(new ExchangeRates.Row("x", 1, 2, 3, 4)));
         assertThat(roundTrip(registered("sluice.exchange-rates"), rates)).isEqualTo(rates);
+    }
+
+    @Test
+    void aSurveyOfASubscriptionArrivesAsItWasSent() {
+        ShardAsk sent =
+                new ShardAsk.Asking(ShardQuestion.SUBSCRIPTION_SURVEY, new SubscriptionSurvey.Query(1, 2, "s", 3));
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        var found = new SubscriptionSurvey(List.of(new DurablePage.Durable("s", "#", "n = 1", 1, true)), "no", 2, 3, 4);
+        assertThat(roundTrip(registered("sluice.subscription-survey"), found)).isEqualTo(found);
     }
 
     @Test

@@ -70,6 +70,8 @@ public final class EntryCodec {
         RETIRE_ITEM(KeepingCommand.RetireItem.class),
         UNDELETE_ITEM(KeepingCommand.UndeleteItem.class),
         ERASE_ITEMS(KeepingCommand.EraseItems.class),
+        RETIRE_SUBSCRIPTION(KeepingCommand.RetireSubscription.class),
+        UNDELETE_SUBSCRIPTION(KeepingCommand.UndeleteSubscription.class),
         DROP_SUBSCRIPTION(ControlCommand.DropSubscription.class),
         PUT_PLAN(ControlCommand.PutPlan.class),
         CONFIRM_TASKS(ControlCommand.ConfirmTasks.class),

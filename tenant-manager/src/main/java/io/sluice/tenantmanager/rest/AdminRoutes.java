@@ -334,7 +334,6 @@ public final class AdminRoutes {
         ControlState state = control.state();
         SubscriptionHandlers subscriptions = new SubscriptionHandlers(state, changes, shards);
         handlers.put("listSubscriptions", subscriptions::list);
-        handlers.put("deleteSubscription", subscriptions::delete);
         handlers.put("patchSubscription", subscriptions::patch);
         handlers.put("purgeSubscription", subscriptions::purge);
         handlers.put("seekSubscription", subscriptions::seek);

@@ -55,6 +55,8 @@ record ChangePermissions(ControlState state, boolean force) {
             return LimitRuleAccess.check(key, tenant, state.effectiveLimits(tenant), patch);
         } else if (command instanceof KeepingCommand.UndeleteItem undelete) {
             return ofItems(tenant, List.of(undelete.id()), item -> ofReturn(key, tenant, item, undelete));
+        } else if (command instanceof KeepingCommand.UndeleteSubscription undelete) {
+            return Refused.forbidden(manage(key, undelete.group(), undelete.queue()));
         } else if (command instanceof KeepingCommand.EraseItems erase) {
             return ofItems(tenant, erase.ids(), item -> ofItem(key, tenant, item));
         } else if (command instanceof KeptKeyCommand kept) {
@@ -74,6 +76,8 @@ record ChangePermissions(ControlState state, boolean force) {
                     first(put.groups().stream().map(group -> ofGroup(key, tenant, group)))));
             return denied != null ? denied : first(put.keys().stream().map(spec -> ofKey(key, tenant, spec)));
         } else if (command instanceof KeepingCommand.RetireItem retire) {
+            return ofQueues(key, tenant, retire.forGood());
+        } else if (command instanceof KeepingCommand.RetireSubscription retire) {
             return ofQueues(key, tenant, retire.forGood());
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
             return manage(key, delete.group(), ALL);

@@ -82,6 +82,7 @@ final class Consequences {
         List<Consequence> known = new ArrayList<>(deletions.known(command, before));
         if (after != null) {
             known.addAll(GrowthConsequences.of(before, after));
+            known.addAll(deletions.erasedByForm(after));
             questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
             questions.addAll(GrowthConsequences.about(shards, before, after));
             questions.addAll(sinks.about(before, after));
@@ -94,7 +95,9 @@ final class Consequences {
     }
 
     private Future<List<Consequence>> displaced(ControlCommand command, TenantRecord tenant) {
-        KeptContents kept = command instanceof KeepingCommand.RetireItem retire ? retire.contents() : null;
+        KeptContents kept = command instanceof KeepingCommand.RetireItem retire
+                ? retire.contents()
+                : command instanceof KeepingCommand.RetireSubscription retire ? retire.contents() : null;
         return kept == null
                 ? Future.succeededFuture(List.of())
                 : control.eraser()

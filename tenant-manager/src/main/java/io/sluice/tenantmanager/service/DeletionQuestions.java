@@ -15,6 +15,7 @@ import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ record DeletionQuestions(Surveys surveys) {
     /** The tenant of which the command deletes or purges something, or null. */
     static @Nullable String tenantOf(ControlCommand command) {
         boolean deletes = command instanceof KeepingCommand.RetireItem
+                || command instanceof KeepingCommand.RetireSubscription
                 || command instanceof KeepingCommand.EraseItems
                 || command instanceof OffboardingCommand.RetireTenant
                 || command instanceof ControlCommand.DeleteTenant
@@ -58,14 +60,18 @@ record DeletionQuestions(Surveys surveys) {
             return erase.ids().stream()
                     .map(surveys.state().offboarding().items().of(tenant.id())::get)
                     .filter(Objects::nonNull)
-                    .flatMap(item -> Stream.concat(
-                            Stream.of(item), item.isGroup() ? keptQueues(tenant, item.home()) : Stream.empty()))
+                    .flatMap(item -> Stream.concat(Stream.of(item), keptIn(tenant, item)))
                     .distinct()
                     .map(DeletionQuestions::erased)
                     .toList();
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
             return Stream.ofNullable(tenant.groups().get(delete.group()))
                     .flatMap(group -> keptQueues(tenant, group))
+                    .map(DeletionQuestions::erased)
+                    .toList();
+        } else if (command instanceof ControlCommand.DeleteQueue delete) {
+            return tenant.parts(delete.group(), delete.queue()).stream()
+                    .flatMap(part -> keptSubscriptions(part.queue()))
                     .map(DeletionQuestions::erased)
                     .toList();
         } else if (command instanceof ControlCommand.DeleteTenant) {
@@ -77,6 +83,32 @@ record DeletionQuestions(Surveys surveys) {
     private Stream<DeletedItem> kept(TenantRecord tenant) {
         return surveys.state().offboarding().items().of(tenant.id()).values().stream()
                 .filter(DeletedItem::mayHaveMessages);
+    }
+
+    /** What is erased with a deleted item. */
+    private Stream<DeletedItem> keptIn(TenantRecord tenant, DeletedItem item) {
+        if (item.isGroup()) {
+            return keptQueues(tenant, item.home());
+        }
+        return item.isSubscription() ? Stream.empty() : keptSubscriptions(item.queueIn(item.home()));
+    }
+
+    private Stream<DeletedItem> keptSubscriptions(QueueRecord queue) {
+        return surveys.state().offboarding().items().subscriptionsOf(queue.id()).stream()
+                .filter(DeletedItem::mayHaveMessages);
+    }
+
+    /** The deleted subscriptions of the queues that get another form. */
+    List<Consequence> erasedByForm(TenantRecord after) {
+        return kept(after)
+                .filter(DeletedItem::isSubscription)
+                .filter(item -> {
+                    QueueRecord was = item.queueIn(item.home());
+                    QueueRecord now = after.present(item.home()).queues().get(item.queue());
+                    return now != null && now.id() == was.id() && now.form() != was.form();
+                })
+                .map(DeletionQuestions::erased)
+                .toList();
     }
 
     /** They are erased with their group. */
@@ -137,6 +169,15 @@ record DeletionQuestions(Surveys surveys) {
                             parts,
                             row -> row.purgeable() - (Partitions.numberIn(purge.group()) == 0 ? row.forwarding() : 0),
                             sum -> purged(purge.group() + "/" + purge.queue(), sum)));
+        } else if (command instanceof KeepingCommand.RetireSubscription retire) {
+            String wayBack = "sluice queue undelete " + tenant.name() + " " + retire.group() + "/" + retire.queue()
+                    + " --subscription " + retire.subscription().name();
+            return about(
+                    tenant.parts(retire.group(), retire.queue()),
+                    parts -> ofSubscription(parts, retire.forGood())
+                            .map(losses -> losses.stream()
+                                    .map(loss -> loss.undoneBy(wayBack))
+                                    .toList()));
         } else if (command instanceof ControlCommand.DropSubscription drop) {
             return about(tenant.parts(drop.group(), drop.queue()), parts -> ofSubscription(parts, drop));
         }

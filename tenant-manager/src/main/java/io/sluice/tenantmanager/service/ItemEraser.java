@@ -85,7 +85,7 @@ public final class ItemEraser implements AutoCloseable {
     }
 
     private static DeletedItem imagined(TenantRecord tenant, KeptContents contents) {
-        return new DeletedItem(Long.MAX_VALUE, tenant.id(), "", List.of(), 0, "", Long.MAX_VALUE, contents);
+        return new DeletedItem(Long.MAX_VALUE, tenant.id(), "", List.of(), 0, "", Long.MAX_VALUE, contents, null);
     }
 
     private void look() {

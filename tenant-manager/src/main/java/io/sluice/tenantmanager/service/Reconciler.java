@@ -240,6 +240,11 @@ final class Reconciler implements AutoCloseable {
                                 new KeepDeletedCommand(task.controlIndex(), task.queueId())
                                         .forGroup(task.tenantId(), task.groupId()))
                         .mapEmpty();
+            case KEEP_SUBSCRIPTION ->
+                shards.tell(
+                                task.shard(),
+                                Objects.requireNonNull(task.subscription()).forGroup(task.tenantId(), task.groupId()))
+                        .mapEmpty();
             case DROP_IMPORT -> dropImport(task);
             case MOVE_GROUP -> throw new IllegalArgumentException("a move has an answer");
             case LEAVE_GROUP -> shards.leaveGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());

@@ -2,7 +2,10 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
+import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
@@ -15,8 +18,11 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Refuses a key's undeletion if the messages or the local queues that return do not fit their quotas. What is kept
@@ -32,6 +38,9 @@ record ReturnQuotas(Vertx vertx, ControlService control, DataShards shards, Long
     private record Returning(long bytes, long localQueues) {}
 
     Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
+        if (command instanceof KeepingCommand.UndeleteSubscription undelete) {
+            return check(undelete, requester);
+        }
         if (requester.key() == null || !(command instanceof KeepingCommand.UndeleteItem undelete)) {
             return Future.succeededFuture(Optional.empty());
         }
@@ -47,10 +56,63 @@ record ReturnQuotas(Vertx vertx, ControlService control, DataShards shards, Long
             return Future.succeededFuture(Optional.empty());
         }
         return count(tenant, item)
-                .compose(found -> excess(tenant, item, found).isEmpty()
-                        ? Future.succeededFuture(Optional.<Refused>empty())
-                        : vertx.timer(NEXT_REPORT_MS).map(later -> excess(tenant, item, found)))
+                .compose(found -> byNextReport(() -> excess(tenant, item, found)))
                 .otherwise(failure -> Optional.of(requester.unanswered(item.home(), failure)));
+    }
+
+    private Future<Optional<Refused>> byNextReport(Supplier<Optional<Refused>> excess) {
+        return excess.get().isEmpty()
+                ? Future.succeededFuture(Optional.empty())
+                : vertx.timer(NEXT_REPORT_MS).map(later -> excess.get());
+    }
+
+    /** Only the shards know whether the name is free, so they are asked for an operator too. */
+    private Future<Optional<Refused>> check(KeepingCommand.UndeleteSubscription to, Requester requester) {
+        TenantRecord tenant = control.state().tenant(to.tenant());
+        DeletedItem item = tenant == null
+                ? null
+                : control.state().offboarding().items().of(tenant.id()).get(to.id());
+        if (tenant == null || item == null) {
+            return Future.succeededFuture(Optional.of(KeepingRules.notKept()));
+        }
+        if (control.preview(to, requester.who()) instanceof Refused refused) {
+            return Future.succeededFuture(Optional.of(refused));
+        }
+        return new Surveys(control.state(), shards)
+                .subscription(tenant.parts(to.group(), to.queue()), to.subscription(), to.id())
+                .compose(found -> {
+                    Optional<Refused> refused = obstacle(found, to.subscription());
+                    long bytes =
+                            found.stream().mapToLong(SubscriptionSurvey::bytes).sum();
+                    return refused.isPresent() || requester.key() == null
+                            ? Future.succeededFuture(refused)
+                            : byNextReport(() -> excess(tenant, item, new Returning(bytes, 0))
+                                    .or(() -> beyondSubscriptions(tenant, item)));
+                })
+                .otherwise(failure -> Optional.of(requester.unanswered(item.home(), failure)));
+    }
+
+    private static Optional<Refused> obstacle(List<SubscriptionSurvey> found, String name) {
+        if (found.stream().anyMatch(part -> !part.named().isEmpty())) {
+            return Optional.of(KeepingRules.taken("subscription", name, ""));
+        }
+        return found.stream()
+                .filter(part -> !part.obstacle().isEmpty())
+                .findFirst()
+                .map(part -> Refused.conflict("", "it cannot be undeleted now, since " + part.obstacle()));
+    }
+
+    private Optional<Refused> beyondSubscriptions(TenantRecord tenant, DeletedItem item) {
+        int more = TenantCounts.weight(
+                Selector.parse(Objects.requireNonNull(item.subscription()).where()));
+        return shards.census(tenant.id())
+                .filter(held -> held.counts().subscriptions() + more > held.mostSubscriptions())
+                .map(held -> Refused.quota(
+                        "subscriptions",
+                        "tenant '" + tenant.name() + "' may have " + held.mostSubscriptions()
+                                + " subscriptions (groups.maxSubscriptionsPerTenant), and "
+                                + held.counts().subscriptions()
+                                + " are in use: delete one, or ask the operator to undelete it"));
     }
 
     /** Asks the shards, since messages can arrive between the count of a deletion and the deletion itself. */

@@ -125,7 +125,7 @@ public final class ShardChanges {
                         .<ControlResult>map(known -> known ? done : unknown));
     }
 
-    private static Refused noSubscription(String address, String name) {
+    public static Refused noSubscription(String address, String name) {
         return Refused.notFound("queue " + address + " has no subscription '" + name + "'");
     }
 

@@ -14,9 +14,11 @@ import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -61,6 +63,17 @@ public record Surveys(ControlState state, DataShards shards) {
                                         .map(queue -> QueueSurvey.Proposed.unchanged(queue.id()))
                                         .toList())
                         .compose(defined -> locals(group, "", any -> true).map(locals -> join(defined, locals)));
+    }
+
+    /** One answer for each partition. @param deletionId see {@link SubscriptionSurvey.Query} */
+    public Future<List<SubscriptionSurvey>> subscription(List<QueuePart> parts, String name, long deletionId) {
+        return PartitionCalls.each(
+                parts,
+                part -> inTime(shards.ask(
+                        part.group().shard(),
+                        ShardQuestion.SUBSCRIPTION_SURVEY,
+                        new SubscriptionSurvey.Query(
+                                part.group().id(), part.queue().id(), name, deletionId))));
     }
 
     /** It has no row if the shard does not know the queue. */

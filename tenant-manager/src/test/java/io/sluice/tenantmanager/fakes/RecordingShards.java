@@ -41,6 +41,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -353,6 +354,11 @@ public final class RecordingShards implements DataShards {
         } else if (query instanceof PolicyPage.Query) {
             Map<Long, RoutingChange> all = homePolicies;
             return Future.succeededFuture(new PolicyPage(true, all.size(), 0, RoutingPage.of(all)));
+        } else if (query instanceof SubscriptionSurvey.Query asked) {
+            List<DurablePage.Durable> named = asked.name().equals("billing")
+                    ? List.of(new DurablePage.Durable("billing", "orders.#", "", 0, false))
+                    : List.of();
+            return Future.succeededFuture(new SubscriptionSurvey(named, "", 3, 300, 1_000));
         } else if (query instanceof DurablePage.Query asked) {
             return Future.succeededFuture(
                     durables.getOrDefault(asked.queueId(), new DurablePage(true, false, List.of(), "")));

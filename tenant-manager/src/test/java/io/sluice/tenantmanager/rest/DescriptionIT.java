@@ -130,6 +130,8 @@ class DescriptionIT {
             "PUT " + QUEUES + "/history {'form':'stream','maxAgeMs':60000}",
             "POST " + QUEUES + "/history/subscriptions/billing/seek {'to':'earliest'}",
             "DELETE " + QUEUES + "/events/subscriptions/billing",
+            "POST " + QUEUES + "/events/subscriptions/billing/undelete?as=back",
+            "DELETE " + QUEUES + "/events/subscriptions/billing?purge=true",
             "POST /tenants/acme/groups/orders/move {'shard':3}",
             "POST /tenants/acme/groups/orders/move?dryRun=true {'shard':1}",
             "DELETE /tenants/acme/groups/orders",

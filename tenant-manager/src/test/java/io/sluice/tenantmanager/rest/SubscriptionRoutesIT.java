@@ -66,6 +66,16 @@ class SubscriptionRoutesIT {
     }
 
     @Test
+    void underAnOlderFormatADeletionIsFinalAndSaysSo() throws Exception {
+        Answer refused = server.delete(SUBSCRIPTIONS + "/billing?keepMs=1000");
+        assertThat(refused.status()).isEqualTo(409);
+        assertThat(server.shards.calls("deleteSubscription")).isEmpty();
+        assertThat(server.delete(SUBSCRIPTIONS + "/billing").json().encode())
+                .contains("cannot be undeleted, since that needs format version 5")
+                .doesNotContain("wayBack");
+    }
+
+    @Test
     void onlyWhoMayManageTheQueueDropsMessages() throws Exception {
         assertThat(server.send("GET", SUBSCRIPTIONS, null, reader).status()).isEqualTo(200);
         assertThat(server.send("POST", SUBSCRIPTIONS + "/billing/purge", null, reader)

@@ -24,7 +24,8 @@ class EraseChoiceTest {
                 0,
                 "",
                 100L + items.size(),
-                new KeptContents(Long.signum(bytes), bytes, heapBytes)));
+                new KeptContents(Long.signum(bytes), bytes, heapBytes),
+                null));
     }
 
     private List<Long> chosen(long nowMs, long heapBytes, boolean diskShort, long quota) {

@@ -241,6 +241,25 @@ class ChangeGuardsIT {
         assertThat(rabbit.queueDeclarePassive("secret").getMessageCount()).isEqualTo(6);
     }
 
+    @Test
+    void aKeyUndeletesASubscriptionOnlyWithItsPermissionAndWithinTheQuota() throws Exception {
+        account.admin("PUT", QUEUES + "events", "{\"form\":\"topic\",\"subscriptions\":{\"s\":\"#\"}}");
+        fill("events", 2, 100_000);
+        account.admin("PATCH", QUEUES + "events", "{\"subscriptions\":{}}");
+        String path = QUEUES + "events/subscriptions/s";
+        assertThat(call(account.key(), "DELETE", path, "")).startsWith("200");
+        account.admin("PATCH", "", "{\"limits\":{\"storageBytes\":150000}}");
+
+        assertThat(call(account.newKey("other", "manage:kafka/mine"), "POST", path + "/undelete", ""))
+                .startsWith("403");
+        assertThat(call(account.key(), "POST", path + "/undelete", ""))
+                .startsWith("409")
+                .contains("storageBytes");
+        account.admin("PATCH", "", "{\"limits\":{\"storageBytes\":1000000}}");
+        assertThat(call(account.key(), "POST", path + "/undelete", "")).startsWith("200");
+        assertThat(account.admin("GET", QUEUES + "events", "").getLong("depth")).isEqualTo(2);
+    }
+
     private boolean stores(int messages) throws Exception {
         JsonObject usage = account.admin("GET", "/usage", "").getJsonObject("usage");
         return usage.getJsonObject("storageBytes").getLong("used") / 100_000 == messages;

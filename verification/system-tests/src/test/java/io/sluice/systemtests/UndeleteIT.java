@@ -112,6 +112,35 @@ class UndeleteIT {
     }
 
     @Test
+    void aSubscriptionReturnsInAllPartitionsBesideItsSuccessor() throws Exception {
+        fill("{'form':'topic','partitions':2,'subscriptions':{'s':'#'}}", Message.of("old"));
+        assertThat(run("queue delete g/q --subscription s --yes")).contains("take it out");
+        admin("PATCH", QUEUE, "{'subscriptions':{}}");
+        assertThat(run("queue delete g/q --subscription s --keep 1d --yes"))
+                .contains(
+                        "is deleted with 3 messages", "sluice queue undelete " + shop.name() + " g/q --subscription s");
+        assertThat(depth()).isZero();
+        assertThat(run("queue delete g/q --subscription s --yes")).contains("has no subscription 's'");
+        assertThat(run("deleted list")).containsPattern("subscription +g/q s +3 ");
+        assertThat(run("queue put g/q --set form=stream --set partitions=2 --dry-run"))
+                .contains("deleted subscription 's' of queue g/q: is erased with 3 messages");
+
+        admin("PATCH", QUEUE, "{'subscriptions':{'s':'new.#'}}");
+        admin("PATCH", QUEUE, "{'subscriptions':{}}");
+        assertThat(run("queue undelete g/q --subscription s")).contains("another subscription has the name 's'");
+        assertThat(run("queue undelete g/q --subscription s --as old")).contains("messages: 3");
+        assertThat(run("consume g/q --subscription old --count 3")).contains("consumed 3");
+        assertThat(admin("GET", "/audit", "").encode()).contains("undelete subscription");
+
+        assertThat(run("queue delete g/q --subscription old --purge --yes")).doesNotContain("way back");
+        String id = admin("DELETE", QUEUE + "/subscriptions/s", "")
+                .getJsonObject("kept")
+                .getString("id");
+        assertThat(run("deleted erase " + id + " --yes")).contains("erased g/q s");
+        assertThat(admin("GET", "/deleted", "").getJsonArray("deleted")).isEmpty();
+    }
+
+    @Test
     void aQueueReturnsBesideItsSuccessorAfterAMoveAnExportAndACrash() throws Exception {
         fill("{}", Message.of("old"));
         assertThat(run("queue delete g/q --dry-run")).contains("! g/q: is deleted with 3 messages");

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -76,6 +77,7 @@ final class CommandHandlers {
             case REDRIVE -> queueCommands.redrive(command);
             case CHANGE_SUBSCRIPTION -> queueCommands.changeSubscription(command);
             case CHANGE_ROUTING -> new RoutingCommands(context, queues, command).change(releases, queueCommands::close);
+            case KEEP_SUBSCRIPTION -> keeper().keepSubscription(KeepSubscriptionCommand.read(command.payload()));
             case COPY_SUBSCRIPTION -> queueCommands.copySubscription(command);
             case SEEK -> queueCommands.seek(command);
             case TRUNCATE -> queueCommands.truncate(command);

@@ -263,6 +263,7 @@ public final class GroupMachine {
     /** For a copy of the group in an export. */
     public void eraseKeptQueues() {
         queues.kept().ids().forEach(id -> queueCommands.delete(new DeleteQueueCommand(Long.MAX_VALUE, id)));
+        queues.all().forEach(queue -> queues.kept().eraseSubscriptions(queue, releases));
     }
 
     /** After every change. */

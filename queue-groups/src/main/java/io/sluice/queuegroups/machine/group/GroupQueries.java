@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.context.ShardScope;
@@ -119,6 +120,16 @@ public final class GroupQueries {
             return DurablePage.MISSING;
         }
         return topic.all().durables(query, (id, name) -> group.presences().owns(query.queueId(), id, name));
+    }
+
+    public SubscriptionSurvey subscriptionSurvey(SubscriptionSurvey.Query query) {
+        GroupMachine group = groups.find(query.groupId());
+        if (group != null && group.quarantinedIndex() != 0) {
+            return new SubscriptionSurvey(List.of(), "the group is quarantined", 0, 0, 0);
+        }
+        Queue queue = group == null ? null : group.queues().find(query.queueId());
+        NamedSubscriptions topic = queue == null ? null : queue.named();
+        return topic == null ? SubscriptionSurvey.NOTHING : topic.deleted().survey(query);
     }
 
     /** Rows for the usage records. */

@@ -14,6 +14,7 @@ import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
@@ -88,16 +89,42 @@ record QueueKeeper(
 
     /** Unacked messages return without a failure. */
     private void closeClients(Queue queue, ErrorCode code, String why) {
-        for (Subscription subscription : queue.subscriptions()) {
-            subscription.subscribers().forEach(each -> subscription.announceClosed(each, code, why));
-            Pulls pulls = subscription.pulls();
-            if (pulls != null) {
-                pulls.close(code, why);
-                pulls.releaseAll();
-            }
-            consumers.lose(queue, subscription, client -> true, 0);
-            subscription.finishDepartures();
+        queue.subscriptions().forEach(subscription -> closeClients(queue, subscription, code, why));
+    }
+
+    private void closeClients(Queue queue, Subscription subscription, ErrorCode code, String why) {
+        subscription.subscribers().forEach(each -> subscription.announceClosed(each, code, why));
+        Pulls pulls = subscription.pulls();
+        if (pulls != null) {
+            pulls.close(code, why);
+            pulls.releaseAll();
         }
+        consumers.lose(queue, subscription, client -> true, 0);
+        subscription.finishDepartures();
+    }
+
+    /** Never refuses, since control has decided. A queue that is gone has released what it had kept. */
+    void keepSubscription(KeepSubscriptionCommand command) {
+        Queue queue = queues.findStored(command.queueId());
+        NamedSubscriptions topic = queue == null ? null : queue.named();
+        if (queue == null || topic == null) {
+            return;
+        }
+        String name = command.durable().name();
+        if (command.step() == KeepSubscriptionCommand.Step.ERASE) {
+            queues.kept().erasing(topic.deleted().erase(command.deletionId(), releases));
+        } else if (!topic.deleted().advanceTo(command.controlIndex())) {
+            return;
+        } else if (command.step() == KeepSubscriptionCommand.Step.UNDELETE) {
+            topic.deleted().undelete(command.deletionId(), command.durable());
+        } else {
+            String why = "subscription " + name + " was deleted";
+            topic.deleted()
+                    .keep(command.deletionId(), name, each -> closeClients(queue, each, ErrorCode.NOT_FOUND, why));
+            topic.delete(name, consumers::forget);
+        }
+        queues.kept().recountSubscriptions(queue);
+        queues.turns().touch(queue);
     }
 
     /** Applies a definition. It may undelete its queue, or take over the local queue of its name. */

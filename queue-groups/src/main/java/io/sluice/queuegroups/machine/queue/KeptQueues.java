@@ -8,7 +8,9 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.Ledger;
+import io.sluice.queuegroups.machine.store.PendingReleases;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +34,8 @@ public final class KeptQueues {
     private final StateMap<KeptQueue> queues = new StateMap<>();
     /** Follows from the state. */
     private final Map<Long, KeptLoad> loads = new TreeMap<>();
+    /** The same for the deleted subscriptions of each queue, whether it lives or not. */
+    private final Map<Long, KeptLoad> subscriptionLoads = new TreeMap<>();
     /** Bytes of erased queues that ticks have yet to release. They must not fill the tenant's quota. Not state. */
     private long erasedBytes;
 
@@ -99,11 +103,36 @@ public final class KeptQueues {
 
     /** For each queue that leaves the group. */
     void erased(long queueId) {
-        long bytes = loads.getOrDefault(queueId, KeptLoad.NONE).storageBytes();
+        erasing(loads.getOrDefault(queueId, KeptLoad.NONE).storageBytes()
+                + subscriptionLoads.getOrDefault(queueId, KeptLoad.NONE).storageBytes());
         queues.remove(queueId);
         replace(queueId, KeptLoad.NONE);
+        replace(subscriptionLoads, queueId, KeptLoad.NONE);
+    }
+
+    /** So many kept bytes now wait for their release. */
+    public void erasing(long bytes) {
         erasedBytes += bytes;
         ledger.keep(bytes, 0);
+    }
+
+    /** After the deleted subscriptions of a queue have changed. */
+    public void recountSubscriptions(Queue queue) {
+        NamedSubscriptions named = queue.named();
+        if (named != null) {
+            replace(
+                    subscriptionLoads,
+                    queue.definition().queueId(),
+                    named.deleted().load());
+        }
+    }
+
+    public void eraseSubscriptions(Queue queue, PendingReleases releases) {
+        NamedSubscriptions named = queue.named();
+        if (named != null) {
+            erasing(named.deleted().eraseAll(releases));
+            recountSubscriptions(queue);
+        }
     }
 
     /** The group has no messages left to release. */
@@ -138,7 +167,11 @@ public final class KeptQueues {
     }
 
     private void replace(long id, KeptLoad load) {
-        KeptLoad before = load.equals(KeptLoad.NONE) ? loads.remove(id) : loads.put(id, load);
+        replace(loads, id, load);
+    }
+
+    private void replace(Map<Long, KeptLoad> byId, long id, KeptLoad load) {
+        KeptLoad before = load.equals(KeptLoad.NONE) ? byId.remove(id) : byId.put(id, load);
         if (before != null) {
             before.setAside(ledger, -1);
         }
@@ -149,7 +182,8 @@ public final class KeptQueues {
 
     /** All that is set aside now. */
     public Stream<KeptLoad> loads() {
-        return Stream.concat(loads.values().stream(), Stream.of(KeptLoad.ofBytes(erasedBytes, 0)));
+        return Stream.of(loads.values(), subscriptionLoads.values(), List.of(KeptLoad.ofBytes(erasedBytes, 0)))
+                .flatMap(Collection::stream);
     }
 
     void verify(Queue frozen) {

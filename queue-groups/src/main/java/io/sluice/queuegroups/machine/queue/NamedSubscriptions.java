@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.machine.queue.topic.KeptSubscriptions;
 import io.sluice.queuegroups.machine.queue.topic.TopicSessions;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscriptions;
 import io.sluice.queuegroups.machine.subscription.Subscription;
@@ -18,6 +19,9 @@ public interface NamedSubscriptions {
 
     /** For their expiry, which follows the group's idle clock and is no part of {@link Queue#nextDueMs}. */
     TopicSubscriptions all();
+
+    /** Those that can be undeleted. */
+    KeptSubscriptions deleted();
 
     /** -1 where there is no such subscription. */
     long idOf(String name);

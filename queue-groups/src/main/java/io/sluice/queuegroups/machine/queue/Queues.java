@@ -96,6 +96,7 @@ public final class Queues {
                         ? null
                         : queue.definition().name());
         deduplication.define(queue.definition());
+        kept.recountSubscriptions(queue);
     }
 
     /** Changes only the index of names. @param name null for none */
@@ -230,6 +231,7 @@ public final class Queues {
             partitions.redefined(queue.definition(), definition);
             if (context.shard().has(FormatFeature.FORM_CHANGES)
                     && definition.form() != queue.definition().form()) {
+                kept.eraseSubscriptions(queue, releases);
                 turns.stopWaiting(queue);
                 turns.untouch(queue);
                 queue = reform(queue, definition, closing, releases);

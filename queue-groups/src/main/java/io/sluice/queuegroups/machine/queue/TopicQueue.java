@@ -22,6 +22,7 @@ import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
 import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.queue.topic.Compaction;
+import io.sluice.queuegroups.machine.queue.topic.KeptSubscriptions;
 import io.sluice.queuegroups.machine.queue.topic.Positions;
 import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
 import io.sluice.queuegroups.machine.queue.topic.TopicFigures;
@@ -66,6 +67,9 @@ import org.jspecify.annotations.Nullable;
 public final class TopicQueue implements Queue, NamedSubscriptions {
     private static final int HEAP_BYTES = 2_500;
 
+    /** Stands before the next position in a snapshot. Positions begin at 1. */
+    private static final long HAS_DELETED = 0;
+
     private final GroupContext context;
     private final QueueTotals totals;
     private final DeadLetters deadLetters;
@@ -73,6 +77,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     private final SharedRuns shared;
     private final TopicLines lines;
     private final TopicSubscriptions subscriptions;
+    private final KeptSubscriptions deleted;
     private final Changes.Place place;
     private final TopicIntake intake;
     private final @Nullable RetainedMessages retainedMessages;
@@ -95,6 +100,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         this.lines = new TopicLines(new TopicLine.Shared(context, totals, positions, this::readersOf));
         this.subscriptions = new TopicSubscriptions(
                 new TopicSubscription.Shared(context, totals, shared, deadLetters, cursors), lines, due);
+        this.deleted = new KeptSubscriptions(context, totals, lines, subscriptions, this::trim);
         this.place = new Changes.Place(context, definition.queueId());
         this.intake = new TopicIntake(totals, positions, lines, subscriptions, retainedMessages, this::noteDue);
         this.sessions = retainedMessages == null
@@ -332,6 +338,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
             retainedMessages.clear(releases);
         }
 
+        deleted.eraseAll(releases);
         subscriptions.leave();
         lines.all().forEach(line -> line.releaseLater(releases));
     }
@@ -401,6 +408,11 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     }
 
     @Override
+    public KeptSubscriptions deleted() {
+        return deleted;
+    }
+
+    @Override
     public long nextDueMs() {
         long dueMs = due.nextMs();
         return retainedMessages == null ? dueMs : Math.min(dueMs, retainedMessages.nextDueMs());
@@ -409,6 +421,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     @Override
     public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
         lines.rewrite(wanted, wantedRun, rewriter);
+        deleted.rewrite(wanted, wantedRun, rewriter);
         shared.rewrite(rewriter);
         if (retainedMessages != null) {
             retainedMessages.table().rewrite(wanted, wantedRun, rewriter);
@@ -431,6 +444,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         }
 
         lines.forEachRun(wanted, visitor);
+        deleted.forEachRun(wanted, visitor);
     }
 
     @Override
@@ -526,11 +540,16 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
         shared.verify(subscriptions.held());
         lines.verify();
+        deleted.verify();
     }
 
     @Override
     public void write(StateWriter out) {
         totals.write(out);
+        if (deleted.wasUsed()) {
+            out.varint(HAS_DELETED);
+            deleted.write(out);
+        }
         out.varint(positions.next());
         lines.write(out);
         subscriptions.write(out);
@@ -547,7 +566,12 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     void read(StateReader in) {
         totals.read(in);
-        positions.restore(in.varint());
+        long next = in.varint();
+        if (next == HAS_DELETED) {
+            deleted.read(in);
+            next = in.varint();
+        }
+        positions.restore(next);
         lines.read(in);
         subscriptions.read(in);
         if (retainedMessages != null) {

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import it.unimi.dsi.fastutil.longs.Long2IntAVLTreeMap;
+import it.unimi.dsi.fastutil.longs.Long2IntSortedMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -223,6 +224,44 @@ public final class Line {
         tail.removeIf(run -> run.endPosition() <= front);
         raisePlaces();
         return taken;
+    }
+
+    /** The messages from a reader's place on, held once more. Those that no other reader needs leave the line. */
+    RunDeque takeUnread(long position) {
+        long place = Math.max(position, front);
+        boolean isLast = place == needed() && places.get(place) == 1;
+        Long2IntSortedMap ahead = places.tailMap(place + 1);
+        long othersPlace = ahead.isEmpty() ? end : ahead.firstLongKey();
+        RunDeque taken = isLast ? takeBefore(othersPlace) : new RunDeque();
+        // The line may not have released yet what all have read.
+        for (Run run = taken.peek(); run != null && run.position() < place; run = taken.peek()) {
+            storage.release(taken.take((int) Math.min(run.count(), place - run.position())));
+        }
+        visit(place, run -> {
+            int read = (int) Math.max(0, place - run.position());
+            Run unread = run.part(read, run.count() - read);
+            storage.hold(unread);
+            taken.add(unread);
+            return true;
+        });
+        return taken;
+    }
+
+    /** Adds runs that its storage holds already, by position. A reader gets only those behind its place. */
+    public void merge(RunDeque runs, List<LineReader> readers) {
+        readers.forEach(LineReader::catchUp);
+        Long2IntAVLTreeMap formerPlaces = places.clone();
+        long formerFront = front;
+        RunDeque own = takeBefore(end);
+        released -= own.messages();
+        added = released;
+        front = formerFront;
+        places.clear();
+        places.putAll(formerPlaces);
+        edits++;
+        minExpiryMs = Math.min(minExpiryMs, runs.minExpiryMs());
+        inherit(RunDeque.union(own, runs, storage::release));
+        readers.forEach(LineReader::recount);
     }
 
     /** Messages from a position on that is not before the front. */

@@ -47,9 +47,7 @@ public final class LineReader implements UnreadMessages {
     @Override
     public @Nullable Run peek() {
         if (position < line.front()) {
-            missed = missed();
-            passed = line.released();
-            move(line.front());
+            catchUp();
         }
         Run run = cursor.at(position);
         while (run != null && run.publishedMs() < sinceMs) {
@@ -57,6 +55,34 @@ public final class LineReader implements UnreadMessages {
             run = cursor.at(position);
         }
         return run == null || run.position() >= position ? run : run.part(read(run), run.count() - read(run));
+    }
+
+    /** Counts what was dropped before it as missed. */
+    void catchUp() {
+        missed = missed();
+        passed = position < line.front() ? line.released() : Math.max(passed, line.released());
+        move(Math.max(position, line.front()));
+    }
+
+    /** After messages were added before or behind its place. */
+    void recount() {
+        passed = line.added() - line.countFrom(position);
+    }
+
+    public long sinceMs() {
+        return sinceMs;
+    }
+
+    /** The messages that it has not read, which the caller must release. It must {@link #leave} next. */
+    public RunDeque takeUnread() {
+        return line.takeUnread(position);
+    }
+
+    /** A new one continues a reader that has left. */
+    public void resume(long place, long formerSinceMs, long formerMissed) {
+        seek(place);
+        sinceMs = formerSinceMs;
+        missed = formerMissed;
     }
 
     private int read(Run run) {

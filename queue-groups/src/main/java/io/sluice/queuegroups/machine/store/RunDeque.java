@@ -198,6 +198,31 @@ public final class RunDeque implements ReadyRuns {
         return all;
     }
 
+    /**
+     * Takes the runs of both by position, and decodes them only where they overlap.
+     *
+     * @param repeated gets the messages of the second that the first has too
+     */
+    static RunDeque union(RunDeque first, RunDeque second, Consumer<Run> repeated) {
+        RunDeque all = new RunDeque();
+        for (Run a = first.first(), b = second.first(); a != null && b != null; a = first.peek(), b = second.peek()) {
+            if (second.endPosition() <= a.position()) {
+                all.append(second);
+            } else if (first.endPosition() <= b.position()) {
+                all.append(first);
+            } else if (a.position() < b.position()) {
+                all.add(first.take((int) Math.min(a.count(), b.position() - a.position())));
+            } else if (b.position() < a.position()) {
+                all.add(second.take((int) Math.min(b.count(), a.position() - b.position())));
+            } else {
+                repeated.accept(second.take(a.count()));
+            }
+        }
+        all.append(first);
+        all.append(second);
+        return all;
+    }
+
     /** Moves all runs of another one behind these, without decoding its chunks. */
     public void append(RunDeque other) {
         RunDeque moved = other.takeAll();

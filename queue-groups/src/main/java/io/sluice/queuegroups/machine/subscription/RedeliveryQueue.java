@@ -474,18 +474,14 @@ public final class RedeliveryQueue {
     void write(StateWriter out) {
         out.varint(runs());
         RunCodec codec = new RunCodec();
-        for (Waiting waiting : all()) {
-            codec.write(waiting.run(), out);
-            waiting.attempts().write(out);
-            out.i64(waiting.notBeforeMs());
-        }
+        all().forEach(waiting -> waiting.write(codec, out));
     }
 
     /** @param restore told of each run */
     void read(StateReader in, Consumer<Run> restore) {
         RunCodec codec = new RunCodec();
         for (int left = in.count(); left > 0; left--) {
-            Waiting waiting = new Waiting(codec.read(in), Attempts.read(in), in.i64());
+            Waiting waiting = Waiting.read(codec, in);
             restore.accept(waiting.run());
             add(waiting);
         }

@@ -1,6 +1,9 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunCodec;
 
 /**
  * Messages that left the line of ready ones and are back, or wait for their key.
@@ -35,6 +38,16 @@ public record Waiting(Run run, Attempts attempts, long notBeforeMs) {
     /** The same, but a consumer may have them beside others. */
     Waiting together() {
         return new Waiting(run, attempts.together(), notBeforeMs);
+    }
+
+    public void write(RunCodec codec, StateWriter out) {
+        codec.write(run, out);
+        attempts.write(out);
+        out.i64(notBeforeMs);
+    }
+
+    public static Waiting read(RunCodec codec, StateReader in) {
+        return new Waiting(codec.read(in), Attempts.read(in), in.i64());
     }
 
     public Waiting after(int n) {

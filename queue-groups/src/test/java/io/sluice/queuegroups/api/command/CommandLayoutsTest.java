@@ -278,6 +278,20 @@ class CommandLayoutsTest {
                 new CopySubscriptionCommand(1, new DurablePage.Durable("s", "a.#", "n = 1", 2, true)));
     }
 
+    private static KeepSubscriptionCommand keepingASubscription() {
+        var durable = new DurablePage.Durable("s", "a.#", "n = 1", 4, true);
+        return new KeepSubscriptionCommand(1, 2, KeepSubscriptionCommand.Step.UNDELETE, 3, durable);
+    }
+
+    @Test
+    void theCommandThatKeepsASubscriptionReadsWhatItWrites() {
+        ShardCommand command = keepingASubscription().forGroup(1, 2);
+        assertThat(KeepSubscriptionCommand.read(new PayloadReader(command))).isEqualTo(keepingASubscription());
+        ByteBuffer bytes = ByteBuffer.allocate(command.sizeBytes());
+        command.writeTo(bytes);
+        Golden.assertPinned("commands.hex", command.layout(), command.type(), bytes.array());
+    }
+
     @Test
     void theCommandsOfAddedPartitionsReadWhatTheyWrite() {
         ofAddedPartitions().forEach(payload -> {
@@ -302,7 +316,8 @@ class CommandLayoutsTest {
                         ofDeletions(),
                         ofLockouts(),
                         ofHeldMessages(),
-                        ofAddedPartitions())
+                        ofAddedPartitions(),
+                        Stream.<Payload>of(keepingASubscription()))
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
         assertThat(tried).containsExactlyInAnyOrder(CommandType.values());
@@ -312,6 +327,9 @@ class CommandLayoutsTest {
      * The value of a queue option also says its version (Versioned). */
     @Test
     void aNewValueOfAnEnumNeedsANewLayout() {
+        assertThat(names(KeepSubscriptionCommand.Step.values()))
+                .as("KEEP_SUBSCRIPTION")
+                .isEqualTo("DELETE UNDELETE ERASE");
         assertThat(names(Outcome.values())).as("SETTLE").isEqualTo("ACK REQUEUE DISCARD RELEASE");
         assertThat(names(SettleReceiptsCommand.Action.values()))
                 .as("SETTLE_RECEIPTS")

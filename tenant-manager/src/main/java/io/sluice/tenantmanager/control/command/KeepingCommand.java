@@ -1,11 +1,12 @@
 package io.sluice.tenantmanager.control.command;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that changes the deleted queues and groups of a tenant. */
+/** Everything that changes the deleted queues, groups and subscriptions of a tenant. */
 public sealed interface KeepingCommand extends ControlCommand {
     String tenant();
 
@@ -49,6 +50,55 @@ public sealed interface KeepingCommand extends ControlCommand {
         @Override
         public String target() {
             return tenant + ":" + group + (queue.isEmpty() ? "" : "/" + queue);
+        }
+    }
+
+    /** Deletes a durable subscription with a grace period. */
+    record RetireSubscription(
+            String tenant,
+            String group,
+            String queue,
+            DurablePage.Durable subscription,
+            long keepMs,
+            KeptContents contents)
+            implements KeepingCommand {
+        /** The same deletion without a grace period. */
+        public ControlCommand.DropSubscription forGood() {
+            return new ControlCommand.DropSubscription(tenant, group, queue, subscription.name(), true);
+        }
+
+        @Override
+        public int since() {
+            return FormatFeature.KEPT_SUBSCRIPTIONS.since();
+        }
+
+        @Override
+        public String action() {
+            return forGood().action();
+        }
+
+        @Override
+        public String target() {
+            return forGood().target();
+        }
+    }
+
+    /** @param subscription its name from now on */
+    record UndeleteSubscription(String tenant, long id, String group, String queue, String subscription)
+            implements KeepingCommand {
+        @Override
+        public int since() {
+            return FormatFeature.KEPT_SUBSCRIPTIONS.since();
+        }
+
+        @Override
+        public String action() {
+            return "undelete subscription";
+        }
+
+        @Override
+        public String target() {
+            return tenant + ":" + group + "/" + queue + "/" + subscription;
         }
     }
 

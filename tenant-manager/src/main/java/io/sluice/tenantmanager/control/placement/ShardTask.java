@@ -3,7 +3,9 @@ package io.sluice.tenantmanager.control.placement;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something a data shard still has to be told; it stays in the control state until the shard confirmed it, so a new
@@ -13,6 +15,7 @@ import io.sluice.tenantmanager.control.tenants.GroupStorage;
  * @param controlIndex log index of the command that asked for it; shards ignore what is older than what they hold
  * @param queueId 0 where it concerns the group
  * @param toShard where a MOVE_GROUP goes; 0 for others
+ * @param subscription only for KEEP_SUBSCRIPTION
  */
 public record ShardTask(
         long id,
@@ -29,7 +32,8 @@ public record ShardTask(
         QueueOptions options,
         long deadLetterQueueId,
         long sinceMs,
-        int toShard) {
+        int toShard,
+        @Nullable KeepSubscriptionCommand subscription) {
 
     /** Names are in the log. */
     public enum Kind {
@@ -46,7 +50,9 @@ public record ShardTask(
         /** Removes a group of a cancelled import, adopted or not. */
         DROP_IMPORT,
         /** Takes a deleted queue or group out of service for its grace period. */
-        KEEP_DELETED
+        KEEP_DELETED,
+        /** Deletes a subscription with a grace period, undeletes or erases it. */
+        KEEP_SUBSCRIPTION
     }
 
     /** Whether it is part of a move. */
@@ -56,15 +62,20 @@ public record ShardTask(
 
     /** The same, to be done by another shard. */
     public ShardTask inShard(int other) {
-        return with(id, kind, other, toShard);
+        return with(id, kind, other, toShard, subscription);
     }
 
     /** What follows from it when a move ended. */
     public ShardTask then(long newId, Kind newKind, int inShard) {
-        return with(newId, newKind, inShard, 0);
+        return with(newId, newKind, inShard, 0, null);
     }
 
-    private ShardTask with(long newId, Kind newKind, int newShard, int newToShard) {
+    public ShardTask with(KeepSubscriptionCommand command) {
+        return with(id, kind, shard, toShard, command);
+    }
+
+    private ShardTask with(
+            long newId, Kind newKind, int newShard, int newToShard, @Nullable KeepSubscriptionCommand command) {
         return new ShardTask(
                 newId,
                 newKind,
@@ -80,7 +91,8 @@ public record ShardTask(
                 options,
                 deadLetterQueueId,
                 sinceMs,
-                newToShard);
+                newToShard,
+                command);
     }
 
     /** What it is about, for people. */

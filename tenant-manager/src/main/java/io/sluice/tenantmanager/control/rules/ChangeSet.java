@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.control.rules;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
@@ -140,6 +141,7 @@ public final class ChangeSet {
     }
 
     void defineQueue(TenantRecord owner, GroupRecord group, QueueRecord queue) {
+        SubscriptionKeeping.redefined(this, owner, queue);
         QueueRecord target = group.queues().get(queue.deadLetterQueue());
         task(ShardTask.Kind.DEFINE_QUEUE, owner, group, queue, target == null ? 0 : target.id());
     }
@@ -157,6 +159,7 @@ public final class ChangeSet {
             keepDeleted(owner, group, queue);
             return;
         }
+        state.offboarding().items().subscriptionsOf(queue.id()).forEach(item -> KeepingRules.end(this, item));
         dropTasks(group.id(), queue.id());
         task(ShardTask.Kind.DELETE_QUEUE, owner, group, queue, 0);
     }
@@ -174,6 +177,11 @@ public final class ChangeSet {
 
     void keepDeleted(TenantRecord owner, GroupRecord group, @Nullable QueueRecord queue) {
         task(ShardTask.Kind.KEEP_DELETED, owner, group, queue, 0);
+    }
+
+    void keepSubscription(TenantRecord owner, GroupRecord group, QueueRecord queue, KeepSubscriptionCommand command) {
+        task(ShardTask.Kind.KEEP_SUBSCRIPTION, owner, group, queue, 0);
+        tasks.add(tasks.remove(tasks.size() - 1).with(command));
     }
 
     /** What is gone need not be defined any more; {@code queueId} -1 for all of the group. */
@@ -228,7 +236,8 @@ public final class ChangeSet {
                 queue == null ? QueueOptions.DEFAULT : queue.options(),
                 deadLetterQueueId,
                 timeMs,
-                toShard));
+                toShard,
+                null));
     }
 
     /** Performs what was gathered. */

@@ -24,7 +24,9 @@ public final class DefinedStreams {
         state.offboarding()
                 .kept()
                 .forEach((id, kept) -> add(id, kept.record().groups().values(), streams));
-        state.offboarding().items().all().forEach(item -> add(item.tenantId(), item.parts(), streams));
+        state.offboarding().items().all().stream()
+                .filter(item -> !item.isSubscription())
+                .forEach(item -> add(item.tenantId(), item.parts(), streams));
         return streams;
     }
 

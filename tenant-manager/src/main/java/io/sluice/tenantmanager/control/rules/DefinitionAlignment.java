@@ -3,12 +3,16 @@ package io.sluice.tenantmanager.control.rules;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.SurvivingGroup;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.DeletedItems;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.ArrayList;
@@ -57,13 +61,57 @@ public final class DefinitionAlignment {
     }
 
     private TenantRecord align(TenantRecord tenant) {
-        state.offboarding().items().of(tenant.id()).values().forEach(item -> align(tenant, item));
+        alignSubscriptions(tenant);
+        state.offboarding().items().of(tenant.id()).values().stream()
+                .filter(item -> !item.isSubscription())
+                .forEach(item -> align(tenant, item));
         SortedMap<String, GroupRecord> groups = new TreeMap<>(tenant.groups());
         groups.replaceAll((name, group) -> {
             SurvivingGroup found = unclaimed.remove(group.id());
             return found == null ? makeAgain(tenant, group) : align(tenant, group.inShard(found.shard()), found);
         });
         return tenant.withGroups(groups, tenant.changedMs());
+    }
+
+    /** A subscription that only a shard has kept returns: its undeletion may have been on its way. */
+    private void alignSubscriptions(TenantRecord tenant) {
+        DeletedItems items = state.offboarding().items();
+        Set<Long> found = new TreeSet<>();
+        List<GroupRecord> groups = new ArrayList<>(tenant.groups().values());
+        items.of(tenant.id()).values().stream()
+                .filter(item -> !item.isSubscription())
+                .forEach(item -> groups.addAll(item.parts()));
+        for (GroupRecord group : groups) {
+            SurvivingGroup held = unclaimed.get(group.id());
+            for (QueueRecord queue : group.queues().values()) {
+                SurvivingGroup.Defined defined =
+                        held == null ? null : held.queues().get(queue.id());
+                if (held != null && defined != null) {
+                    found.addAll(defined.keptSubscriptions().keySet());
+                    bringBackUnknown(tenant, new QueuePart(group.inShard(held.shard()), queue), defined);
+                }
+            }
+        }
+        for (DeletedItem item : items.of(tenant.id()).values()) {
+            if (item.isSubscription() && !found.contains(item.id())) {
+                losses.add("deleted " + item.describe() + " of tenant " + tenant.name()
+                        + " is kept in no surviving log: it cannot be undeleted, but may still exist");
+                items.remove(item);
+            }
+        }
+    }
+
+    private void bringBackUnknown(TenantRecord tenant, QueuePart part, SurvivingGroup.Defined defined) {
+        defined.keptSubscriptions().forEach((id, name) -> {
+            if (!state.offboarding().items().of(tenant.id()).containsKey(id)) {
+                losses.add("the deletion of subscription '" + name + "' of queue " + tenant.name() + "/"
+                        + part.address() + " is not on record: it is undeleted");
+                ChangeSet pending = next();
+                var as = new DurablePage.Durable(name, "", "", 0, false);
+                SubscriptionKeeping.tell(pending, tenant, part, KeepSubscriptionCommand.Step.UNDELETE, id, as);
+                pending.commit();
+            }
+        });
     }
 
     /** A deleted queue comes before its group, which was deleted later. The shards are told of the deletion again. */
@@ -158,6 +206,7 @@ public final class DefinitionAlignment {
                 QueueOptions.DEFAULT,
                 0,
                 state.timeMs(),
-                0));
+                0,
+                null));
     }
 }

@@ -46,6 +46,9 @@ final class ItemReturn {
                 Change.create((item.isGroup() ? "group " + to.group() : "queue " + to.group() + "/" + to.queue())
                         + " from deletion " + item.id()));
         KeepingRules.end(pending, item);
+        if (!item.isGroup()) {
+            SubscriptionKeeping.renamed(pending, item.queueIn(item.home()).id(), to.queue());
+        }
         if (item.isGroup() && item.parts().stream().anyMatch(part -> isMisplaced(pending, tenant, part))) {
             PlacementRules.gather(pending, after);
         }
@@ -61,7 +64,7 @@ final class ItemReturn {
     private static @Nullable Refused addGroup(
             ChangeSet pending, TenantRecord tenant, DeletedItem item, String name, Map<String, GroupRecord> groups) {
         if (groups.containsKey(name)) {
-            return taken("group", name, "");
+            return KeepingRules.taken("group", name, "");
         }
         for (int partition = 0; partition < item.parts().size(); partition++) {
             GroupRecord part = item.parts().get(partition);
@@ -95,7 +98,8 @@ final class ItemReturn {
             if (group.queues().containsKey(queue.name())) {
                 boolean mayMerge = pending.state().has(FormatFeature.QUEUE_MERGES)
                         && queue.name().equals(item.queue());
-                return taken("queue", queue.name(), mayMerge ? ", or merge the two with --merge or ?merge=true" : "");
+                return KeepingRules.taken(
+                        "queue", queue.name(), mayMerge ? ", or merge the two with --merge or ?merge=true" : "");
             }
             if (!PoisonRules.deadLetterQueue(queue).isEmpty()
                     && !group.queues().containsKey(PoisonRules.deadLetterQueue(queue))) {
@@ -122,12 +126,5 @@ final class ItemReturn {
                 pending.index(),
                 false,
                 name.equals(queue.name()) ? queue.importedId() : null);
-    }
-
-    private static Refused taken(String kind, String name, String otherRemedy) {
-        return Refused.conflict(
-                "",
-                "another " + kind + " has the name '" + name + "' now: choose a free one with --as or ?as="
-                        + otherRemedy);
     }
 }

@@ -29,16 +29,29 @@ public final class KeepingRules {
         if (tenant == null) {
             return TenantRules.noTenant(command.tenant());
         }
-        if (command instanceof KeepingCommand.UndeleteItem undelete) {
+        if (command instanceof KeepingCommand.RetireSubscription retire) {
+            return SubscriptionKeeping.retire(pending, tenant, retire);
+        } else if (command instanceof KeepingCommand.UndeleteSubscription undelete) {
+            return SubscriptionKeeping.undelete(pending, tenant, undelete);
+        } else if (command instanceof KeepingCommand.UndeleteItem undelete) {
             DeletedItem item = itemsOf(pending, tenant).get(undelete.id());
             pending.beyondQuotas = pending.passesQuotas(command);
-            return item == null ? notKept() : ItemReturn.undelete(pending, tenant, item, undelete);
+            return item == null || item.isSubscription()
+                    ? notKept()
+                    : ItemReturn.undelete(pending, tenant, item, undelete);
         }
         return retire(pending, tenant, (KeepingCommand.RetireItem) command);
     }
 
     public static Refused notKept() {
         return Refused.notFound("it was erased or undeleted meanwhile: `sluice deleted list` shows what is kept");
+    }
+
+    public static Refused taken(String kind, String name, String otherRemedy) {
+        return Refused.conflict(
+                "",
+                "another " + kind + " has the name '" + name + "' now: choose a free one with --as or ?as="
+                        + otherRemedy);
     }
 
     private static Map<Long, DeletedItem> itemsOf(ChangeSet pending, TenantRecord tenant) {
@@ -68,7 +81,8 @@ public final class KeepingRules {
                     pending.timeMs(),
                     pending.who(),
                     pending.timeMs() + retire.keepMs(),
-                    retire.contents());
+                    retire.contents(),
+                    null);
             pending.offboarding.add(state -> state.items().put(item));
         }
         return refused;
@@ -98,7 +112,7 @@ public final class KeepingRules {
         return items.isEmpty() ? notKept() : null;
     }
 
-    private static void erase(ChangeSet pending, TenantRecord tenant, DeletedItem item, String reason) {
+    static void erase(ChangeSet pending, TenantRecord tenant, DeletedItem item, String reason) {
         if (pending.endedItems.contains(item.id())) {
             return;
         }
@@ -107,6 +121,8 @@ public final class KeepingRules {
         for (GroupRecord part : item.parts()) {
             if (item.isGroup()) {
                 pending.deleteGroup(tenant, part);
+            } else if (item.isSubscription()) {
+                SubscriptionKeeping.erase(pending, tenant, item, present(pending, tenant, part), item.queueIn(part));
             } else {
                 pending.deleteQueue(tenant, present(pending, tenant, part), item.queueIn(part));
             }
@@ -130,7 +146,7 @@ public final class KeepingRules {
         pending.offboarding.add(state -> state.items().remove(item));
     }
 
-    /** The deleted queues that a group still holds. */
+    /** The deleted queues and subscriptions that a group still holds. */
     static List<DeletedItem> queuesIn(ChangeSet pending, TenantRecord tenant, GroupRecord group) {
         return itemsOf(pending, tenant).values().stream()
                 .filter(item -> !item.isGroup() && !pending.endedItems.contains(item.id()))

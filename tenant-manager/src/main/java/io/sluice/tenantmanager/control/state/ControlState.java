@@ -378,7 +378,8 @@ public final class ControlState {
                 .forEach(kept -> check(ids.contains(kept.tenantId()), "tenant of kept key " + kept.id()));
         for (DeletedItem item : offboarding.items().all()) {
             check(ids.contains(item.tenantId()), "deleted " + item.describe() + " has no tenant");
-            item.parts()
+            item.parts().stream()
+                    .filter(part -> !item.isSubscription())
                     .forEach(part -> check(
                             ids.add(
                                     item.isGroup()

@@ -1,16 +1,20 @@
 package io.sluice.tenantmanager.control.tenants;
 
+import io.sluice.queuegroups.api.DurablePage;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue or a group in its grace period. Its shards still hold it. Immutable.
+ * A queue, a group or a subscription in its grace period. Its shards still hold it. Immutable.
  *
  * @param id the control index of its deletion
  * @param queue empty for a group
  * @param parts the home group, then its siblings; for a queue, each has only that queue and may have moved since
  * @param contents null if a shard did not answer
+ * @param subscription null unless it is a subscription; the queue then lives, or is a deleted item too
  */
 public record DeletedItem(
         long id,
@@ -20,7 +24,12 @@ public record DeletedItem(
         long deletedMs,
         String deletedBy,
         long eraseMs,
-        @Nullable KeptContents contents) {
+        @Nullable KeptContents contents,
+        DurablePage.@Nullable Durable subscription) {
+    public boolean isSubscription() {
+        return subscription != null;
+    }
+
     public boolean isGroup() {
         return queue.isEmpty();
     }
@@ -35,6 +44,9 @@ public record DeletedItem(
 
     /** As {@code group orders} or {@code queue orders/created}. */
     public String describe() {
+        if (subscription != null) {
+            return "subscription '" + subscription.name() + "' of queue " + home().name() + "/" + queue;
+        }
         return isGroup() ? "group " + home().name() : "queue " + home().name() + "/" + queue;
     }
 
@@ -44,6 +56,14 @@ public record DeletedItem(
     }
 
     public DeletedItem with(List<GroupRecord> others) {
-        return new DeletedItem(id, tenantId, queue, others, deletedMs, deletedBy, eraseMs, contents);
+        return new DeletedItem(id, tenantId, queue, others, deletedMs, deletedBy, eraseMs, contents, subscription);
+    }
+
+    /** Of a subscription whose queue returns under another name. */
+    public DeletedItem inQueue(String name) {
+        List<GroupRecord> renamed = parts.stream()
+                .map(part -> part.withQueues(new TreeMap<>(Map.of(name, queueIn(part)))))
+                .toList();
+        return new DeletedItem(id, tenantId, name, renamed, deletedMs, deletedBy, eraseMs, contents, subscription);
     }
 }

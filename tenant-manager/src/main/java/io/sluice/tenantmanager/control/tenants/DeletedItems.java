@@ -12,13 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deleted queues and groups of all tenants.
+ * The deleted queues, groups and subscriptions of all tenants.
  *
  * <p><i>Invariants:</i> the group of a deleted queue lives or is kept. <i>Confined to:</i> written by the apply thread
  * alone; read by any thread.
  */
 public final class DeletedItems {
     private final Map<Long, NavigableMap<Long, DeletedItem>> byTenant = new ConcurrentSkipListMap<>();
+    private final Map<Long, NavigableMap<Long, DeletedItem>> subscriptionsByQueue = new ConcurrentHashMap<>();
     private final Set<Long> keptIds = ConcurrentHashMap.newKeySet();
     private final AtomicLong heapBytes = new AtomicLong();
 
@@ -33,6 +34,13 @@ public final class DeletedItems {
                 .toList();
     }
 
+    /** The deleted subscriptions of the queue whose partition 0 has this id, the oldest first. */
+    public List<DeletedItem> subscriptionsOf(long queueId) {
+        return List.copyOf(subscriptionsByQueue
+                .getOrDefault(queueId, Collections.emptyNavigableMap())
+                .values());
+    }
+
     /** Whether the group or the queue with this id is a deleted item, or a partition of one. */
     public boolean keeps(long id) {
         return keptIds.contains(id);
@@ -40,6 +48,7 @@ public final class DeletedItems {
 
     private static Stream<Long> idsOf(DeletedItem item) {
         return item.parts().stream()
+                .filter(part -> !item.isSubscription())
                 .map(part -> item.isGroup() ? part.id() : item.queueIn(part).id());
     }
 
@@ -57,6 +66,11 @@ public final class DeletedItems {
         byTenant.computeIfAbsent(item.tenantId(), any -> new ConcurrentSkipListMap<>())
                 .put(item.id(), item);
         idsOf(item).forEach(keptIds::add);
+        if (item.isSubscription()) {
+            subscriptionsByQueue
+                    .computeIfAbsent(item.queueIn(item.home()).id(), any -> new ConcurrentSkipListMap<>())
+                    .put(item.id(), item);
+        }
         heapBytes.addAndGet(DefinitionSizes.inControl(item.parts()));
     }
 
@@ -65,7 +79,14 @@ public final class DeletedItems {
         DeletedItem removed = items == null ? null : items.remove(item.id());
         if (items != null && removed != null) {
             idsOf(removed).forEach(keptIds::remove);
-            heapBytes.addAndGet(-DefinitionSizes.inControl(item.parts()));
+            if (removed.isSubscription()) {
+                subscriptionsByQueue.computeIfPresent(
+                        removed.queueIn(removed.home()).id(), (queueId, others) -> {
+                            others.remove(removed.id());
+                            return others.isEmpty() ? null : others;
+                        });
+            }
+            heapBytes.addAndGet(-DefinitionSizes.inControl(removed.parts()));
             if (items.isEmpty()) {
                 byTenant.remove(item.tenantId());
             }
@@ -90,7 +111,8 @@ public final class DeletedItems {
                         item.deletedMs(),
                         item.deletedBy(),
                         item.eraseMs() + moreMs,
-                        item.contents()))
+                        item.contents(),
+                        item.subscription()))
                 .toList());
     }
 }

@@ -50,6 +50,8 @@ import java.util.stream.Stream;
 
 /** Deletes queues and groups with a grace period, and lists, undeletes and erases them. */
 public final class DeletionHandlers {
+    static final String NO_ROOM = "the nodes lack the disk space or the memory to keep it";
+
     private final ControlService control;
     private final ControlState state;
     private final ChangeResponder changes;
@@ -72,6 +74,9 @@ public final class DeletionHandlers {
 
     /** An empty name of a queue stands for the group. */
     public void addTo(Map<String, Consumer<Request>> handlers) {
+        SubscriptionDeletion subscriptions = new SubscriptionDeletion(control, changes, surveys);
+        handlers.put("deleteSubscription", subscriptions::delete);
+        handlers.put("undeleteSubscription", subscriptions::undelete);
         handlers.put("deleteGroup", request -> delete(request, ""));
         handlers.put("deleteQueue", request -> delete(request, request.path("queue")));
         handlers.put("undeleteGroup", request -> undelete(request, ""));
@@ -81,17 +86,16 @@ public final class DeletionHandlers {
         handlers.put("eraseDeleted", this::erase);
     }
 
-    private void delete(Request request, String queue) {
-        String group = request.path("group");
+    static long keepMs(Request request) {
         if (request.isTrue("purge") && request.parameter("keepMs") != null) {
             throw Declined.invalid("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
         }
-        var retire = new KeepingCommand.RetireItem(
-                request.path("tenant"),
-                group,
-                queue,
-                request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS),
-                null);
+        return request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
+    }
+
+    private void delete(Request request, String queue) {
+        String group = request.path("group");
+        var retire = new KeepingCommand.RetireItem(request.path("tenant"), group, queue, keepMs(request), null);
         Future<ControlCommand> chosen =
                 request.isTrue("purge") ? Future.succeededFuture(retire.forGood()) : keepIfPossible(request, retire);
         chosen.onFailure(request.ctx()::fail).onSuccess(command -> {
@@ -145,9 +149,7 @@ public final class DeletionHandlers {
                     ? forGood.apply("the group is quarantined")
                     : control.eraser()
                             .hasRoomFor(tenant, contents)
-                            .compose(room -> room
-                                    ? Future.succeededFuture(counted)
-                                    : forGood.apply("the nodes lack the disk space or the memory to keep it"));
+                            .compose(room -> room ? Future.succeededFuture(counted) : forGood.apply(NO_ROOM));
         });
     }
 
@@ -247,7 +249,8 @@ public final class DeletionHandlers {
         String group = request.path("group");
         long id = request.longParameter("id", 0);
         List<DeletedItem> ofGroup = itemsOf(tenant).values().stream()
-                .filter(item -> item.isGroup() || item.queue().equals(queue))
+                .filter(item ->
+                        item.isGroup() || !item.isSubscription() && item.queue().equals(queue))
                 .filter(item -> tenant.present(item.home()).name().equals(group))
                 .toList();
         Optional<DeletedItem> found = ofGroup.stream()
@@ -316,6 +319,10 @@ public final class DeletionHandlers {
             Optional.of(item.queueIn(item.home()).options().get(QueueOption.ALIAS))
                     .filter(alias -> !alias.isEmpty())
                     .ifPresent(alias -> view.put("alias", alias));
+        }
+        if (item.subscription() != null) {
+            view.put("kind", "subscription")
+                    .put("subscription", item.subscription().name());
         }
         // Tenants see this, so it names no operator. The audit log does.
         view.put("deleted", Views.time(item.deletedMs()))

@@ -107,25 +107,17 @@ public final class SubscriptionHandlers {
     }
 
     public void purge(Request request) {
-        drop(request, false);
-    }
-
-    public void delete(Request request) {
-        drop(request, true);
-    }
-
-    private void drop(Request request, boolean delete) {
         String group = request.path("group");
         String queue = request.path("queue");
         String name = request.path("subscription");
         changes.run(
                 request,
                 changes.inShards()
-                        .dropSubscription(new ControlCommand.DropSubscription(
-                                request.path("tenant"), group, queue, name, delete)),
+                        .dropSubscription(
+                                new ControlCommand.DropSubscription(request.path("tenant"), group, queue, name, false)),
                 new JsonObject()
                         .put("queue", group + "/" + queue)
                         .put("subscription", name)
-                        .put(delete ? "deleted" : "purged", true));
+                        .put("purged", true));
     }
 }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.DefinedStream;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.SurvivingGroup;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand.Step;
 import io.sluice.tenantmanager.control.Commands;
 import io.sluice.tenantmanager.control.ControlMachine;
 import io.sluice.tenantmanager.control.EntryCodec;
@@ -13,6 +16,7 @@ import io.sluice.tenantmanager.control.SnapshotFile;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
@@ -21,14 +25,18 @@ import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.placement.ShardTask.Kind;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
+import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -218,6 +226,97 @@ class KeepingRulesTest {
 
         assertThat(told).extracting(ShardTask::kind).containsExactly(Kind.DELETE_GROUP);
         assertThat(state.offboarding().items().heapBytes()).isZero();
+    }
+
+    private void topic(String form) throws IOException {
+        var topic = new ControlCommand.QueueSpec("t", Map.of("form", form, "partitions", 2L), Map.of());
+        assertThat(apply(Commands.tenant("acme", Commands.group("a", topic)))).isInstanceOf(Done.class);
+    }
+
+    private static ControlCommand retiring(String queue) {
+        var settings = new DurablePage.Durable("s", "a.#", "n = 1", 5, true);
+        return new KeepingCommand.RetireSubscription("acme", "a", queue, settings, 60_000, new KeptContents(1, 2, 3));
+    }
+
+    private long deleteSubscription(String queue) throws IOException {
+        return ((Done) apply(retiring(queue))).index();
+    }
+
+    private List<Step> steps() {
+        return told.stream()
+                .map(ShardTask::subscription)
+                .filter(Objects::nonNull)
+                .map(KeepSubscriptionCommand::step)
+                .toList();
+    }
+
+    @Test
+    void aSubscriptionFollowsItsQueueAndEachPartitionIsTold() throws IOException {
+        topic("topic");
+        long id = deleteSubscription("t");
+        assertThat(steps()).containsExactly(Step.DELETE, Step.DELETE);
+        assertThat(undelete(id, "a", "other")).isInstanceOf(Refused.class);
+
+        long queue = delete("t");
+        assertThat(apply(new KeepingCommand.UndeleteSubscription("acme", id, "a", "t", "s"))
+                        .toString())
+                .contains("was deleted too");
+        undelete(queue, "a", "u");
+        assertThat(state.offboarding().items().all())
+                .extracting(DeletedItem::queue)
+                .containsExactly("u");
+        apply(new KeepingCommand.UndeleteSubscription("acme", id, "a", "u", "s2"));
+        assertThat(steps()).containsExactly(Step.UNDELETE, Step.UNDELETE);
+
+        deleteSubscription("u");
+        erase(delete("u"));
+        assertThat(state.offboarding().items().all()).isEmpty();
+        assertThat(state.offboarding().items().heapBytes()).isZero();
+        assertThat(tenant().groups()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void aRepeatedDeletionOfASubscriptionWaitsForTheFirst() throws IOException {
+        topic("topic");
+        new ControlMachine(state).apply(++index, Commands.entry(index, retiring("t")));
+        assertThat(((Done) apply(retiring("t"))).tasks()).hasSize(2);
+        assertThat(state.offboarding().items().all()).hasSize(1);
+    }
+
+    @Test
+    void anotherFormErasesDeletedSubscriptions() throws IOException {
+        topic("topic");
+        deleteSubscription("t");
+        topic("stream");
+        assertThat(steps()).containsExactly(Step.ERASE, Step.ERASE);
+        assertThat(state.offboarding().items().all()).isEmpty();
+    }
+
+    @Test
+    void aRecoveryBringsBackASubscriptionThatOnlyItsShardKeeps() throws IOException {
+        topic("topic");
+        long kept = deleteSubscription("t");
+        deleteSubscription("t");
+        List<SurvivingGroup> found = new ArrayList<>();
+        for (var group : tenant().groups().values()) {
+            Map<Long, SurvivingGroup.Defined> queues = new TreeMap<>();
+            group.queues()
+                    .forEach((name, queue) -> queues.put(
+                            queue.id(),
+                            new SurvivingGroup.Defined(
+                                    name,
+                                    queue.revision(),
+                                    0,
+                                    name.equals("t") ? Map.of(kept, "s", 999L, "lost") : Map.of())));
+            found.add(new SurvivingGroup(1, tenant().id(), group.id(), "acme/" + group.name(), queues));
+        }
+
+        assertThat(DefinitionAlignment.align(state, found)).hasSize(3).anyMatch(loss -> loss.contains("'lost'"));
+        told = List.copyOf(state.tasks().values());
+        assertThat(steps()).containsExactly(Step.UNDELETE, Step.UNDELETE);
+        assertThat(state.offboarding().items().all())
+                .extracting(DeletedItem::id)
+                .containsExactly(kept);
     }
 
     @Test

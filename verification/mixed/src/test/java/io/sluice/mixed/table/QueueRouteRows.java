@@ -91,7 +91,14 @@ final class QueueRouteRows {
                 row("purgeQueue", 4, dice -> dropping(dice, null)),
                 row("purgeLocalQueue", 3, dice -> dropping(dice, null)),
                 row("patchSubscription", 2, dice -> subscription.apply(dice).mergeIn(body("paused", dice.percent(50)))),
-                row("deleteSubscription", 3, dice -> subscription.apply(dice).mergeIn(dropping(dice, null))),
+                row("deleteSubscription", 3, dice -> subscription.apply(dice).mergeIn(deleting(dice))),
+                row(
+                        "undeleteSubscription",
+                        3,
+                        dice -> subscription
+                                .apply(dice)
+                                .mergeIn(
+                                        request(dice.percent(35) ? JsonObject.of("as", "t") : new JsonObject(), null))),
                 row("purgeSubscription", 3, dice -> subscription.apply(dice).mergeIn(dropping(dice, null))),
                 row(
                         "seekSubscription",

@@ -37,6 +37,7 @@ final class Scenes {
                 this::undoneDeletion,
                 this::stream,
                 this::subscriptions,
+                this::undoneSubscription,
                 this::exchange,
                 this::absentTenant);
         return dice.of(scenes).get();
@@ -299,6 +300,19 @@ final class Scenes {
                 backlog(6),
                 oneOf("patchSubscription", "deleteSubscription", "purgeSubscription", "seekSubscription", "reconnect"),
                 drawn("putQueue"));
+    }
+
+    private List<Operation> undoneSubscription() {
+        String queue = dice.target().queue();
+        return scene(
+                fresh(
+                        queue,
+                        JsonObject.of("form", dice.any("topic", "stream"), "subscriptions", JsonObject.of("s", "#"))),
+                plain("patchQueue").with("body", JsonObject.of("subscriptions", new JsonObject())),
+                backlog(6),
+                drawn("deleteSubscription").with("path", JsonObject.of("subscription", "s")),
+                oneOf("publish", "putQueue", "moveGroup", "restart", "purgeQueue"),
+                drawn("undeleteSubscription").with("path", JsonObject.of("subscription", "s")));
     }
 
     private List<Operation> exchange() {

@@ -512,6 +512,16 @@ public final class TopicLine {
                 + (compaction == null ? 0 : Compaction.HEAP_BYTES);
     }
 
+    /** The delayed messages, each with the time at which it is due. */
+    void forEachTimed(Consumer<Run> visitor) {
+        delayed.forEachTimed(visitor);
+    }
+
+    /** Takes a run of {@link #forEachTimed} that the ledger holds already. */
+    void delayAgain(Run run) {
+        delayed.add(context.nowMs(), Math.max(0, run.readyMs() - context.nowMs()), run);
+    }
+
     public void forEachDelayed(Consumer<Run> visitor) {
         delayed.buckets().forEach(bucket -> bucket.forEach(visitor));
     }

@@ -201,6 +201,19 @@ public final class TopicSubscription implements RedriveTarget {
                 name, match().filter(), match().selector().text(), expireAfterMs, paused);
     }
 
+    String owner() {
+        return owner;
+    }
+
+    /** A new one continues a deleted one. */
+    void resume(DurablePage.Durable settings, String keyName, long formerLeftCount) {
+        durable = true;
+        owner = keyName;
+        leftCount = formerLeftCount;
+        pause(settings.paused());
+        use(settings.expireAfterMs());
+    }
+
     /** A consumer makes it durable. */
     void keepFor(String keyName) {
         owner = durable || isShared() ? owner : keyName;

@@ -195,7 +195,7 @@ public final class TopicSubscriptions {
         return line(LineMatch.ALL);
     }
 
-    private TopicLine line(LineMatch match) {
+    TopicLine line(LineMatch match) {
         TopicLine line = lines.find(match);
         return line == null ? lines.open(match, nextId++) : line;
     }
@@ -413,7 +413,12 @@ public final class TopicSubscriptions {
         }
     }
 
-    private TopicSubscription open(SubscriptionSpec spec) {
+    /** @param formerId 0 for a new id */
+    TopicSubscription reopen(long formerId, Options options) {
+        return add(new TopicSubscription(formerId == 0 ? nextId++ : formerId, options, shared));
+    }
+
+    TopicSubscription open(SubscriptionSpec spec) {
         LineMatch match = LineMatch.of(spec);
         boolean screened = shared.topic().definition().isStream() && !match.isAll();
         TopicLine line = screened ? wholeLine() : line(match);

@@ -1,0 +1,19 @@
+package io.sluice.queuegroups.api;
+
+import java.util.List;
+
+/**
+ * What one partition would keep of a subscription, or bring back.
+ *
+ * @param named the settings of the living subscription with the query's name; empty if the name is free
+ * @param obstacle why it cannot be kept or brought back, for people; empty if it can
+ * @param messages those that it has not acked, also if only its stream holds them
+ * @param bytes of the messages that it holds itself
+ */
+public record SubscriptionSurvey(
+        List<DurablePage.Durable> named, String obstacle, long messages, long bytes, long heapBytes) {
+    public static final SubscriptionSurvey NOTHING = new SubscriptionSurvey(List.of(), "", 0, 0, 0);
+
+    /** @param deletionId of the deleted subscription that would get the name; 0 asks about the living one */
+    public record Query(long groupId, long queueId, String name, long deletionId) {}
+}

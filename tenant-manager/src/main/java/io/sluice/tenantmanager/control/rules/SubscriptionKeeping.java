@@ -1,0 +1,141 @@
+package io.sluice.tenantmanager.control.rules;
+
+import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
+import io.sluice.queuegroups.api.command.KeepSubscriptionCommand.Step;
+import io.sluice.tenantmanager.control.command.ControlResult.Change;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.placement.ShardTask;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a subscription is deleted with a grace period, and how it returns. Each partition gets a task, so a change that
+ * is on record reaches all of them.
+ */
+final class SubscriptionKeeping {
+    private SubscriptionKeeping() {}
+
+    static @Nullable Refused retire(ChangeSet pending, TenantRecord tenant, KeepingCommand.RetireSubscription retire) {
+        Refused refused = GroupRules.dropSubscription(pending, retire.forGood());
+        if (refused != null) {
+            return refused;
+        }
+        List<QueuePart> parts = tenant.parts(retire.group(), retire.queue());
+        if (!KeepingRules.canKeep(pending.state(), parts.get(0).group())) {
+            return Refused.conflict("", "group '" + retire.group() + "' moves to memory: send the request again");
+        }
+        if (isBeingDeleted(pending, parts, retire.subscription().name())) {
+            // A repeated request waits for the first. An item of its own would hide the one that has the messages.
+            parts.forEach(part -> pending.touchedGroups.add(part.group().id()));
+            return null;
+        }
+        DeletedItem item = new DeletedItem(
+                pending.index(),
+                tenant.id(),
+                retire.queue(),
+                parts.stream()
+                        .map(part -> part.group().withQueues(new TreeMap<>(Map.of(retire.queue(), part.queue()))))
+                        .toList(),
+                pending.timeMs(),
+                pending.who(),
+                pending.timeMs() + retire.keepMs(),
+                retire.contents(),
+                retire.subscription());
+        pending.offboarding.add(state -> state.items().put(item));
+        pending.changes.add(Change.delete(item.describe()));
+        parts.forEach(part -> tell(pending, tenant, part, Step.DELETE, item.id(), retire.subscription()));
+        return null;
+    }
+
+    /** Whether the last open task about this name deletes it. */
+    private static boolean isBeingDeleted(ChangeSet pending, List<QueuePart> parts, String name) {
+        Set<Long> queueIds = parts.stream().map(part -> part.queue().id()).collect(Collectors.toSet());
+        return pending.state().tasks().values().stream()
+                .map(ShardTask::subscription)
+                .filter(Objects::nonNull)
+                .filter(open -> queueIds.contains(open.queueId())
+                        && open.durable().name().equals(name))
+                .max(Comparator.comparingLong(KeepSubscriptionCommand::controlIndex))
+                .filter(last -> last.step() == Step.DELETE)
+                .isPresent();
+    }
+
+    static @Nullable Refused undelete(ChangeSet pending, TenantRecord tenant, KeepingCommand.UndeleteSubscription to) {
+        DeletedItem item = pending.state().offboarding().items().of(tenant.id()).get(to.id());
+        DurablePage.Durable was = item == null ? null : item.subscription();
+        if (item == null || was == null) {
+            return KeepingRules.notKept();
+        }
+        List<QueuePart> parts = tenant.parts(to.group(), to.queue());
+        QueueRecord queue = parts.isEmpty() ? null : parts.get(0).queue();
+        if (queue == null || queue.id() != item.queueIn(item.home()).id()) {
+            return Refused.conflict(
+                    "", "the queue of " + item.describe() + " was deleted too: undelete that one, or its group, first");
+        }
+        String name = to.subscription();
+        var as = new DurablePage.Durable(name, was.filter(), was.where(), was.expireAfterMs(), was.paused());
+        String problem = as.spec().problem();
+        if (problem != null) {
+            return Refused.invalid("as", problem);
+        }
+        if (queue.declaredSubscriptions().containsKey(name)
+                || queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION).equals(name)) {
+            return KeepingRules.taken("subscription", name, "");
+        }
+        pending.tenant = tenant;
+        pending.changes.add(Change.create("subscription '" + name + "' of queue " + to.group() + "/" + to.queue()
+                + " from deletion " + item.id()));
+        KeepingRules.end(pending, item);
+        parts.forEach(part -> tell(pending, tenant, part, Step.UNDELETE, item.id(), as));
+        return null;
+    }
+
+    static void erase(ChangeSet pending, TenantRecord tenant, DeletedItem item, GroupRecord group, QueueRecord queue) {
+        DurablePage.Durable was = Objects.requireNonNull(item.subscription());
+        tell(pending, tenant, new QueuePart(group, queue), Step.ERASE, item.id(), was);
+    }
+
+    /** A subscription's place and messages have no meaning in another form. */
+    static void redefined(ChangeSet pending, TenantRecord tenant, QueueRecord queue) {
+        for (DeletedItem item : pending.state().offboarding().items().subscriptionsOf(queue.id())) {
+            if (item.queueIn(item.home()).form() != queue.form()) {
+                KeepingRules.erase(pending, tenant, item, "its queue gets another form");
+            }
+        }
+    }
+
+    /** The queue returns under this name. */
+    static void renamed(ChangeSet pending, long queueId, String name) {
+        pending.offboarding.add(state -> state.items()
+                .subscriptionsOf(queueId)
+                .forEach(item -> state.items().put(item.inQueue(name))));
+    }
+
+    static void tell(
+            ChangeSet pending,
+            TenantRecord tenant,
+            QueuePart part,
+            Step step,
+            long deletionId,
+            DurablePage.Durable as) {
+        pending.keepSubscription(
+                tenant,
+                part.group(),
+                part.queue(),
+                new KeepSubscriptionCommand(pending.index(), part.queue().id(), step, deletionId, as));
+    }
+}

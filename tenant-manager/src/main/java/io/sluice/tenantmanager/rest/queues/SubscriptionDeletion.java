@@ -1,0 +1,183 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.KeptContents;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
+import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.ChangeTerms;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.ShardChanges;
+import io.sluice.tenantmanager.service.Surveys;
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** Deletes a subscription, with a grace period if it can have one, and undeletes it. */
+record SubscriptionDeletion(ControlService control, ChangeResponder changes, Surveys surveys) {
+
+    void delete(Request request) {
+        long keepMs = DeletionHandlers.keepMs(request);
+        var drop = new ControlCommand.DropSubscription(
+                request.path("tenant"),
+                request.path("group"),
+                request.path("queue"),
+                request.path("subscription"),
+                true);
+        ControlState state = control.state();
+        TenantRecord tenant = state.tenant(drop.tenant());
+        List<QueuePart> parts = tenant == null ? List.of() : tenant.parts(drop.group(), drop.queue());
+        if (request.isTrue("purge")) {
+            forGood(request, drop);
+        } else if (!state.has(FormatFeature.KEPT_SUBSCRIPTIONS)) {
+            cannotKeep(request, drop, "that needs format version " + FormatFeature.KEPT_SUBSCRIPTIONS.since());
+        } else if (tenant == null || parts.isEmpty()) {
+            refuse(request, drop);
+        } else if (!KeepingRules.canKeep(state, parts.get(0).group())) {
+            cannotKeep(request, drop, "its messages are in memory");
+        } else {
+            surveys.subscription(parts, drop.subscription(), 0)
+                    .onFailure(failure -> unanswered(request, drop, parts.get(0).group(), failure))
+                    .onSuccess(found -> keep(request, tenant, drop, found, keepMs));
+        }
+    }
+
+    private void unanswered(
+            Request request, ControlCommand.DropSubscription drop, GroupRecord home, Throwable failure) {
+        if (request.dryRun()) {
+            forGood(request, drop);
+        } else {
+            request.shardFailed(home, failure);
+        }
+    }
+
+    /** For a subscription that was not found. A deletion could be final for one that has just been made. */
+    private void refuse(Request request, ControlCommand.DropSubscription drop) {
+        if (request.dryRun()) {
+            forGood(request, drop);
+            return;
+        }
+        Refused unknown = ShardChanges.noSubscription(drop.group() + "/" + drop.queue(), drop.subscription());
+        changes.perform(request, ChangeOrder.of(drop), ChangeTerms.DRY_RUN)
+                .onFailure(request.ctx()::fail)
+                .onSuccess(tried ->
+                        request.refuse(Problem.of(tried.result() instanceof Refused refused ? refused : unknown)));
+    }
+
+    private void keep(
+            Request request,
+            TenantRecord tenant,
+            ControlCommand.DropSubscription drop,
+            List<SubscriptionSurvey> found,
+            long keepMs) {
+        List<SubscriptionSurvey> durable = found.stream()
+                .filter(part -> !part.named().isEmpty() && part.obstacle().isEmpty())
+                .toList();
+        if (durable.isEmpty()) {
+            found.stream()
+                    .map(SubscriptionSurvey::obstacle)
+                    .filter(obstacle -> !obstacle.isEmpty())
+                    .findFirst()
+                    .ifPresentOrElse(obstacle -> cannotKeep(request, drop, obstacle), () -> refuse(request, drop));
+            return;
+        }
+        KeptContents contents = durable.stream()
+                .map(part -> new KeptContents(part.messages(), part.bytes(), part.heapBytes()))
+                .reduce(KeptContents.NONE, KeptContents::plus);
+        var retire = new KeepingCommand.RetireSubscription(
+                drop.tenant(),
+                drop.group(),
+                drop.queue(),
+                durable.get(0).named().get(0),
+                keepMs,
+                contents);
+        control.eraser()
+                .hasRoomFor(tenant, contents)
+                .onFailure(request.ctx()::fail)
+                .onSuccess(room -> {
+                    if (room) {
+                        changes.run(request, retire, done -> {
+                            DeletedItem kept = itemsOf(tenant).get(done.index());
+                            return kept == null
+                                    ? deleted(drop)
+                                    : deleted(drop).put("kept", DeletionHandlers.view(tenant, kept));
+                        });
+                    } else {
+                        cannotKeep(request, drop, DeletionHandlers.NO_ROOM);
+                    }
+                });
+    }
+
+    private void cannotKeep(Request request, ControlCommand.DropSubscription drop, String reason) {
+        if (request.parameter("keepMs") != null) {
+            request.refuse(Problem.of(Refused.conflict(
+                    "keepMs", "it cannot be kept, since " + reason + ": --purge deletes it for good")));
+        } else {
+            request.warn("it cannot be undeleted, since " + reason);
+            forGood(request, drop);
+        }
+    }
+
+    private void forGood(Request request, ControlCommand.DropSubscription drop) {
+        changes.run(request, changes.inShards().dropSubscription(drop), deleted(drop));
+    }
+
+    private static JsonObject deleted(ControlCommand.DropSubscription drop) {
+        return JsonObject.of(
+                "queue", drop.group() + "/" + drop.queue(), "subscription", drop.subscription(), "deleted", true);
+    }
+
+    private Map<Long, DeletedItem> itemsOf(TenantRecord tenant) {
+        return control.state().offboarding().items().of(tenant.id());
+    }
+
+    /** Takes the last deletion of that name, and rather one with messages in the queue that lives. */
+    void undelete(Request request) {
+        TenantRecord tenant = request.tenant(control.state());
+        String group = request.path("group");
+        String queue = request.path("queue");
+        String name = request.path("subscription");
+        long id = request.longParameter("id", 0);
+        long livingId = tenant.parts(group, queue).stream()
+                .mapToLong(part -> part.queue().id())
+                .findFirst()
+                .orElse(0);
+        DeletedItem item = itemsOf(tenant).values().stream()
+                .filter(each -> each.subscription() != null
+                        && each.subscription().name().equals(name))
+                .filter(each -> each.queue().equals(queue)
+                        && tenant.present(each.home()).name().equals(group))
+                .filter(each -> id == 0 || each.id() == id)
+                .max(Comparator.<DeletedItem, Boolean>comparing(
+                                each -> each.queueIn(each.home()).id() == livingId)
+                        .thenComparing(DeletedItem::mayHaveMessages)
+                        .thenComparingLong(DeletedItem::id))
+                .orElseThrow(() -> Declined.notFound("no deleted subscription '" + name + "' of queue " + group + "/"
+                        + queue + (id == 0 ? "" : " with id " + id)
+                        + " is kept: `sluice deleted list` shows what is, and the audit log what was erased"));
+        String as = request.parameter("as", name);
+        changes.run(
+                request,
+                new KeepingCommand.UndeleteSubscription(tenant.name(), item.id(), group, queue, as),
+                done -> JsonObject.of(
+                        "queue",
+                        group + "/" + queue,
+                        "subscription",
+                        as,
+                        "undeleted",
+                        DeletionHandlers.view(tenant, item)));
+    }
+}
