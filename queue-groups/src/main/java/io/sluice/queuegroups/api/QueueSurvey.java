@@ -24,6 +24,8 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
     /** Messages that a change lets expire within this time count as dropped by it. */
     public static final long SOON_MS = 10_000;
 
+    private static final String MERGE_PREFIX = "amq.merging.";
+
     /** What a query counts. All but the first need format version 5, and their answer is one number. */
     public enum Subject {
         QUEUES,
@@ -160,6 +162,15 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
     /** The name of a local queue that a definition of its own name could not take over. */
     public static String asideName(String name) {
         return MappedNames.queue("amq.replaced." + name);
+    }
+
+    /** The name of a deleted queue while it is merged into the queue that has taken this name. */
+    public static String mergeName(String name) {
+        return MappedNames.queue(MERGE_PREFIX + name);
+    }
+
+    public static boolean isMergeName(String name) {
+        return name.startsWith(MERGE_PREFIX);
     }
 
     /** Whether a definition takes over the local queue of its name. Stored messages depend on these options. */

@@ -19,7 +19,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Seeds;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.LocalsPage;
-import io.sluice.queuegroups.api.MergeNames;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.TenantCounts;
@@ -125,7 +125,7 @@ class KeptQueuesTest {
         group.bind("amq.fanout", QUEUE, "");
         publish(1);
 
-        define(QUEUE, MergeNames.sourceOf("q10"), QueueOptions.DEFAULT);
+        define(QUEUE, QueueSurvey.mergeName("q10"), QueueOptions.DEFAULT);
         publish(1);
         group.pass(4_000);
         restart();
@@ -142,7 +142,7 @@ class KeptQueuesTest {
         fill(delaying);
         keep(QUEUE);
         define(11, "q10", QueueOptions.DEFAULT);
-        define(QUEUE, MergeNames.sourceOf("q10"), delaying);
+        define(QUEUE, QueueSurvey.mergeName("q10"), delaying);
         group.pass(4_000);
         publish(1);
         assertThat(group.home().stats(11).ready()).isEqualTo(1);
@@ -169,7 +169,7 @@ class KeptQueuesTest {
         group.drain(12, SettleCommand.Outcome.DISCARD);
         keep(QUEUE);
         define(11, "q10", QueueOptions.DEFAULT);
-        define(QUEUE, MergeNames.sourceOf("q10"), QueueOptions.DEFAULT);
+        define(QUEUE, QueueSurvey.mergeName("q10"), QueueOptions.DEFAULT);
         group.pass(400);
 
         tell(new RedriveCommand(11, 0, Long.MAX_VALUE, 0));
@@ -183,7 +183,7 @@ class KeptQueuesTest {
         fill(delaying);
         keep(QUEUE);
         define(11, "q10", QueueOptions.DEFAULT);
-        define(QUEUE, MergeNames.sourceOf("q10"), delaying);
+        define(QUEUE, QueueSurvey.mergeName("q10"), delaying);
         group.pass(56_000);
         restart();
         assertThat(group.home().stats(11).ready()).isZero();

@@ -2,7 +2,6 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.queuegroups.api.MergeNames;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.api.FlowAccess;
 import io.sluice.tenantmanager.api.Principal;
@@ -121,7 +120,7 @@ record ChangePermissions(ControlState state, boolean force) {
     }
 
     private @Nullable String ofNamesake(Principal key, String group, String name) {
-        if (MergeNames.isSource(name)) {
+        if (QueueSurvey.isMergeName(name)) {
             // The next merge would take its messages for those of a deleted queue.
             return "the name '" + name + "' is reserved for `queue undelete --merge`: choose another one";
         }
@@ -146,7 +145,7 @@ record ChangePermissions(ControlState state, boolean force) {
     private @Nullable String ofReturn(
             Principal key, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem to) {
         String group = tenant.present(item.home()).name();
-        if (!item.isGroup() && group.equals(to.group()) && to.queue().equals(MergeNames.sourceOf(item.queue()))) {
+        if (!item.isGroup() && group.equals(to.group()) && to.queue().equals(QueueSurvey.mergeName(item.queue()))) {
             // Its messages and its routes end up under the name that they had.
             return first(
                     Stream.of(ofItem(key, tenant, item), FlowAccess.deniedRead(key, group, item.queue(), to.queue())));

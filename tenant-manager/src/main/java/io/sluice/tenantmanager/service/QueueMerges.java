@@ -1,23 +1,15 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.protocol.RedriveState;
-import io.sluice.queuegroups.api.MergeNames;
 import io.sluice.queuegroups.api.QueueSurvey;
-import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.ControlCommand.Note;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.state.ControlState;
-import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
-import io.sluice.tenantmanager.service.ChangeOrder.Made;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -26,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges a deleted queue into its successor, the queue that has taken its name. It is undeleted under
- * {@link MergeNames#sourceOf}, its shards redrive it, and it is deleted when it is empty. That queue is all the state
+ * {@link QueueSurvey#mergeName}, its shards redrive it, and it is deleted when it is empty. That queue is all the state
  * of a merge, so any node can continue one. Safe for any thread.
  */
 public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, ChangeRequests changes) {
@@ -64,46 +56,13 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
                                 + " partitions: give the new queue as many with `sluice queue put`, or use --as NAME");
     }
 
-    /** Has the shards redrive the source. They begin by themselves, but stop if the successor goes. */
-    public ChangeOrder redrive(TenantRecord tenant, String group, String successor) {
-        List<QueuePart> parts = tenant.parts(group, MergeNames.sourceOf(successor));
-        return new ChangeOrder.Direct(
-                new Note(
-                        "redrive",
-                        tenant.name() + ":" + QueuePart.addressOf(parts),
-                        "to " + successor + ", as a merge"),
-                key -> ChangePermissions.manage(key, group, successor),
-                null,
-                null,
-                ShardChanges.answered(
-                        parts.get(0).group(),
-                        () -> new Redrives(shards)
-                                .progress(new Redrives.Source(tenant, parts))
-                                .compose(before -> PartitionCalls.each(parts, part -> redrive(tenant, part, successor))
-                                        .map(
-                                                before == null || before.state() == RedriveState.STOPPED
-                                                        ? Made.CHANGED
-                                                        : Made.UNRECORDED))));
-    }
-
-    private Future<Long> redrive(TenantRecord tenant, QueuePart part, String successor) {
-        GroupRecord group = part.group();
-        QueueRecord defined = group.queues().get(successor);
-        long toId = defined == null ? LocalQueueIds.of(group.id(), successor) : defined.id();
-        return shards.redrive(
-                group.shard(),
-                tenant.id(),
-                group.id(),
-                new RedriveCommand(part.queue().id(), toId, Long.MAX_VALUE, 0));
-    }
-
     /**
      * Waits a moment for the source to run empty, and then deletes it.
      *
-     * @param requester whose {@link #redrive} was made
+     * @param requester whose {@link Redrives#merge} was made
      */
     public Future<Progress> finish(TenantRecord tenant, String group, String successor, Requester requester) {
-        String source = MergeNames.sourceOf(successor);
+        String source = QueueSurvey.mergeName(successor);
         var delete = ChangeOrder.of(new ControlCommand.DeleteQueue(tenant.name(), group, source));
         var onlyIfEmpty = new ChangeTerms(false, true, true, ChangeRequests.CONFIRM_WAIT_MS);
         return await(tenant.parts(group, source), MOST_LOOKS)

@@ -1,7 +1,9 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.Partitions;
+import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -89,6 +91,23 @@ public record Redrives(DataShards shards) {
                                 from,
                                 new PickMessagesCommand(
                                         from.queue().id(), false, order.targetIn(from.group()), order.positions())));
+    }
+
+    /** Continues a merge. The shards begin one by themselves, but stop if the successor goes. */
+    public ChangeOrder merge(Source from, String successor) {
+        Function<QueuePart, RedriveCommand> command = part -> {
+            QueueRecord defined = part.group().queues().get(successor);
+            long toId = defined == null ? LocalQueueIds.of(part.group().id(), successor) : defined.id();
+            return new RedriveCommand(part.queue().id(), toId, Long.MAX_VALUE, 0);
+        };
+        return order(
+                from,
+                from.note("redrive", "to " + successor + ", as a merge"),
+                key -> ChangePermissions.manage(key, from.group().name(), successor),
+                null,
+                () -> progress(from)
+                        .map(last -> last == null || last.state() == RedriveState.STOPPED)
+                        .compose(anew -> redrive(from, command).map(anew ? Made.CHANGED : Made.UNRECORDED)));
     }
 
     private static @Nullable String denied(Principal key, Source from, @Nullable String to) {

@@ -4,7 +4,7 @@ import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RoutingChange;
-import io.sluice.queuegroups.api.MergeNames;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.exchange.RoutingRules;
@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins a merge: a queue that was undeleted under {@link MergeNames#sourceOf} gives its bindings to its successor, and
+ * Begins a merge: a queue that was undeleted under {@link QueueSurvey#mergeName} gives its successor its bindings, and
  * then all its messages by a redrive without end. The bindings move within one command, so no message enters both.
  */
 record QueueMerge(GroupContext context, Queues queues) {
@@ -27,7 +27,7 @@ record QueueMerge(GroupContext context, Queues queues) {
                 && successor.backlog() != null
                 && source.definition()
                         .name()
-                        .equals(MergeNames.sourceOf(successor.definition().name()));
+                        .equals(QueueSurvey.mergeName(successor.definition().name()));
     }
 
     /** Beginning it again does no harm. Returns how many messages are to go. */

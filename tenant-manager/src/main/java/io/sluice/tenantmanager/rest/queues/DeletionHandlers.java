@@ -5,7 +5,6 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.MergeNames;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -178,7 +177,7 @@ public final class DeletionHandlers {
 
     private void undeleteQueue(Request request) {
         String queue = request.path("queue");
-        if (MergeNames.isSource(request.parameter("as", "")) && state.has(FormatFeature.QUEUE_MERGES)) {
+        if (QueueSurvey.isMergeName(request.parameter("as", "")) && state.has(FormatFeature.QUEUE_MERGES)) {
             throw Declined.invalid("as", "that name is reserved for a merge: choose another one, or use --merge");
         } else if (request.isTrue("merge")) {
             new MergeRequest(request, state, shards, changes)

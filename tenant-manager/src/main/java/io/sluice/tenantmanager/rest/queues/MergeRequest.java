@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.rest.queues;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.queuegroups.api.MergeNames;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
@@ -20,6 +20,7 @@ import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.QueueMerges;
+import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -51,7 +52,7 @@ final class MergeRequest {
         this.merges = changes.merges(request, state, shards);
         this.groupName = request.path("group");
         this.name = request.path("queue");
-        this.source = MergeNames.sourceOf(name);
+        this.source = QueueSurvey.mergeName(name);
         this.answer = JsonObject.of("queue", address(name), "changes", new JsonArray());
     }
 
@@ -149,7 +150,7 @@ final class MergeRequest {
     private void proceed(TenantRecord tenant) {
         changes.then(
                 request,
-                merges.redrive(tenant, groupName, name),
+                new Redrives(shards).merge(new Redrives.Source(tenant, tenant.parts(groupName, source)), name),
                 made -> merges.finish(tenant, groupName, name, request.requester())
                         .onFailure(failure -> unfinished())
                         .onSuccess(progress -> request.answer(
