@@ -4270,6 +4270,7 @@ components:
           description: >-
             The values of a point. `timeMs` is the end of its step, in milliseconds since 1970. `waiting`, `unacked` and
             `oldestAgeMs` are those of that moment; `inPerSecond` and `outPerSecond` are means over the step.
+            `oldestAgeMs` is the queue's `oldestWaitingMs`.
           type: array
           items:
             type: string

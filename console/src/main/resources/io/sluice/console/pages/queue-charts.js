@@ -38,7 +38,7 @@ function live(path, queue) {
   if (queue !== seen.queue) {
     const timeMs = Date.now();
     const goesOn = path === seen.path && timeMs - seen.points[seen.points.length - 1]?.timeMs < LONGEST_GAP_MS;
-    const point = queue.depth === undefined ? [] : [{ ...queue, waiting: queue.depth, timeMs }];
+    const point = queue.depth === undefined ? [] : [{ ...queue, oldestAgeMs: queue.oldestWaitingMs, timeMs }];
     seen = { path, queue, points: [...(goesOn ? seen.points : []), ...point].slice(-MOST_LIVE_POINTS) };
   }
   return seen.points;

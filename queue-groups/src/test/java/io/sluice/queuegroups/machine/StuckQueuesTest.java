@@ -13,6 +13,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.TenantLookup;
@@ -302,6 +303,10 @@ final class StuckQueuesTest {
         assertThat(details().after(500).figures()).containsEntry("waiting", 0L).doesNotContainKey("oldestWaitingMs");
         assertThat(details().stats().ready()).isEqualTo(3);
         assertThat(having("oldest_age_seconds", 5)).isEmpty();
+        assertThat(figures.past(new QueuePast.Query(GROUP, 10), h.nowMs).points())
+                .last()
+                .satisfies(point ->
+                        assertThat(point.waiting() + point.oldestAgeMs()).isZero());
     }
 
     private QueueDetails details() {

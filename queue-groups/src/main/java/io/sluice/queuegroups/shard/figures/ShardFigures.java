@@ -183,9 +183,9 @@ public final class ShardFigures implements ChangeVisitor {
     @Override
     public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, StateHeap heap) {
         QueueStats before = stats == null ? queues.remove(queueId) : queues.put(queueId, stats);
-        history.changed(tenantId, queueId, before, stats);
         StateHeap heapBefore = replace(queueHeaps, queueId, heap);
         QueueStats waiting = stats == null ? null : machine().queues().waiting(groupId, queueId, stats);
+        history.changed(tenantId, queueId, before, waiting);
         QueueLevels level = waiting == null
                 ? QueueLevels.NONE
                 : new QueueLevels(waiting.ready(), machine().queues().holdsExpiry(groupId, queueId) ? 1 : 0);
