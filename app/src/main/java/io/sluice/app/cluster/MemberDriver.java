@@ -124,7 +124,8 @@ public final class MemberDriver implements AutoCloseable {
                 tenants.settle(log, map)
                         .onFailure(later -> LOG.info("{} is settled, to be said again: {}", log, later.getMessage()));
             } else if (step.kind() != MemberRule.Kind.WAIT) {
-                // A promotion is refused every second until the learner has caught up, and is logged when it begins.
+                // A promotion is refused every second until the learner has caught up, and the log reports on that
+                // itself.
                 if (step.kind() != MemberRule.Kind.PROMOTE) {
                     LOG.info("log {}: {} {}", log, step.kind(), step.node());
                 }

@@ -37,7 +37,11 @@ record BucketTraits(S3Client client, String bucket, String freshKey) {
     @SuppressWarnings("deprecation")
     private static boolean covers(LifecycleRule rule, String prefix) {
         LifecycleRuleFilter filter = rule.filter();
-        if (filter != null && (filter.and() != null || filter.tag() != null)) {
+        if (filter != null
+                && (filter.and() != null
+                        || filter.tag() != null
+                        || filter.objectSizeGreaterThan() != null
+                        || filter.objectSizeLessThan() != null)) {
             return false;
         }
         String start = filter == null || filter.prefix() == null ? rule.prefix() : filter.prefix();

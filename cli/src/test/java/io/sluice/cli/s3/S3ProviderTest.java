@@ -59,6 +59,7 @@ class S3ProviderTest {
         "Enabled, <Prefix>b/</Prefix>, '', true",
         "Enabled, <Filter><Tag><Key>k</Key><Value>v</Value></Tag></Filter>, '', true",
         "Enabled, <Filter/>, <NewerNoncurrentVersions>2</NewerNoncurrentVersions>, true",
+        "Enabled, <Filter><ObjectSizeLessThan>9</ObjectSizeLessThan></Filter>, '', true",
         "Disabled, <Filter/>, '', true"
     })
     void versionsStayUnlessARuleExpiresThoseOfTheBackups(String status, String filter, String newer, boolean kept)

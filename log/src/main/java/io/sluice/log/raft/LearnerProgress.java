@@ -3,8 +3,11 @@ package io.sluice.log.raft;
 import io.sluice.log.api.LogMember;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells the leader whether a learner may get its vote. Safe for any thread.
@@ -16,6 +19,10 @@ final class LearnerProgress {
     /** So few entries that consensus brings them over while it changes the members. */
     private static final long NEAR_ENTRIES = 1000;
 
+    private static final long LOG_EVERY_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final Logger LOG = LoggerFactory.getLogger(LearnerProgress.class);
+
+    private final String log;
     private final LongSupplier firstIndex;
     private final LongSupplier lastIndex;
     private final ToLongFunction<LogMember> storedIndex;
@@ -23,11 +30,15 @@ final class LearnerProgress {
     /** The leader's last index at the first question about a learner. */
     private final Map<LogMember, Long> dueIndexes = new ConcurrentHashMap<>();
 
+    private volatile long loggedNs = System.nanoTime() - LOG_EVERY_NS;
+
     /**
      * @param firstIndex of the leader's log
      * @param storedIndex the last entry that a replica has acknowledged
      */
-    LearnerProgress(LongSupplier firstIndex, LongSupplier lastIndex, ToLongFunction<LogMember> storedIndex) {
+    LearnerProgress(
+            String log, LongSupplier firstIndex, LongSupplier lastIndex, ToLongFunction<LogMember> storedIndex) {
+        this.log = log;
         this.firstIndex = firstIndex;
         this.lastIndex = lastIndex;
         this.storedIndex = storedIndex;
@@ -44,6 +55,14 @@ final class LearnerProgress {
         boolean caughtUp = stored >= due && stored + 1 >= firstIndex.getAsLong() && stored + NEAR_ENTRIES >= last;
         if (caughtUp) {
             dueIndexes.remove(learner);
+        } else if (System.nanoTime() - loggedNs >= LOG_EVERY_NS) {
+            loggedNs = System.nanoTime();
+            LOG.info(
+                    "log {}: {} gets its vote once it has caught up; it has entry {} of {}",
+                    log,
+                    learner,
+                    stored,
+                    last);
         }
         return caughtUp;
     }

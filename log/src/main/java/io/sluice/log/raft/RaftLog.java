@@ -56,7 +56,7 @@ final class RaftLog implements ReplicatedLog {
                 name,
                 node,
                 this::appendNothing,
-                new LearnerProgress(store::firstIndex, store::lastIndex, this::storedIndex));
+                new LearnerProgress(name, store::firstIndex, store::lastIndex, this::storedIndex));
     }
 
     /** What a log is made of besides consensus. */

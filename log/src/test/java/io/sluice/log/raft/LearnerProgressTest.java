@@ -9,7 +9,7 @@ final class LearnerProgressTest {
     private long first;
     private long last;
     private long stored;
-    private final LearnerProgress progress = new LearnerProgress(() -> first, () -> last, learner -> stored);
+    private final LearnerProgress progress = new LearnerProgress("shard-0", () -> first, () -> last, learner -> stored);
 
     private boolean hasCaughtUp(long storedIndex, long firstIndex, long lastIndex) {
         stored = storedIndex;

@@ -52,6 +52,7 @@ final class LeasedBucket implements TokenBucket {
     /** While it is cut off. */
     private @Nullable NodeShare share;
 
+    private @Nullable NodeShare formerShare;
     private long largestAsk;
     private boolean configured;
     private boolean closed;
@@ -320,6 +321,9 @@ final class LeasedBucket implements TokenBucket {
     private void cutOff(long nowNs) {
         if (share == null) {
             share = new NodeShare(source, rate, (long) cluster.level(nowNs), nowNs);
+            if (formerShare != null) {
+                share.follow(formerShare, nowNs);
+            }
             // A debt that stayed in held would be paid again after each late answer.
             payFrom(share, nowNs);
             lowWater = 0;
@@ -353,6 +357,7 @@ final class LeasedBucket implements TokenBucket {
     }
 
     private void reconnect() {
+        formerShare = share;
         share = null;
         lowWater = leaseSize() / 2;
         source.reconnected();

@@ -19,6 +19,11 @@ final class NodeShare {
         this.level = new TokenLevel(part(rate.perSecond()), burst, part(Math.max(0, leftTokens)), nowNs);
     }
 
+    /** A grid that answers late, again and again, must not bring a fresh share each time. */
+    void follow(NodeShare former, long nowNs) {
+        level.set(Math.min(level(nowNs), Math.max(0, former.level(nowNs))), nowNs);
+    }
+
     private double part(long amount) {
         return (double) amount / source.sharers();
     }

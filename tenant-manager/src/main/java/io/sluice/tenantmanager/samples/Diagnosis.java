@@ -195,7 +195,8 @@ final class Diagnosis {
                                     + limit.getKey().label(),
                             String.format(
                                     Locale.ROOT,
-                                    "It is held back %.0f %% of the time. A higher limit would end that.",
+                                    "It is held back %.0f %% of the time. A higher limit would end that, unless the"
+                                            + " events say that the grid is slow.",
                                     PERCENT * limit.getValue()),
                             tenant.tenant(),
                             "",

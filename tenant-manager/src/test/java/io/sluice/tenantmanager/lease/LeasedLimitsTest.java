@@ -13,6 +13,7 @@ import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several nodes, one simulated grid, time driven by hand in steps of 1 ms: what all of them let through together. */
 class LeasedLimitsTest {
@@ -207,6 +208,16 @@ class LeasedLimitsTest {
         assertThat(meters.get(0).gauge("sluice_limits_grid_available")).isZero();
         assertThat(letIn(NS_PER_MS, node -> rejectedClient(node, 1, 10_000), FIRST))
                 .isBetween(195L, 210L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 2_000, 3_000})
+    void aGridThatStaysSlowGivesNoFreshShareWithEachAnswer(long latencyMs) {
+        open(new Rate(1_000, 1_000));
+        grid.advance(3 * NS_PER_S);
+        grid.latencyNs = latencyMs * NS_PER_MS;
+
+        assertThat(letIn(30 * NS_PER_S, node -> pacedClient(node, 5), ALL)).isBetween(22_500L, 32_000L);
     }
 
     @Test
