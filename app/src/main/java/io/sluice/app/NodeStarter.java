@@ -142,7 +142,7 @@ final class NodeStarter {
         ClusterOverview cluster = new ClusterOverview(config.node().id(), reports);
         TokenSource tokens = entry.tokens(vertx, meters, reports);
         TenantManager tenants = startTenants(
-                new TenantManagerEnvironment(logs, vertx, shards, cluster, meters, tokens, keys, heap()), token);
+                new TenantManagerEnvironment(logs, vertx, shards, cluster, meters, tokens, keys, heap()), token, data);
         reports.members(() -> tenants.clusterMap().members().size());
         reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
         ClusterMap map = entry.enterCluster(vertx, tenants, cluster, data, logs);
@@ -316,7 +316,7 @@ final class NodeStarter {
                                 catchUp.isDone(shard.name(), shard.log().appliedIndex())));
     }
 
-    private TenantManager startTenants(TenantManagerEnvironment needed, AdminToken token)
+    private TenantManager startTenants(TenantManagerEnvironment needed, AdminToken token, DataFolder data)
             throws IOException, StartRefused {
         TenantManager tenants = TenantManager.start(
                 needed,
@@ -330,6 +330,7 @@ final class NodeStarter {
                 config.node().id(),
                 membership.controlMembers());
         parts.add("tenant manager", tenants);
+        parts.add("use of keys", tenants.keepKeyUse(data.keyUse()));
         membership.requireFits(needed.logs().voters(ClusterMap.CONTROL));
         if (!membership.isAlone()) {
             parts.add("usage reports", tenants.shareUsage(config.node().id(), entry.nodes(needed.vertx())));

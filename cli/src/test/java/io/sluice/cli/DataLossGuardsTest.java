@@ -97,6 +97,17 @@ class DataLossGuardsTest {
     }
 
     @Test
+    void aSafeApplyRefusesANodeThatCannotTellWhatIsInUse() throws IOException {
+        Path file = Files.writeString(dir.resolve("acme.yaml"), "tenant: acme\n");
+        Map<String, String> answers = Map.of("GET", "{'tenants':[{'tenant':'old'}]}");
+
+        assertThat(run(answers, "apply", "-f", file.toString(), "--prune", "--yes", "--safe"))
+                .isOne();
+        assertThat(err.toString()).contains("--safe needs a node of format 5", "nothing was changed");
+        assertThat(out.toString()).isEmpty();
+    }
+
+    @Test
     void aChangeNamesTheNodesThatItDidNotReach() throws IOException {
         Map<String, String> answers = Map.of("DELETE", "{'changes':[],'nodesNotReached':['n2','n5']}");
         assertThat(run(answers, "key", "revoke", "acme", "app")).isZero();

@@ -154,6 +154,8 @@ public enum FormatFeature {
     KEPT_KEYS(5),
     /** A deleted subscription is kept for a grace period. */
     KEPT_SUBSCRIPTIONS(5),
+    /** Shards note when queues, subscriptions, exchanges and bindings were last used, and nodes do so for keys. */
+    LAST_USE(5),
     /** Control entries and shards check again what a change was allowed to do. */
     GUARDED_CHANGES(5);
 

@@ -30,6 +30,7 @@ import io.sluice.tenantmanager.lease.LeasedTokenSource;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
 import io.sluice.tenantmanager.lists.HeapList;
+import io.sluice.tenantmanager.lists.KeyUseList;
 import io.sluice.tenantmanager.lists.NodeLists;
 import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.lists.VersionList;
@@ -48,6 +49,7 @@ import io.sluice.tenantmanager.service.ClientRouting;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.ClusterBuckets;
+import io.sluice.tenantmanager.spi.KeyUseStore;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.sluice.tenantmanager.spi.NodeTraces;
 import io.sluice.tenantmanager.spi.OwnVersion;
@@ -86,6 +88,7 @@ public final class TenantManager implements AutoCloseable {
     private final UsageRecords usage;
     private final NodeLists lists;
     private final ConnectionList connections;
+    private final KeyUseList keyUse;
     private final EventList events;
     private final TraceList traces;
     private final VersionList versions;
@@ -107,16 +110,18 @@ public final class TenantManager implements AutoCloseable {
         this.settings = settings;
         this.admission = new AdmissionControl(control.directory(), parts.tokens(), parts.meters(), parts.heap());
         this.operations = new OpenOperations(admission);
+        this.lists = new NodeLists(parts.vertx(), parts.cluster());
+        this.keyUse = new KeyUseList(parts.vertx(), lists, control.directory(), parts.cluster()::nowMs);
         this.changes = new ChangeRequests(
                 parts.vertx(),
                 control,
                 parts.shards(),
-                id -> admission.usage(id).storageBytes());
+                id -> admission.usage(id).storageBytes(),
+                keyUse);
         this.access = new Access(settings.token(), control);
         this.samples = new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid);
         this.usage = new UsageRecords(control, parts.shards());
         samples.onSample(usage::sampled);
-        this.lists = new NodeLists(parts.vertx(), parts.cluster());
         this.connections = new ConnectionList(lists, parts.cluster().self());
         this.events = new EventList(lists, parts.meters().events());
         this.traces = new TraceList(lists, parts.cluster().self());
@@ -396,6 +401,12 @@ public final class TenantManager implements AutoCloseable {
     /** The clients of this node can be looked at from now on. */
     public void showClients(NodeClients clients) {
         connections.serve(clients);
+        keyUse.serve(clients);
+    }
+
+    /** Remembers across restarts which keys are in use, until the result is closed. Call it before clients come. */
+    public AutoCloseable keepKeyUse(KeyUseStore store) {
+        return keyUse.keepIn(store);
     }
 
     /** The same for the events of messages. */

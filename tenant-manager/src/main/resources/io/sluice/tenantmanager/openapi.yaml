@@ -65,6 +65,8 @@ paths:
           schema:
             type: boolean
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -99,6 +101,8 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -134,6 +138,8 @@ paths:
             type: boolean
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       responses:
         "200":
           $ref: "#/components/responses/TenantDeleted"
@@ -171,6 +177,8 @@ paths:
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -264,6 +272,8 @@ paths:
         - $ref: "#/components/parameters/Account"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       responses:
         "200":
           $ref: "#/components/responses/TenantDeleted"
@@ -603,6 +613,9 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Key"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
         - name: made
           in: query
           description: Revoke these keys as well, and those that were made with them.
@@ -795,6 +808,8 @@ paths:
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -832,6 +847,8 @@ paths:
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -854,6 +871,8 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
         - $ref: "#/components/parameters/KeepMs"
         - $ref: "#/components/parameters/Purge"
       responses:
@@ -886,6 +905,8 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
         - name: id
           in: path
           required: true
@@ -997,6 +1018,8 @@ paths:
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -1040,6 +1063,8 @@ paths:
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -1063,6 +1088,8 @@ paths:
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
         - $ref: "#/components/parameters/KeepMs"
         - $ref: "#/components/parameters/Purge"
       responses:
@@ -1266,6 +1293,8 @@ paths:
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       responses:
         "200":
           $ref: "#/components/responses/QueuePurged"
@@ -1314,6 +1343,8 @@ paths:
         - $ref: "#/components/parameters/Presence"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
         - $ref: "#/components/parameters/Force"
       responses:
         "200":
@@ -1347,6 +1378,8 @@ paths:
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
         - $ref: "#/components/parameters/KeepMs"
         - $ref: "#/components/parameters/Purge"
       responses:
@@ -1367,6 +1400,8 @@ paths:
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       responses:
         "200":
           description: The queue is purged.
@@ -1379,6 +1414,8 @@ paths:
                     properties:
                       consequences:
                         $ref: "#/components/schemas/Consequences"
+                      inUse:
+                        $ref: "#/components/schemas/InUse"
                       purged:
                         const: true
                   - $ref: "#/components/schemas/Preview"
@@ -1438,6 +1475,8 @@ paths:
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/KeepMs"
         - $ref: "#/components/parameters/Purge"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       responses:
         "200":
           $ref: "#/components/responses/SubscriptionDeleted"
@@ -1477,6 +1516,8 @@ paths:
         - $ref: "#/components/parameters/Subscription"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       responses:
         "200":
           $ref: "#/components/responses/SubscriptionPurged"
@@ -1494,6 +1535,8 @@ paths:
         - $ref: "#/components/parameters/Subscription"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -1529,6 +1572,8 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -1550,6 +1595,8 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -1610,6 +1657,8 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -1689,6 +1738,8 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -2389,6 +2440,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -2539,6 +2592,18 @@ components:
       description: Refuse the change with 409 if it drops messages, also if there is a way back.
       schema:
         type: boolean
+    Safe:
+      name: safe
+      in: query
+      description: Refuse the change with 409 if it drops messages, or takes away what is or may be in use.
+      schema:
+        type: boolean
+    Allow:
+      name: allow
+      in: query
+      description: The items that `safe=true` lets pass, as a dry run names them, separated by commas.
+      schema:
+        type: string
     KeepMs:
       name: keepMs
       in: query
@@ -2934,11 +2999,13 @@ components:
           schema:
             $ref: "#/components/schemas/KeyMade"
     KeyRevoked:
-      description: The key is revoked.
+      description: "The key is revoked, or with `dryRun` what would change."
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/KeyRevoked"
+            anyOf:
+              - $ref: "#/components/schemas/KeyRevoked"
+              - $ref: "#/components/schemas/Preview"
     KeyChanged:
       description: The key.
       content:
@@ -4338,6 +4405,8 @@ components:
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
+        inUse:
+          $ref: "#/components/schemas/InUse"
         group:
           type: string
         done:
@@ -4590,6 +4659,8 @@ components:
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
+        inUse:
+          $ref: "#/components/schemas/InUse"
         warnings:
           $ref: "#/components/schemas/Warnings"
         changes:
@@ -4620,6 +4691,26 @@ components:
           wayBack:
             type: string
             description: The command that undoes it, if there is one.
+          item:
+            type: string
+            description: Its name for `allow`. Only in a dry run, and with `safe=true`.
+    InUse:
+      description: >-
+        What the change takes away although it has clients, or had some within the last hour. Only in a dry run, and
+        with `safe=true`; missing if there is nothing.
+      type: array
+      items:
+        type: object
+        required: [item, what, known]
+        properties:
+          item:
+            type: string
+            description: Its name for `allow`, such as `queue:acme/orders/created`.
+          what:
+            type: string
+          known:
+            type: boolean
+            description: False if its use could not be found out.
     DeletedItem:
       description: A queue, group or key in its grace period.
       type: object
@@ -4698,6 +4789,8 @@ components:
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
+        inUse:
+          $ref: "#/components/schemas/InUse"
         warnings:
           $ref: "#/components/schemas/Warnings"
         dryRun:
@@ -5969,6 +6062,8 @@ components:
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
+        inUse:
+          $ref: "#/components/schemas/InUse"
         queue:
           type: string
           description: As `group/queue`.
@@ -6133,6 +6228,8 @@ components:
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
+        inUse:
+          $ref: "#/components/schemas/InUse"
         deleted:
           type: boolean
     SubscriptionPage:
@@ -6193,6 +6290,8 @@ components:
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
+        inUse:
+          $ref: "#/components/schemas/InUse"
         queue:
           type: string
           description: As `group/queue`.
@@ -6230,6 +6329,8 @@ components:
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
+        inUse:
+          $ref: "#/components/schemas/InUse"
         queue:
           type: string
           description: As `group/queue`.
@@ -6261,6 +6362,8 @@ components:
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
+        inUse:
+          $ref: "#/components/schemas/InUse"
         queue:
           type: string
           description: As `group/queue`.
@@ -6411,6 +6514,9 @@ components:
         role:
           type: string
           enum: [operator, tenant]
+        safeChanges:
+          description: This node knows the parameter `safe`.
+          const: true
         name:
           description: Of an operator, as in the audit log.
           type: string

@@ -2,6 +2,7 @@ package io.sluice.app.folder;
 
 import io.sluice.app.start.StartRefused;
 import io.sluice.protocol.FormatVersion;
+import io.sluice.tenantmanager.spi.KeyUseStore;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import java.io.IOException;
 import java.io.Reader;
@@ -39,6 +40,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
     private final Path path;
     private final FileChannel lockFile;
     private final FileLock lock;
+    private final boolean isNew;
     private volatile Identity identity;
 
     private record Identity(int format, String node, String cluster, int boot) {
@@ -49,7 +51,8 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
         }
     }
 
-    private DataFolder(Path path, FileChannel lockFile, FileLock lock, Identity identity) {
+    private DataFolder(Path path, FileChannel lockFile, FileLock lock, boolean isNew, Identity identity) {
+        this.isNew = isNew;
         this.path = path;
         this.lockFile = lockFile;
         this.lock = lock;
@@ -77,7 +80,8 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
                         + "; stop it, or give this one a folder of its own (--data)");
             }
             try {
-                return new DataFolder(path, lockFile, lock, nextBoot(path, nodeId, cluster, heldVersion));
+                boolean isNew = !Files.exists(path.resolve(IDENTITY));
+                return new DataFolder(path, lockFile, lock, isNew, nextBoot(path, nodeId, cluster, heldVersion));
             } catch (IOException | StartRefused e) {
                 lockFile.close();
                 throw e;
@@ -226,6 +230,10 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
 
     public Path path() {
         return path;
+    }
+
+    public KeyUseStore keyUse() {
+        return new KeyUseFile(path, boot(), isNew);
     }
 
     /** Higher than that of any start before, on a folder before this one too. */

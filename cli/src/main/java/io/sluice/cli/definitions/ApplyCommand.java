@@ -53,6 +53,17 @@ public final class ApplyCommand implements Runnable {
     @Option(names = "--keep-messages", description = "refuse any change that drops messages, also with --force")
     private boolean keepMessages;
 
+    @Option(
+            names = "--safe",
+            description = "refuse to drop messages, or to take away what is in use; prune keys only if a file has keys")
+    private boolean safe;
+
+    @Option(
+            names = "--allow",
+            paramLabel = "ITEM",
+            description = "let --safe pass one item, such as queue:acme/orders/created; may be repeated")
+    private List<String> allowed = new ArrayList<>();
+
     @Option(names = "--confine", description = "leave the tenants alone that no file declares, also with --prune")
     private boolean confine;
 
@@ -61,15 +72,18 @@ public final class ApplyCommand implements Runnable {
 
     @Override
     public void run() {
+        SafeRun guard = SafeRun.of(safe, allowed);
         DefinitionFiles files = new DefinitionFiles(paths, System.in);
         if (prune && !confine && files.tenants.isEmpty()) {
             throw new CliException("--prune would delete every tenant, since the files declare none: check --file");
         }
-        DroppingRequests requests = new DroppingRequests(admin.api(), keepMessages);
+        DroppingRequests requests = new DroppingRequests(admin.api(), keepMessages, guard);
+        guard.requireSupport(requests.api());
         List<Step> steps = new ApplyPlanner(requests, prune, admin.ownTenant() != null).plan(files, confine);
         if (keepMessages) {
             refuseDrops(steps);
         }
+        refuseHarms(guard, steps);
         for (Step step : steps) {
             if (!dryRun && !yes && step.deletedWhole() != null) {
                 throw new CliException("no file declares " + step.deletedWhole()
@@ -88,6 +102,23 @@ public final class ApplyCommand implements Runnable {
                 .mapToInt(step -> step.preview().path("changes").size())
                 .sum();
         admin.say(count == 0 ? "nothing to change" : (dryRun ? "changes to make: " : "changes made: ") + count);
+    }
+
+    /** A dry run fails too. */
+    private void refuseHarms(SafeRun guard, List<Step> steps) {
+        List<SafeRun.Harm> refused = guard.refused(steps);
+        List<String> unused = guard.unusedAllowances(steps);
+        unused.forEach(item -> admin.say("warning: --allow " + Printer.plain(item)
+                + " matches nothing that --safe refuses: correct or remove it"));
+        if (dryRun && !refused.isEmpty()) {
+            steps.forEach(step -> print(step, AdminApi.JSON.missingNode()));
+        }
+        if (admin.printsJson() && !(refused.isEmpty() && unused.isEmpty())) {
+            admin.printer().print(guard.verdict(steps));
+        }
+        if (!refused.isEmpty()) {
+            throw SafeRun.refusal(refused);
+        }
     }
 
     /** A dry run fails too, so that it can guard a review. */
@@ -138,7 +169,8 @@ public final class ApplyCommand implements Runnable {
     /** At once: a secret is shown only now, and a later step may fail. */
     private void print(Step step, JsonNode answer) {
         ObjectNode line = AdminApi.JSON.createObjectNode().put(step.kind(), step.name());
-        line.setAll(step.preview().<ObjectNode>deepCopy().retain("changes", "consequences", "hints", "warnings"));
+        line.setAll(
+                step.preview().<ObjectNode>deepCopy().retain("changes", "consequences", "inUse", "hints", "warnings"));
         if (dryRun) {
             warn(step, step.preview());
         }
@@ -151,7 +183,7 @@ public final class ApplyCommand implements Runnable {
                 keys.add(key);
             }
         }
-        for (String field : List.of("warning", "warnings", "consequences")) {
+        for (String field : List.of("warning", "warnings", "consequences", "inUse")) {
             if (answer.has(field)) {
                 line.set(field, answer.path(field));
             }
@@ -178,6 +210,7 @@ public final class ApplyCommand implements Runnable {
                                     + change.path("to").asText());
             }
         }
+        SafeRun guard = SafeRun.of(safe, allowed);
         boolean deletes = line.at("/changes/0/op").asText().equals("delete");
         for (JsonNode each : line.path("consequences")) {
             boolean drops = each.path("drops").asBoolean();
@@ -185,9 +218,13 @@ public final class ApplyCommand implements Runnable {
                     ? "; way back: " + each.path("wayBack").asText()
                     : "";
             if (drops || !deletes) {
-                print(drops ? '!' : ' ', step, each.path("what").asText() + wayBack);
+                print(
+                        drops ? '!' : ' ',
+                        step,
+                        each.path("what").asText() + wayBack + (drops ? guard.remark(each) : ""));
             }
         }
+        line.path("inUse").forEach(each -> print('!', step, each.path("what").asText() + guard.remark(each)));
         line.path("hints").forEach(hint -> print(' ', step, hint.asText()));
         for (JsonNode key : line.path("keys")) {
             String id = key.has("signing")

@@ -122,11 +122,13 @@ final class ApplyPlanner {
         ObjectNode body = GivenNames.resolve(definition(tenant), before);
         List<JsonNode> signingKeys = takeNewSigningKeys(body, before);
         boolean rulesWait = removeRulesOf(signingKeys, body);
-        String path = requests.guarded(AdminApi.path("tenants", name) + (byKey ? "/definition" : "?exact=true"));
-        JsonNode preview = preview(path, body, before);
+        String path = AdminApi.path("tenants", name) + (byKey ? "/definition" : "?exact=true");
+        String tried = requests.guarded(path, AdminApi.JSON.missingNode());
+        JsonNode preview = preview(tried, body, before);
+        String guarded = requests.guarded(path, preview);
         if (!preview.path("changes").isEmpty()) {
             hints.addTo((ObjectNode) preview, name, !before.isMissingNode());
-            String forced = with(path, "force=" + preview.path("needsForce").asBoolean());
+            String forced = with(guarded, "force=" + preview.path("needsForce").asBoolean());
             String json = body.toString();
             steps.add(new Step("tenant", name, preview, () -> api.put(forced, AdminApi.parse(json))));
         }
@@ -134,7 +136,7 @@ final class ApplyPlanner {
             ObjectNode unsigned = GivenNames.resolve(definition(tenant), before);
             takeNewSigningKeys(unsigned, before)
                     .forEach(key -> unsigned.withArray("keys").add(((ObjectNode) key).<ObjectNode>without("signing")));
-            preview(path, unsigned, before);
+            preview(tried, unsigned, before);
         }
         for (JsonNode key : signingKeys) {
             ObjectNode made = change("create", "signing key " + key.path("name").asText());
@@ -146,7 +148,7 @@ final class ApplyPlanner {
         if (rulesWait) {
             ObjectNode whole = GivenNames.resolve(definition(tenant), before);
             steps.add(new Step(
-                    "tenant", name, change("create", "limit rules of signing keys"), () -> api.put(path, whole)));
+                    "tenant", name, change("create", "limit rules of signing keys"), () -> api.put(guarded, whole)));
         }
     }
 

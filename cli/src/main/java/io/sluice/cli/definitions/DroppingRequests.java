@@ -1,18 +1,18 @@
 package io.sluice.cli.definitions;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.definitions.ApplyPlanner.Step;
 import io.sluice.cli.terminal.CliException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Plans requests that may drop messages. The server says what each drops. */
-record DroppingRequests(AdminApi api, boolean keepMessages) {
-    /** With {@code keepMessages}, the server checks again: messages may arrive after the dry run. */
-    String guarded(String path) {
-        return keepMessages ? ApplyPlanner.with(path, "keepMessages=true") : path;
+/** Plans requests that may drop messages, or take something from clients. The server says what each does. */
+record DroppingRequests(AdminApi api, boolean keepMessages, SafeRun safe) {
+    /** Has the server check again: messages and clients may arrive after the dry run. */
+    String guarded(String path, JsonNode preview) {
+        return safe.guarded(keepMessages ? ApplyPlanner.with(path, "keepMessages=true") : path, preview);
     }
 
     Step delete(String tenant, String what, String path) {
@@ -20,7 +20,25 @@ record DroppingRequests(AdminApi api, boolean keepMessages) {
                 tenant,
                 ApplyPlanner.change("delete", what),
                 () -> api.delete(path + "?dryRun=true"),
-                () -> api.delete(guarded(path)));
+                path,
+                api::delete);
+    }
+
+    /** A revocation drops no message. @param send gets the path with its guard */
+    Step revoke(String tenant, String key, Function<String, JsonNode> send) {
+        String path = AdminApi.path("tenants", tenant, "keys", key);
+        ObjectNode change = ApplyPlanner.change("delete", "key " + key);
+        try {
+            change.setAll(
+                    api.delete(path + "?dryRun=true").<ObjectNode>deepCopy().retain("inUse"));
+        } catch (CliException e) {
+            // A node of an earlier release has no dry run here.
+            if (safe.on()) {
+                throw e;
+            }
+        }
+        String guarded = safe.guarded(path, change);
+        return new Step("tenant", tenant, change, () -> send.apply(guarded));
     }
 
     /** The server refuses even the dry run while a queue uses it, so a dry run of a purge counts its messages. */
@@ -29,7 +47,8 @@ record DroppingRequests(AdminApi api, boolean keepMessages) {
                 tenant,
                 ApplyPlanner.change("delete", what),
                 () -> asDeletion(what, api.post(path + "/purge?dryRun=true", null)),
-                () -> api.delete(guarded(path)));
+                path,
+                api::delete);
     }
 
     private static JsonNode asDeletion(String queue, JsonNode purge) {
@@ -49,17 +68,17 @@ record DroppingRequests(AdminApi api, boolean keepMessages) {
                 tenant,
                 change,
                 () -> groupExists ? api.post(path + "?dryRun=true", body) : change,
-                () -> api.post(guarded(path), body));
+                path,
+                guarded -> api.post(guarded, body));
     }
 
-    private Step step(String tenant, ObjectNode change, Supplier<JsonNode> dryRun, Supplier<JsonNode> send) {
+    private Step step(
+            String tenant, ObjectNode change, Supplier<JsonNode> dryRun, String path, Function<String, JsonNode> send) {
         try {
-            if (dryRun.get().path("consequences") instanceof ArrayNode consequences) {
-                change.set("consequences", consequences);
-            }
+            change.setAll(dryRun.get().<ObjectNode>deepCopy().retain("consequences", "inUse"));
         } catch (CliException e) {
             // A node of an earlier release has no dry run here.
-            if (keepMessages || !e.isInvalid()) {
+            if (keepMessages || safe.on() || !e.isInvalid()) {
                 throw e;
             }
             change.withArray("consequences")
@@ -67,6 +86,7 @@ record DroppingRequests(AdminApi api, boolean keepMessages) {
                     .put("what", "what this drops was not counted: " + e.getMessage())
                     .put("drops", true);
         }
-        return new Step("tenant", tenant, change, send);
+        String guarded = guarded(path, change);
+        return new Step("tenant", tenant, change, () -> send.apply(guarded));
     }
 }

@@ -32,7 +32,7 @@ final class PrunePlanner {
 
     /** Call it once. */
     List<Step> plan(JsonNode before, JsonNode wanted, boolean byKey) {
-        if (!byKey || wanted.has("keys")) {
+        if (wanted.has("keys") || !byKey && !requests.safe().on()) {
             pruneKeys(missing(before, wanted, "keys").keySet(), byKey);
         }
         Map<String, JsonNode> groups = ApplyPlanner.byName(wanted.path("groups"));
@@ -54,8 +54,7 @@ final class PrunePlanner {
             keys.remove(api.get("/v1/session").path("key").asText());
         }
         for (String key : keys) {
-            String path = AdminApi.path("tenants", tenant, "keys", key);
-            steps.add(new Step("tenant", tenant, ApplyPlanner.change("delete", "key " + key), () -> retire(key, path)));
+            steps.add(requests.revoke(tenant, key, path -> retire(key, path)));
         }
     }
 

@@ -101,7 +101,8 @@ final class TenantPartsPlanner {
             preview = ApplyPlanner.change("create", part.equals("logins") ? part : part + " " + body);
         }
         if (!preview.path("changes").isEmpty()) {
-            steps.add(new Step("tenant", tenant, preview, () -> api.put(path, body)));
+            String guarded = part.equals("logins") ? requests.safe().guarded(path, preview) : path;
+            steps.add(new Step("tenant", tenant, preview, () -> api.put(guarded, body)));
         }
     }
 
@@ -136,8 +137,11 @@ final class TenantPartsPlanner {
                 .collect(Collectors.toSet());
         Set<String> sources = spared.stream().map(GroupRouting.Binding::source).collect(Collectors.toSet());
         if (document.has("bindings")) {
+            // The bindings of a pruned queue end with it, so its allowance is enough.
+            Set<String> queues = ApplyPlanner.byName(document.path("queues")).keySet();
             now.bindings().stream()
                     .filter(each -> !wanted.bindings().contains(each) && !spared.contains(each))
+                    .filter(each -> !requests.safe().on() || each.toExchange() || queues.contains(each.destination()))
                     .forEach(each -> delete(group, "bindings", each.describe(group), each));
         }
         if (document.has("exchanges")) {

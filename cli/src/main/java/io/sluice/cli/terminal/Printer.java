@@ -29,7 +29,7 @@ public final class Printer {
         if (json) {
             out.println(node);
         } else if (node.path("consequences").isArray()) {
-            block(node.<ObjectNode>deepCopy().without("consequences"), "");
+            block(node.<ObjectNode>deepCopy().without(List.of("consequences", "inUse")), "");
             consequences(node).forEach(out::println);
         } else {
             block(node, "");
@@ -37,7 +37,7 @@ public final class Printer {
         out.flush();
     }
 
-    /** What a change does to messages, a line for each. {@code !} marks what drops some. */
+    /** What a change does to messages, a line for each. {@code !} marks what drops some, or is in use. */
     static List<String> consequences(JsonNode answer) {
         List<String> lines = new ArrayList<>();
         for (JsonNode each : answer.path("consequences")) {
@@ -49,6 +49,8 @@ public final class Printer {
                             ? "; way back: " + each.path("wayBack").asText()
                             : none)));
         }
+        answer.path("inUse")
+                .forEach(each -> lines.add(plain("! " + each.path("what").asText())));
         return lines;
     }
 

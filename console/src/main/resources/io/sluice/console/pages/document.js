@@ -19,11 +19,12 @@ export function parse(text) {
 export function editor(path, current, example) {
   const save = ui.act(path, async (/** @type {{document: string}} */ fields) => {
     const body = parse(fields.document);
-    /** @type {{changes: {op: string, what: string}[], warnings?: string[]}} */
-    const { changes, warnings } = await call("PUT", `${path}?dryRun=true`, body);
+    /** @type {{changes: {op: string, what: string}[], inUse?: {what: string}[], warnings?: string[]}} */
+    const { changes, inUse, warnings } = await call("PUT", `${path}?dryRun=true`, body);
     const text = changes.length === 0
       ? "Nothing changes."
-      : html`<ul>${changes.map(({ op, what }) => html`<li>${op} ${what}</li>`)}</ul> ${warn(warnings)}`;
+      : html`${markInUse(inUse)}
+        <ul>${changes.map(({ op, what }) => html`<li>${op} ${what}</li>`)}</ul> ${warn(warnings)}`;
     if (!await ui.confirm({ title: "Save these changes?", action: "Save", text, typed: "" })) return;
     await call("PUT", path, body);
     await reload(path);
@@ -44,6 +45,9 @@ export function editor(path, current, example) {
 
 /** @param {string[]} [warnings] */
 export const warn = (warnings = []) => warnings.map((text) => html`<p class="warn">Warning: ${text}</p>`);
+
+/** What a dry run says is in use. @param {{what: string}[]} [inUse] */
+export const markInUse = (inUse = []) => inUse.map(({ what }) => html`<p><strong class="bad">${what}</strong></p>`);
 
 /** @param {string[]} texts */
 export const codes = (texts) => (texts.length === 0 ? "none" : texts.map((text) => html`<code>${text}</code> `));

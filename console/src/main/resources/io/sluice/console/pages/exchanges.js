@@ -173,8 +173,8 @@ function remove(path, row) {
   return ui.act("routing", async () => {
     if ("source" in row) {
       const text = "It gets no more messages by this binding.";
-      if (!(await ui.confirm({ title: `Unbind ${row.destination}?`, action: "Unbind", text, typed: "" }))) return;
-      await call("POST", `${path}/bindings/delete`, row);
+      await askFirst({ title: `Unbind ${row.destination}?`, action: "Unbind", text }, "POST", `${path}/bindings/delete`,
+        row);
     } else {
       const { name } = row;
       const text = "Its bindings go too. Messages in queues stay.";

@@ -2,10 +2,10 @@
 
 import { html, nothing } from "../lit-html.js";
 import { call, may, mayWith, me, withQuery } from "../api.js";
-import { count, time } from "../format.js";
-import { tenantNow } from "../live.js";
+import { time } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { markInUse } from "./document.js";
 import { logins } from "./logins.js";
 import { secret } from "./secret.js";
 
@@ -93,10 +93,11 @@ function rotate(tenant, { name }) {
 
 function revoke(tenant, { name }) {
   return ui.act("keys", async () => {
-    const connections = tenantNow(tenant).tenant.connections;
+    // A node of an earlier release has no dry run, and a stolen key must be revoked all the same.
+    const { inUse } = await call("DELETE", `tenants/${tenant}/keys/${name}?dryRun=true`).catch(() => ({}));
     const sure = await ui.confirm({
       title: `Revoke ${name}?`, action: "Revoke",
-      text: `This closes every connection that uses it. The tenant has ${count(connections)} now.`,
+      text: html`This closes every connection that uses it. ${markInUse(inUse)}`,
     });
     if (!sure) return;
     const { made } = await call("DELETE", `tenants/${tenant}/keys/${name}`);

@@ -6,7 +6,7 @@ import { call, mayWith, withQuery } from "../api.js";
 import { reload } from "../store.js";
 import * as ui from "../ui.js";
 import { givenNames } from "./names.js";
-import { warn } from "./document.js";
+import { markInUse, warn } from "./document.js";
 
 const FORMS = ["work", "topic", "stream", "state"];
 const UNDELETE = "For a while, it is listed as deleted, and Undelete brings it back.";
@@ -15,6 +15,7 @@ const UNDELETE = "For a while, it is listed as deleted, and Undelete brings it b
  * @typedef {object} Preview
  * @property {{op: string, what: string, from?: string, to?: string}[]} [changes]
  * @property {{what: string, drops: boolean, wayBack?: string}[]} [consequences]
+ * @property {{what: string}[]} [inUse]
  * @property {string[]} [warnings]
  * @property {boolean} [needsForce]
  */
@@ -39,11 +40,11 @@ const UNDELETE = "For a while, it is listed as deleted, and Undelete brings it b
  */
 export async function askFirst({ title, action, text, name, ask }, method, path, body) {
   /** @type {Preview} */
-  const { changes = [], consequences = [], warnings, needsForce } =
+  const { changes = [], consequences = [], inUse = [], warnings, needsForce } =
     await call(method, withQuery(path, { dryRun: true }), body);
   const loses = consequences.some(({ drops }) => drops);
   const tenant = path.startsWith("tenants/") ? path.split(/[/?]/)[1] : "";
-  const preview = () => html`${text} <ul>
+  const preview = () => html`${text} ${markInUse(inUse.map(({ what }) => ({ what: givenNames(tenant, what) })))} <ul>
     ${consequences.map(({ what, drops, wayBack }) => html`
       <li>${drops ? html`<strong class="bad">${givenNames(tenant, what)}</strong>` : givenNames(tenant, what)}
         ${wayBack ? html`<div>${method === "DELETE" ? UNDELETE : html`Way back: <code>${wayBack}</code>`}</div>` : nothing}
@@ -53,7 +54,8 @@ export async function askFirst({ title, action, text, name, ask }, method, path,
     ${!text && changes.length === 0 ? html`<li>Nothing changes.</li>` : nothing}
   </ul> ${warn(warnings)}`;
   const typed = loses || needsForce || ask === "name" ? typeable(name) : undefined;
-  if ((loses || ask !== "if-drops") && !(await ui.confirm({ title, action, text: preview, typed }))) return undefined;
+  const asks = loses || inUse.length > 0 || ask !== "if-drops";
+  if (asks && !(await ui.confirm({ title, action, text: preview, typed }))) return undefined;
   if (needsForce) return call(method, withQuery(path, { force: true }), body);
   // Messages may have come while the question was open. The user has not agreed to drop them.
   return call(method, name && !loses ? withQuery(path, { keepMessages: true }) : path, body).catch((problem) => {

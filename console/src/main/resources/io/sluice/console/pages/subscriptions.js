@@ -5,6 +5,7 @@ import { all, call, get, mayWith, Problem } from "../api.js";
 import { count, duration } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { markInUse } from "./document.js";
 import { askFirst } from "./redeploy.js";
 
 /** @param definition of the queue */
@@ -95,8 +96,10 @@ function actions(queue, { name, lag, unacked, paused }) {
     if (await askFirst({ ...question, name, ask: "name" }, "POST", `${path}/purge`)) await reload(queue);
   });
   const remove = ui.act("subscription", async () => {
-    // A declared subscription has no dry run of its deletion, so the row gives the count.
-    const text = `Its consumers are closed, and ${count(lag + unacked)} messages are lost to it.`;
+    // A declared subscription has no dry run of its deletion, so the row gives the count, and a purge the use.
+    const { inUse } = await call("POST", `${path}/purge?dryRun=true`);
+    const text = html`Its consumers are closed, and ${count(lag + unacked)} messages are lost to it.
+      ${markInUse(inUse)}`;
     if (!(await ui.confirm({ title: `Delete ${name}?`, action: "Delete", typed: name, text }))) return;
     await undeclare(queue, name);
     const { kept } = await call("DELETE", path);

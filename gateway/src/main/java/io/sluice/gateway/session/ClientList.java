@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.StreamReader.Search;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -31,7 +33,7 @@ public final class ClientList implements NodeClients {
     private final ConcurrentSkipListMap<String, Entry> newestFirst =
             new ConcurrentSkipListMap<>(Comparator.reverseOrder());
 
-    private record Entry(long tenantId, Loop loop, Connection connection) {
+    private record Entry(long tenantId, String keyName, Loop loop, Connection connection) {
         Future<@Nullable Client> view() {
             Promise<@Nullable Client> seen = Promise.promise();
             loop.execute(() -> seen.complete(connection.view()));
@@ -53,8 +55,8 @@ public final class ClientList implements NodeClients {
         return HexFormat.fromHexDigitsToLong(id, 0, TIME_DIGITS);
     }
 
-    void add(String id, long tenantId, Loop loop, Connection connection) {
-        newestFirst.put(id, new Entry(tenantId, loop, connection));
+    void add(String id, Principal who, Loop loop, Connection connection) {
+        newestFirst.put(id, new Entry(who.tenantId(), who.keyName(), loop, connection));
     }
 
     void remove(String id) {
@@ -104,6 +106,11 @@ public final class ClientList implements NodeClients {
                                 Stream.of(client.id(), client.tenant(), client.key(), client.name(), client.address()),
                                 client.activity().consuming().stream().map(Consumer::queue))
                         .anyMatch(name -> name.toLowerCase(Locale.ROOT).contains(text));
+    }
+
+    @Override
+    public void forEachLogin(BiConsumer<Long, String> visitor) {
+        newestFirst.values().forEach(entry -> visitor.accept(entry.tenantId(), entry.keyName()));
     }
 
     @Override

@@ -157,7 +157,7 @@ final class Connection implements ClientConnection {
         session = new Session(scope, granted.earlierOrigin());
         state = State.OPEN;
         clientName = shortened(login.clientName());
-        loop.node.clients().add(granted.welcome().session(), tenantId, loop, this);
+        loop.node.clients().add(granted.welcome().session(), granted.principal(), loop, this);
         link.loggedIn(granted.welcome());
         if (granted.earlier() != null) {
             granted.earlier().displace().run();

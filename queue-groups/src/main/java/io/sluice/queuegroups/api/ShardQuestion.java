@@ -97,6 +97,10 @@ public record ShardQuestion<Q extends Record, A extends Record>(
             new ShardQuestion<>(
                     46, SubscriptionSurvey.Query.class, SubscriptionSurvey.class, "subscription-survey", Retry.BRIEF);
 
+    /** What is in use. From format version 5 on. */
+    public static final ShardQuestion<UsePage.Query, UsePage> USE =
+            new ShardQuestion<>(60, UsePage.Query.class, UsePage.class, "use-page", Retry.BRIEF);
+
     /** Messages of streams by offset. From format version 4 on. */
     public static final ShardQuestion<StreamRead, StreamPage> STREAMS =
             new ShardQuestion<>(30, StreamRead.class, StreamPage.class, "stream-page", Retry.NEVER);

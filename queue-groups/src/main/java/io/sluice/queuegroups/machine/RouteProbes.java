@@ -21,8 +21,8 @@ public final class RouteProbes {
         if (group == null) {
             return RouteProbe.Result.refused("the group is being made or moved: try again", 0);
         }
-        RouteSearch search = RouteSearch.run(
-                group.queues().exchanges(), Routing.to(probe.exchange()), probe.message(), 0, true, false);
+        RouteSearch search =
+                RouteSearch.probe(group.queues().exchanges(), Routing.to(probe.exchange()), probe.message());
         RoutingRefusal refusal = search.refusal();
         if (refusal != null) {
             return RouteProbe.Result.refused(refusal.message(), search.visitCount());

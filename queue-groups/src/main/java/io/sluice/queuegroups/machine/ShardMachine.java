@@ -249,6 +249,9 @@ public final class ShardMachine {
         if (out.has(FormatFeature.IDLE_CLOCK)) {
             out.varint(scope.outageMs());
         }
+        if (out.has(FormatFeature.LAST_USE)) {
+            out.varint(scope.useRecordedSinceMs());
+        }
         groups.write(out);
         moves.write(out);
         sweeps.write(out);
@@ -267,6 +270,7 @@ public final class ShardMachine {
         in.version(version);
         scope.limit(MachineLimits.read(in));
         scope.restoreOutage(in.has(FormatFeature.IDLE_CLOCK) ? in.varint() : 0);
+        scope.restoreUseRecordedSince(in.has(FormatFeature.LAST_USE) ? in.varint() : 0);
         groups.read(in);
         moves.read(in);
         sweeps.read(in);

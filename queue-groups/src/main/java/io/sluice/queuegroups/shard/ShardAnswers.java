@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.api.UsePage;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.ShardAsk;
 import io.sluice.queuegroups.machine.RouteProbes;
@@ -18,6 +19,7 @@ import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.ShardExports;
+import io.sluice.queuegroups.shard.read.RecentReaders;
 import io.sluice.queuegroups.shard.read.StreamReads;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -75,6 +77,8 @@ final class ShardAnswers {
         add(
                 ShardQuestion.MOVE_STATUS,
                 query -> leader.ask(machine -> machine.moves().status(query.groupId(), query.moveId())));
+        RecentReaders recent = readers.streams.recent();
+        add(ShardQuestion.USE, query -> use(query).compose(found -> recent.complete(found, leader.ledMs())));
         add(ShardQuestion.USAGE, this::usage);
         add(ShardQuestion.PEEK, query -> peek(query, readers.peeks));
         add(ShardQuestion.STREAMS, readers.streams::answer);
@@ -141,6 +145,13 @@ final class ShardAnswers {
                 .compose(stored -> stored.isPresent()
                         ? peeks.read(peek, stored.get())
                         : Future.failedFuture(ShardRequests.refusal(ErrorCode.NOT_FOUND, "no such queue")));
+    }
+
+    private Future<UsePage> use(UsePage.Query query) {
+        return look(machine -> Optional.ofNullable(machine.groups().use(query, nowMs(machine))))
+                .compose(found -> found.isPresent()
+                        ? Future.succeededFuture(found.get())
+                        : Future.failedFuture(ShardRequests.refusal(ErrorCode.NOT_FOUND, "no such group")));
     }
 
     /** Each memory shard counts from 0, so its term is part of the source. */

@@ -46,6 +46,7 @@ import io.sluice.queuegroups.api.Sharing;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
+import io.sluice.queuegroups.api.UsePage;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
@@ -252,6 +253,16 @@ class WireTest {
                 new QueueSurvey.Query(
                         1, 2, List.of(), ByteBuffer.allocate(0), 3, List.of(), QueueSurvey.Subject.AT_RISK));
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
+    void aQuestionForUseAndItsAnswerArriveAsTheyWereSent() {
+        ShardAsk sent = new ShardAsk.Asking(
+                ShardQuestion.USE,
+                new UsePage.Query(1, UsePage.Subject.ROUTING, 2, "a", ByteBuffer.wrap(new byte[] {3}), 4));
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        UsePage page = new UsePage(List.of(new UsePage.Row("a", 1, 2, UsePage.UNKNOWN)), 3);
+        assertThat(roundTrip("UsePage", registered("sluice.use-page"), page)).isEqualTo(page);
     }
 
     @Test

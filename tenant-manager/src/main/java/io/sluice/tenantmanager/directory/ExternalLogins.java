@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives clients with a JWT or a certificate the permissions that their tenant's rules name. Safe for any thread. */
 final class ExternalLogins {
     /** These stand where the name of a key does, which has no colon. */
-    private static final String RULE_PREFIX = "login:";
+    static final String RULE_PREFIX = "login:";
 
     private static final String PEOPLE = "oidc:person";
 

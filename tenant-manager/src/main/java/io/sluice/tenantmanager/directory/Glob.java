@@ -4,12 +4,12 @@ package io.sluice.tenantmanager.directory;
  * A pattern in which {@code *} stands for any characters, none included. Matching needs no memory and at most length ×
  * length steps.
  */
-final class Glob {
+public final class Glob {
     private final String pattern;
     private final boolean all;
     private final boolean literal;
 
-    Glob(String pattern) {
+    public Glob(String pattern) {
         this.pattern = pattern;
         this.all = pattern.equals("*");
         this.literal = pattern.indexOf('*') < 0;
@@ -19,7 +19,7 @@ final class Glob {
         return all;
     }
 
-    boolean matches(String text) {
+    public boolean matches(String text) {
         return all || (literal ? pattern.equals(text) : walk(text));
     }
 

@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.KnownKey;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -55,6 +56,7 @@ public final class TenantDirectory implements Directory {
     private final CopyOnWriteArrayList<Consumer<TenantChange>> listeners = new CopyOnWriteArrayList<>();
     private final SecretIndex index = new SecretIndex();
     private final RevokedKeys revoked = new RevokedKeys();
+    private final RecentLogins recent = new RecentLogins(() -> System.nanoTime() / 1_000_000);
     private final AtomicLong changeCount = new AtomicLong();
     private volatile boolean caughtUp;
     private volatile boolean stale;
@@ -195,11 +197,30 @@ public final class TenantDirectory implements Directory {
         if (entry == null || granted == null || hasExpired(entry, granted)) {
             return refusal(new AuthResult.Refused(ErrorCode.UNAUTHENTICATED, "tenant or key is not right"));
         }
+        noteUse(entry.tenant().id(), granted.principal().keyName());
         if (entry.view().suspended()) {
             return new AuthResult.Refused(
                     ErrorCode.TENANT_SUSPENDED, "tenant '" + entry.view().name() + "' is suspended: ask the operator");
         }
         return granted;
+    }
+
+    public RecentLogins recentLogins() {
+        return recent;
+    }
+
+    /** Leaves device keys out, since a tenant may have very many. */
+    public void noteUse(long tenantId, String keyName) {
+        TenantEntry entry = byId.get(tenantId);
+        Key key = entry == null ? null : entry.tenant().keys().get(keyName);
+        if (key == null || !key.isOfDevice()) {
+            recent.note(tenantId, keyName);
+        }
+    }
+
+    /** The name that stands for a key in the logins by that rule. */
+    public static String keyNameOf(ClientTrust.Rule rule) {
+        return ExternalLogins.RULE_PREFIX + rule.name();
     }
 
     private AuthResult refusal(AuthResult.Refused reason) {

@@ -43,14 +43,35 @@ public sealed interface ChangeOrder {
      * @param obstacle finds why else it must not be made; null if nothing can be in its way
      * @param forecast what it would drop; null if it drops nothing
      * @param act makes it, and answers a silent shard with a refusal
+     * @param removal what it takes from clients
      */
     record Direct(
             Note note,
             Function<Principal, @Nullable String> denial,
             @Nullable Function<Requester, Future<Optional<Refused>>> obstacle,
             @Nullable Function<Requester, Future<Forecast>> forecast,
-            Function<Requester, Future<Made>> act)
-            implements ChangeOrder {}
+            Function<Requester, Future<Made>> act,
+            Removal removal)
+            implements ChangeOrder {
+        public Direct(
+                Note note,
+                Function<Principal, @Nullable String> denial,
+                @Nullable Function<Requester, Future<Optional<Refused>>> obstacle,
+                @Nullable Function<Requester, Future<Forecast>> forecast,
+                Function<Requester, Future<Made>> act) {
+            this(
+                    note,
+                    denial,
+                    obstacle,
+                    forecast,
+                    act,
+                    Removal.nothing(note.target().split(":", 2)[0]));
+        }
+
+        Direct removing(Removal removed) {
+            return new Direct(note, denial, obstacle, forecast, act, removed);
+        }
+    }
 
     /**
      * What a {@link Direct} change did.

@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lists.KeyUseList;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -39,17 +40,20 @@ public final class ChangeRequests {
     private final PartitionPolicies policies;
     private final ReturnQuotas returns;
     private final Consequences consequences;
+    private final Removals removals;
     private final ShardChanges inShards;
     private final AuditNotes notes;
 
     /** @param storedBytes of the tenant with that id, as last reported */
-    public ChangeRequests(Vertx vertx, ControlService control, DataShards shards, LongUnaryOperator storedBytes) {
+    public ChangeRequests(
+            Vertx vertx, ControlService control, DataShards shards, LongUnaryOperator storedBytes, KeyUseList keys) {
         this.control = control;
         this.routes = new PolicyRoutes(control, shards);
         this.filters = new DeclaredFilters(control, shards);
         this.policies = new PartitionPolicies(control, shards);
         this.returns = new ReturnQuotas(vertx, control, shards, storedBytes);
         this.consequences = new Consequences(control, shards);
+        this.removals = new Removals(control, consequences.uses(), keys);
         this.inShards = new ShardChanges(control.state(), shards, consequences, control.definitions());
         this.notes = new AuditNotes((note, by) -> control.propose(note, by.who(), by.from()));
     }
@@ -66,7 +70,21 @@ public final class ChangeRequests {
             List<Consequence> consequences,
             boolean inForce,
             List<String> notReached,
-            long count) {
+            long count,
+            List<Use> uses) {
+        private Outcome(
+                ControlResult result,
+                List<Consequence> consequences,
+                boolean inForce,
+                List<String> notReached,
+                long count) {
+            this(result, consequences, inForce, notReached, count, List.of());
+        }
+
+        private Outcome with(List<Use> found) {
+            return new Outcome(result, consequences, inForce, notReached, count, found);
+        }
+
         private static Outcome unmade(ControlResult result, List<Consequence> consequences) {
             return new Outcome(result, consequences, false, List.of(), 0);
         }
@@ -90,13 +108,24 @@ public final class ChangeRequests {
         return steps.obstacle()
                 .compose(obstacle -> obstacle.isPresent()
                         ? Future.succeededFuture(Outcome.unmade(obstacle.get(), List.of()))
-                        : steps.forecast().compose(forecast -> decide(steps, requester, terms, forecast)));
+                        : forecast(steps, requester, terms.safety())
+                                .compose(forecast -> decide(steps, requester, terms, forecast)
+                                        .map(outcome -> outcome.with(forecast.uses()))));
+    }
+
+    /** Asks for use last, since a message that arrives after the count shows there. */
+    private static Future<Forecast> forecast(Steps steps, Requester requester, Safety safety) {
+        return steps.forecast()
+                .compose(counted -> safety.asks() && counted.result() instanceof Done
+                        ? steps.removal(counted.result()).compose(removal -> counted.with(removal, requester))
+                        : Future.succeededFuture(counted));
     }
 
     private static Future<Outcome> decide(Steps steps, Requester requester, ChangeTerms terms, Forecast forecast) {
         Optional<Refused> refusal = steps.onlyMakes() ? forecast.refusalOfNewQueue() : Optional.empty();
         if (!terms.dryRun()) {
-            refusal = refusal.or(() -> forecast.refusal(requester.force(), terms.keepMessages()));
+            refusal = refusal.or(() -> forecast.refusal(requester.force(), terms.keepMessages()))
+                    .or(() -> terms.safety().refusal(forecast));
         }
         if (refusal.isPresent()) {
             return Future.succeededFuture(Outcome.unmade(refusal.get(), List.of()));
@@ -111,6 +140,8 @@ public final class ChangeRequests {
         Future<Optional<Refused>> obstacle();
 
         Future<Forecast> forecast();
+
+        Future<Removal> removal(ControlResult foreseen);
 
         /** Whether the request only makes a queue, and so names no loss. */
         boolean onlyMakes();
@@ -144,6 +175,11 @@ public final class ChangeRequests {
         public Future<Forecast> forecast() {
             Function<Requester, Future<Forecast>> forecast = terms.counts() ? order.forecast() : null;
             return forecast == null ? Future.succeededFuture(NOT_ASKED) : forecast.apply(requester);
+        }
+
+        @Override
+        public Future<Removal> removal(ControlResult foreseen) {
+            return Future.succeededFuture(order.removal());
         }
 
         @Override
@@ -205,9 +241,14 @@ public final class ChangeRequests {
         public Future<Forecast> forecast() {
             // Only a definition drops messages that its request does not name.
             boolean wanted = terms.counts() || NamedQueues.of(command).findAny().isPresent() && !order.restates();
-            return terms.dryRun() || wanted && consequences.mayDrop(command)
+            return terms.dryRun() || terms.safety().asks() || wanted && consequences.mayDrop(command)
                     ? step(command, () -> consequences.of(command, requester))
                     : Future.succeededFuture(NOT_ASKED);
+        }
+
+        @Override
+        public Future<Removal> removal(ControlResult foreseen) {
+            return step(command, () -> Future.succeededFuture(removals.of(command, foreseen)));
         }
 
         @Override

@@ -3,11 +3,13 @@ package io.sluice.tenantmanager.service;
 /**
  * Something that a change does to messages or clients.
  *
+ * @param what begins with the address of its queue or group and a colon, if it concerns one
  * @param drops whether it takes messages from their consumers, also if there is a way back
  * @param messages how many at most, or {@link #UNCOUNTED}
  * @param wayBack the command that undoes it, or empty
+ * @param item under which a safe change may be allowed to do it; empty until its {@link Removal} names it
  */
-public record Consequence(String what, boolean drops, long messages, String wayBack, boolean needsForce) {
+public record Consequence(String what, boolean drops, long messages, String wayBack, boolean needsForce, String item) {
     public static final long UNCOUNTED = -1;
 
     static Consequence note(String what) {
@@ -16,20 +18,24 @@ public record Consequence(String what, boolean drops, long messages, String wayB
 
     /** Without messages it is only a note. */
     static Consequence loss(String what, long messages) {
-        return new Consequence(what, messages != 0, messages, "", false);
+        return new Consequence(what, messages != 0, messages, "", false, "");
     }
 
     /** It drops nothing, but breaks a promise of the queue. */
     static Consequence risk(String what) {
-        return new Consequence(what, false, 0, "", true);
+        return new Consequence(what, false, 0, "", true, "");
     }
 
     Consequence undoneBy(String command) {
-        return new Consequence(what, drops, messages, command, needsForce);
+        return new Consequence(what, drops, messages, command, needsForce, item);
     }
 
     Consequence needingForce() {
-        return new Consequence(what, true, messages, wayBack, true);
+        return new Consequence(what, true, messages, wayBack, true, item);
+    }
+
+    Consequence of(String named) {
+        return new Consequence(what, drops, messages, wayBack, needsForce, named);
     }
 
     static String several(long count, String noun) {

@@ -51,6 +51,10 @@ final class Consequences {
         this.shards = shards;
     }
 
+    ShardUses uses() {
+        return new ShardUses(control, shards);
+    }
+
     /** Whether {@link #of} can find a loss for the command. */
     boolean mayDrop(ControlCommand command) {
         boolean defines = command instanceof ControlCommand.PutGroup

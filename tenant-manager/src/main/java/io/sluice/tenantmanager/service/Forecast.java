@@ -2,13 +2,24 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 
 /** The decision on a change, and what the change would do to messages and clients. */
-public record Forecast(ControlResult result, List<Consequence> consequences) {
+public record Forecast(ControlResult result, List<Consequence> consequences, List<Use> uses) {
     /** The field of a refusal by {@link #refusalOfNewQueue}. */
     static final String LOCAL_NAMESAKE = "local queue";
+
+    Forecast(ControlResult result, List<Consequence> consequences) {
+        this(result, consequences, List.of());
+    }
+
+    /** Adds what is in use, and names the item of each consequence. */
+    Future<Forecast> with(Removal removal, Requester requester) {
+        List<Consequence> named = consequences.stream().map(removal::named).toList();
+        return removal.uses().apply(requester).map(found -> new Forecast(result, named, found));
+    }
 
     /**
      * Why the change must not be tried. If only this node's preview refuses it, the log decides, since the node may

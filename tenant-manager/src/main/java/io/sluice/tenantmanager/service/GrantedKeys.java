@@ -24,7 +24,7 @@ final class GrantedKeys {
     }
 
     /** A pattern covers all that another one matches exactly when it matches the other's text. */
-    private static boolean covers(Permissions own, String permission) {
+    static boolean covers(Permissions own, String permission) {
         int colon = permission.indexOf(':');
         int slash = permission.indexOf('/');
         if (slash < 0) {

@@ -67,7 +67,10 @@ public final class RoutingChanges {
                                     ? Made.of(new Refused(Reason.FORBIDDEN, "", denial))
                                     : made(answer))
                             .otherwise(failure -> Made.of(requester.unanswered(group, failure)));
-                });
+                },
+                invalid == null
+                        ? consequences.uses().ofRouting(tenant.name(), group, change)
+                        : Removal.nothing(tenant.name()));
     }
 
     /** A partition that does not answer now gets its policy from {@link PartitionUpkeep}. */

@@ -251,24 +251,27 @@ public final class ShardChanges {
 
     public ChangeOrder deleteLocal(TenantRecord tenant, GroupRecord group, String name) {
         return inGroup(
-                new Local(tenant, group, "local queue", name, name),
-                "delete",
-                DeclareCommand.deletion(name).forGroup(tenant.id(), group.id()),
-                requester -> consequences.ofDeletingLocal(group, name, requester));
+                        new Local(tenant, group, "local queue", name, name),
+                        "delete",
+                        DeclareCommand.deletion(name).forGroup(tenant.id(), group.id()),
+                        requester -> consequences.ofDeletingLocal(group, name, requester))
+                .removing(consequences.uses().ofLocal(tenant.name(), group, name));
     }
 
     public ChangeOrder purgeLocal(TenantRecord tenant, GroupRecord group, String name) {
         return inGroup(
-                new Local(tenant, group, "local queue", name, name),
-                "purge",
-                new PurgeQueueCommand(0, LocalQueueIds.of(group.id(), name), false).forGroup(tenant.id(), group.id()),
-                requester -> consequences.ofPurgingLocal(group, name, requester));
+                        new Local(tenant, group, "local queue", name, name),
+                        "purge",
+                        new PurgeQueueCommand(0, LocalQueueIds.of(group.id(), name), false)
+                                .forGroup(tenant.id(), group.id()),
+                        requester -> consequences.ofPurgingLocal(group, name, requester))
+                .removing(consequences.uses().ofLocal(tenant.name(), group, name));
     }
 
     /** @param managed the name for which a key needs the permission */
     private record Local(TenantRecord tenant, GroupRecord group, String kind, String name, String managed) {}
 
-    private ChangeOrder inGroup(
+    private Direct inGroup(
             Local local, String verb, ShardCommand command, Function<Requester, Future<Forecast>> forecast) {
         GroupRecord group = local.group;
         Made unknown = Made.of(
@@ -291,7 +294,10 @@ public final class ShardChanges {
                 key -> ChangePermissions.manage(key, retire.group(), retire.queue()),
                 null,
                 requester -> consequences.ofRetiringLocal(tenant, retire),
-                requester -> Future.succeededFuture(Made.UNRECORDED));
+                requester -> Future.succeededFuture(Made.UNRECORDED),
+                consequences
+                        .uses()
+                        .ofLocal(tenant.name(), Objects.requireNonNull(tenant.group(retire.group())), retire.queue()));
     }
 
     static Function<Principal, @Nullable String> managing(List<QueuePart> parts) {

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.spi;
 
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** The clients that are logged in on this node, for people who look for one. Safe for any thread. */
 public interface NodeClients {
@@ -16,6 +17,9 @@ public interface NodeClients {
 
     /** Those that match, the newest first. */
     Future<List<Client>> find(Search search);
+
+    /** Tells the tenant's id and the name of the key of each connection. Not for event loops. */
+    void forEachLogin(BiConsumer<Long, String> visitor);
 
     /**
      * Closes a connection and tells its client why. What its consumers have returns to the queues at once.

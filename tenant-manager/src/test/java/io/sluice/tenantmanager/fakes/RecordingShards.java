@@ -43,6 +43,7 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.api.UsePage;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -349,6 +350,8 @@ public final class RecordingShards implements DataShards {
             return unless(failing, OutboxLoads.EMPTY);
         } else if (query instanceof QueueSurvey.Query) {
             return unless(failing, QueueSurvey.EMPTY);
+        } else if (query instanceof UsePage.Query) {
+            return unless(failing, UsePage.EMPTY);
         } else if (query instanceof LocalsPage.Query) {
             return Future.succeededFuture(LocalsPage.EMPTY);
         } else if (query instanceof PolicyPage.Query) {

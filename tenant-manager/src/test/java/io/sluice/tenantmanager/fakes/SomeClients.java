@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** Clients that a test says are connected. */
 public final class SomeClients implements NodeClients {
@@ -39,6 +40,13 @@ public final class SomeClients implements NodeClients {
                 .filter(client -> search.before().isEmpty() || client.id().compareTo(search.before()) < 0)
                 .limit(search.most())
                 .toList());
+    }
+
+    @Override
+    public synchronized void forEachLogin(BiConsumer<Long, String> visitor) {
+        byId.values()
+                .forEach(
+                        entry -> visitor.accept(entry.tenantId(), entry.client().key()));
     }
 
     @Override

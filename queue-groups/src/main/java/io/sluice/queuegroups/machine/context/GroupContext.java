@@ -51,6 +51,10 @@ public record GroupContext(
         groups.beforeChange(groupId);
     }
 
+    public UseClock useClock() {
+        return new UseClock(shard, idle);
+    }
+
     public MachineLimits limits() {
         return shard.limits();
     }

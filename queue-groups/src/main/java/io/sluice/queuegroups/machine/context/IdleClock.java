@@ -61,6 +61,10 @@ public final class IdleClock {
         return starts;
     }
 
+    boolean isStopped() {
+        return stoppedAtMs != RUNNING;
+    }
+
     public boolean isSuspended() {
         return suspended;
     }

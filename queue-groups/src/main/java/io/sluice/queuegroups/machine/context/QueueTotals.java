@@ -41,6 +41,7 @@ public final class QueueTotals {
     private long bytes;
     private long acceptedCount;
     private long leftCount;
+    private long useStamp;
     private long deadLetteredCount;
     private long deadLettersRefusedCount;
     private final long[] droppedCounts = new long[DropReason.values().length];
@@ -55,6 +56,7 @@ public final class QueueTotals {
         this.storage = storage;
         this.definition = definition;
         this.all = all;
+        this.useStamp = all == null ? context.useClock().first() : 0;
     }
 
     /** Those of a work queue become those of a topic's subscription. The topic takes the counters. */
@@ -77,6 +79,7 @@ public final class QueueTotals {
     public void copyCounters(QueueTotals from) {
         acceptedCount = from.acceptedCount;
         leftCount = from.leftCount;
+        useStamp = Math.max(useStamp, from.useStamp);
         deadLetteredCount = from.deadLetteredCount;
         deadLettersRefusedCount = from.deadLettersRefusedCount;
         System.arraycopy(from.droppedCounts, 0, droppedCounts, 0, droppedCounts.length);
@@ -164,6 +167,22 @@ public final class QueueTotals {
     /** Counts new messages that are held elsewhere. */
     public void accepted(int count) {
         acceptedCount += count;
+        if (count > 0) {
+            used();
+        }
+    }
+
+    /** Notes that messages came, a client asked for some, or a consumer left. */
+    public void used() {
+        useStamp = context.useClock().now();
+        if (all != null) {
+            all.useStamp = useStamp;
+        }
+    }
+
+    /** See {@link UseClock}. */
+    public long useStamp() {
+        return useStamp;
     }
 
     /** Takes messages that another queue of the group had; they are stored already. */
@@ -309,6 +328,7 @@ public final class QueueTotals {
         for (long count : droppedCounts) {
             out.varint(count);
         }
+        UseClock.write(out, useStamp);
     }
 
     public void read(StateReader in) {
@@ -319,5 +339,6 @@ public final class QueueTotals {
         for (int i = 0; i < droppedCounts.length; i++) {
             droppedCounts[i] = in.varint();
         }
+        useStamp = UseClock.read(in);
     }
 }

@@ -36,6 +36,7 @@ public final class ShardScope {
     private long nowMs;
     private long previousEntryMs;
     private long outageMs;
+    private long useRecordedSinceMs;
     private long index;
     private int stepsLeft = MAX_STEPS;
     private boolean paysForWork;
@@ -85,7 +86,19 @@ public final class ShardScope {
     }
 
     public void raise(int newVersion) {
+        if (!has(FormatFeature.LAST_USE) && FormatFeature.LAST_USE.isIn(newVersion)) {
+            useRecordedSinceMs = nowMs;
+        }
         version = Math.max(version, newVersion);
+    }
+
+    /** The machine time at which the shard got {@link FormatFeature#LAST_USE}. */
+    public long useRecordedSinceMs() {
+        return useRecordedSinceMs;
+    }
+
+    public void restoreUseRecordedSince(long sinceMs) {
+        useRecordedSinceMs = sinceMs;
     }
 
     public long nowMs() {

@@ -7,12 +7,9 @@ import java.util.Comparator;
 import java.util.Map;
 
 /**
- * A stored binding. Immutable.
- *
- * @param id unique in its group; later bindings have greater ones
- * @param queueId of its destination; 0 for an exchange
+ * A stored binding. Only its stamp of use changes.
  */
-record Binding(long id, BindingSpec spec, long queueId) {
+final class Binding {
     /** Tenants choose all of these fields, so hash tables could be made to collide. */
     static final Comparator<Binding> BY_CONTENT = Comparator.comparingLong(Binding::queueId)
             .thenComparing(binding -> binding.queueId == 0 ? binding.spec.destination() : "")
@@ -24,6 +21,33 @@ record Binding(long id, BindingSpec spec, long queueId) {
 
     private static final int BASE_BYTES = 370;
     private static final int ARGUMENT_BYTES = 130;
+
+    private final long id;
+    private final BindingSpec spec;
+    private final long queueId;
+    long useStamp;
+
+    /**
+     * @param id unique in its group; later bindings have greater ones
+     * @param queueId of its destination; 0 for an exchange
+     */
+    Binding(long id, BindingSpec spec, long queueId) {
+        this.id = id;
+        this.spec = spec;
+        this.queueId = queueId;
+    }
+
+    long id() {
+        return id;
+    }
+
+    BindingSpec spec() {
+        return spec;
+    }
+
+    long queueId() {
+        return queueId;
+    }
 
     /** About the memory that it takes, with its share of the indexes. */
     long heapBytes() {

@@ -16,6 +16,8 @@ final class ExchangeNode {
     final TreeSet<Binding> outgoing = new TreeSet<>(Binding.BY_CONTENT);
     final TreeSet<Binding> incoming = new TreeSet<>(Binding.BY_ID);
 
+    long useStamp;
+
     private final TreeMap<String, TreeSet<Binding>> byKey = new TreeMap<>();
     private final PatternTrie patterns = new PatternTrie();
     private final HashedBindings hashed = new HashedBindings();

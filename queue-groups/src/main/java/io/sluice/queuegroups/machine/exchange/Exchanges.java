@@ -5,6 +5,7 @@ import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.TenantCounts;
+import io.sluice.queuegroups.machine.context.UseClock;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The exchanges, bindings and policies of one group. {@link RoutingRules} decides what may change.
  *
- * <p><em>Invariants:</em> both ends of every binding exist. Stored values are immutable, so a snapshot needs no copies.
+ * <p><em>Invariants:</em> both ends of every binding exist.
  */
 public final class Exchanges {
     private static final int EXCHANGE_BYTES = 620;
@@ -38,6 +39,7 @@ public final class Exchanges {
     private final Ledger ledger;
     private final ToLongFunction<String> queueIds;
     private final DelayStore delays;
+    private final UseClock clock;
     private final Policies policies = new Policies();
     private final ExchangeTraffic traffic = new ExchangeTraffic();
     private final StateMap<ExchangeNode> declared = new StateMap<>();
@@ -57,7 +59,8 @@ public final class Exchanges {
     }
 
     /** @param queueIds the id of the queue with a name or alias; 0 for none */
-    public Exchanges(Ledger ledger, ToLongFunction<String> queueIds, DelayStore delays) {
+    public Exchanges(Ledger ledger, ToLongFunction<String> queueIds, DelayStore delays, UseClock clock) {
+        this.clock = clock;
         this.delays = delays;
         this.ledger = ledger;
         this.queueIds = queueIds;
@@ -106,20 +109,48 @@ public final class Exchanges {
     }
 
     void declare(ExchangeSpec spec) {
-        put(new ExchangeNode(++lastId, spec));
+        put(new ExchangeNode(++lastId, spec)).useStamp = clock.first();
     }
 
     void bind(BindingSpec spec, long queueId) {
-        put(new Binding(++lastId, spec, queueId));
+        put(new Binding(++lastId, spec, queueId)).useStamp = clock.first();
     }
 
-    private void put(ExchangeNode exchange) {
+    UseClock clock() {
+        return clock;
+    }
+
+    /** Notes that a message reached it. Each changes once a millisecond at most. */
+    void used(ExchangeNode exchange, long stamp) {
+        if (exchange.useStamp < stamp) {
+            declared.beforeChange(exchange.id);
+            exchange.useStamp = stamp;
+        }
+    }
+
+    void used(Binding binding, long stamp) {
+        if (binding.useStamp < stamp) {
+            bindings.beforeChange(binding.id());
+            binding.useStamp = stamp;
+        }
+    }
+
+    /** The stored binding with that content. */
+    @Nullable
+    Binding find(BindingSpec spec) {
+        ExchangeNode source = find(spec.source());
+        long queueId = spec.toExchange() ? 0 : queueId(spec.destination());
+        return source == null || queueId == 0 && !spec.toExchange() ? null : source.find(new Binding(0, spec, queueId));
+    }
+
+    private ExchangeNode put(ExchangeNode exchange) {
         declared.put(exchange.id, exchange);
         byName.put(exchange.spec.name(), exchange);
         ledger.addRouting(1, 0);
+        return exchange;
     }
 
-    private void put(Binding binding) {
+    private Binding put(Binding binding) {
         bindings.put(binding.id(), binding);
         ExchangeNode source = get(binding.spec().source());
         bindingBytes -= source.indexHeapBytes();
@@ -127,6 +158,7 @@ public final class Exchanges {
         toDestinationOf(binding).add(binding);
         bindingBytes += binding.heapBytes() + source.indexHeapBytes();
         ledger.addRouting(0, 1);
+        return binding;
     }
 
     private Set<Binding> toDestinationOf(Binding binding) {
@@ -160,7 +192,9 @@ public final class Exchanges {
     }
 
     public void copyBindings(long fromQueueId, long toQueueId) {
-        bindingsOf(fromQueueId).forEach(binding -> bind(binding.spec(), toQueueId));
+        for (Binding binding : bindingsOf(fromQueueId)) {
+            put(new Binding(++lastId, binding.spec(), toQueueId)).useStamp = binding.useStamp;
+        }
     }
 
     /** About the memory of the bindings to a queue, by the average of all bindings. */
@@ -289,11 +323,13 @@ public final class Exchanges {
         declared.write(out, (exchange, to) -> {
             to.varint(exchange.id);
             to.bytes(new RoutingChange.DeclareExchange(exchange.spec).toBytes());
+            UseClock.write(to, exchange.useStamp);
         });
         bindings.write(out, (binding, to) -> {
             to.varint(binding.id());
             to.bytes(new RoutingChange.Bind(binding.spec()).toBytes());
             to.varint(binding.queueId());
+            UseClock.write(to, binding.useStamp);
         });
         if (out.has(FormatFeature.POLICIES)) {
             policies.write(out);
@@ -303,10 +339,13 @@ public final class Exchanges {
     public void read(StateReader in) {
         lastId = in.varint();
         for (int left = in.count(); left > 0; left--) {
-            put(new ExchangeNode(in.varint(), ((RoutingChange.DeclareExchange) readChange(in)).exchange()));
+            put(new ExchangeNode(in.varint(), ((RoutingChange.DeclareExchange) readChange(in)).exchange())).useStamp =
+                    UseClock.read(in);
         }
         for (int left = in.count(); left > 0; left--) {
-            put(new Binding(in.varint(), ((RoutingChange.Bind) readChange(in)).binding(), in.queueId(in.varint())));
+            put(new Binding(in.varint(), ((RoutingChange.Bind) readChange(in)).binding(), in.queueId(in.varint())))
+                            .useStamp =
+                    UseClock.read(in);
         }
         if (in.has(FormatFeature.POLICIES)) {
             policies.read(in);

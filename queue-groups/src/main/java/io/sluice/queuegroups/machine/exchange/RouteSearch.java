@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The search for the queues of one message: breadth first, and each exchange once. Changes nothing. */
+/** The search for the queues of one message: breadth first, and each exchange once. It only notes their use. */
 public final class RouteSearch {
     public static final int MAX_QUEUES = 4096;
 
@@ -51,6 +51,9 @@ public final class RouteSearch {
     private boolean readsTimestamp;
     private boolean withDeaths;
 
+    /** 0 in a probe, which must change nothing. */
+    private long useStamp;
+
     private RouteSearch(Exchanges exchanges, ByteBuffer entry, int position) {
         this.exchanges = exchanges;
         this.entry = entry;
@@ -72,8 +75,18 @@ public final class RouteSearch {
             boolean withDeaths) {
         RouteSearch search = new RouteSearch(exchanges, entry, position);
         search.withDeaths = withDeaths;
+        search.useStamp = exchanges.clock().now();
+        return run(search, routing, byClient);
+    }
+
+    /** Finds where a client's message would go. Changes nothing. */
+    public static RouteSearch probe(Exchanges exchanges, Routing routing, ByteBuffer message) {
+        return run(new RouteSearch(exchanges, message, 0), routing, true);
+    }
+
+    private static RouteSearch run(RouteSearch search, Routing routing, boolean byClient) {
         String name = routing.exchange();
-        ExchangeNode first = exchanges.find(name);
+        ExchangeNode first = search.exchanges.find(name);
         if (first == null && !ExchangeSpec.isDefault(name)) {
             search.refusal = RoutingRefusal.noExchange(name);
         } else if (first != null && first.spec.internal() && byClient) {
@@ -109,6 +122,9 @@ public final class RouteSearch {
 
     private void pass(String name) {
         ExchangeNode exchange = exchanges.find(name);
+        if (exchange != null) {
+            exchanges.used(exchange, useStamp);
+        }
         if (exchange != null && exchange.delays() && DelayHeader.delayMs(headers()) > 0) {
             hold(name);
             passes.add(new Pass(name, Outcome.DELAYED));
@@ -167,6 +183,7 @@ public final class RouteSearch {
         }
         for (Binding binding : bindings) {
             matched = true;
+            exchanges.used(binding, useStamp);
             if (binding.spec().toExchange()) {
                 reach(binding.spec().destination());
             } else {

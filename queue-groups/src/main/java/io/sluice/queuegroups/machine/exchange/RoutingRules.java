@@ -193,9 +193,7 @@ public final class RoutingRules {
     }
 
     private @Nullable RoutingRefusal unbind(BindingSpec spec) {
-        ExchangeNode source = exchanges.find(spec.source());
-        Binding wanted = resolve(spec);
-        Binding known = source == null || wanted == null ? null : source.find(wanted);
+        Binding known = exchanges.find(spec);
         if (known != null) {
             exchanges.remove(List.of(known), List.of());
         }

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.api.UsePage;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
@@ -61,6 +62,12 @@ public final class GroupQueries {
 
     public QueueSurvey survey(QueueSurvey.Query query, long nowMs) {
         return QueueSurveyor.survey(groups.find(query.groupId()), query, nowMs);
+    }
+
+    /** Null while the group is elsewhere: it may have just moved, with its clients. */
+    public @Nullable UsePage use(UsePage.Query query, long nowMs) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null || group.left() ? null : new UsePages(group, nowMs).answer(query);
     }
 
     public ExpiryPage expiry(ExpiryPage.Query query, long nowMs) {

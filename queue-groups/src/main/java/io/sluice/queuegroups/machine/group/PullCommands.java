@@ -57,6 +57,7 @@ final class PullCommands {
                     queue.definition().resolve(request.spec().withPresence(0)),
                     (code, why) -> refuse(client, code, why));
             if (subscription != null) {
+                queue.totals().used();
                 receive(subscription.openPulls(), client, request);
                 queues.turns().touch(queue, subscription);
             }

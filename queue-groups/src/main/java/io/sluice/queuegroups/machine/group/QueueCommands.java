@@ -303,6 +303,7 @@ final class QueueCommands {
         Queue queue = queues.findStored(reads.queueId());
         if (queue != null) {
             context.shard().usage().delivered(context, queue.definition(), reads.count(), reads.bytes());
+            queue.totals().used();
         }
     }
 }

@@ -61,7 +61,7 @@ public final class Queues {
         this.partitions = new PartitionOutboxes(context, this, outboxes, isHomeGroup);
         this.redriven = new RedriveOutboxes(context, this, outboxes);
         this.delays = new DelayQueues(context, this);
-        this.exchanges = new Exchanges(context.ledger(), this::idOf, delays);
+        this.exchanges = new Exchanges(context.ledger(), this::idOf, delays, context.useClock());
         this.policies = new QueuePolicies(context, this, exchanges.policies());
         this.kept = new KeptQueues(context.ledger());
         whenRemoved(kept::erased);

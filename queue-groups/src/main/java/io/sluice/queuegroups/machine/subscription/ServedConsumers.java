@@ -84,6 +84,7 @@ final class ServedConsumers {
 
     /** After a consumer was removed. */
     void leave(Subscriber gone) {
+        totals.used();
         stoppedCount -= gone.stopped ? 1 : 0;
         replace(gone);
     }

@@ -58,6 +58,7 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     private boolean granting;
     private long grantedAtCount = -1;
     private boolean limitsProposed;
+    private long leadingSinceNs = System.nanoTime();
 
     /**
      * What a leader works with.
@@ -242,9 +243,15 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
 
     /** This replica leads from now on. */
     public void leading() {
+        leadingSinceNs = System.nanoTime();
         recovery.leading();
         ticker.due(machine.nextDueMs());
         proposeLimits();
+    }
+
+    /** How long this replica has led. */
+    public long ledMs() {
+        return (System.nanoTime() - leadingSinceNs) / 1_000_000;
     }
 
     /** The limits of the node that leads hold on every replica, once they are applied. */

@@ -35,6 +35,7 @@ public final class StreamReads {
     private final StoredMessageReader messages;
     private final LookupTurns turns;
     private final LeadProof proof;
+    private final RecentReaders recent;
     private final LongConsumer watcher;
     private final Map<ClientKey, Wait> byReader = new HashMap<>();
     private final Map<Long, Set<Wait>> byQueue = new HashMap<>();
@@ -44,12 +45,18 @@ public final class StreamReads {
         this.messages = messages;
         this.turns = new LookupTurns(host);
         this.proof = new LeadProof(host);
+        this.recent = new RecentReaders(host);
         this.watcher = queueId -> host.execute(() -> changed(queueId));
+    }
+
+    public RecentReaders recent() {
+        return recent;
     }
 
     /** Fails if this replica does not lead, or cannot read the messages. */
     public Future<StreamPage> answer(StreamRead request) {
         ClientKey reader = new ClientKey(request.origin(), request.reader());
+        recent.note(request);
         Wait earlier = byReader.get(reader);
         if (earlier != null) {
             earlier.end();

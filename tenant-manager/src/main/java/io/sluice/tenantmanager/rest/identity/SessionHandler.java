@@ -24,6 +24,7 @@ final class SessionHandler {
                     200,
                     new JsonObject()
                             .put("role", "operator")
+                            .put("safeChanges", true)
                             .put("name", request.caller().name())
                             .put(
                                     "operatorRole",
@@ -38,6 +39,7 @@ final class SessionHandler {
                 200,
                 new JsonObject()
                         .put("role", "tenant")
+                        .put("safeChanges", true)
                         .put("tenant", caller.tenant())
                         .put("key", caller.label())
                         .put(

@@ -10,12 +10,15 @@ import io.sluice.tenantmanager.service.ChangeRequests.Outcome;
 import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.Consequence;
 import io.sluice.tenantmanager.service.QueueMerges;
+import io.sluice.tenantmanager.service.Safety;
 import io.sluice.tenantmanager.service.ShardChanges;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -81,7 +84,8 @@ public final class ChangeResponder {
                 request.dryRun(),
                 request.isTrue("keepMessages"),
                 true,
-                request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS);
+                request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS,
+                safety(request));
         perform(request, order, terms)
                 .map(outcome -> {
                     if (outcome.result() instanceof Refused refused) {
@@ -91,7 +95,7 @@ public final class ChangeResponder {
                             RetentionWarning.of(logged.command(), done.tenant()).ifPresent(request::warn);
                         }
                         if (terms.dryRun()) {
-                            request.answer(200, () -> preview(done, outcome.consequences()));
+                            request.answer(200, () -> withUses(preview(done, outcome.consequences()), outcome));
                         } else {
                             made.accept(outcome);
                         }
@@ -99,6 +103,14 @@ public final class ChangeResponder {
                     return outcome;
                 })
                 .onFailure(failure -> failed(request, failure));
+    }
+
+    private static Safety safety(Request request) {
+        boolean safe = request.isTrue("safe");
+        return new Safety(
+                safe || request.dryRun(),
+                safe,
+                Set.copyOf(Arrays.asList(request.parameter("allow", "").split(","))));
     }
 
     /** For one step of a request, under other terms than it names. Answers nothing. */
@@ -111,7 +123,14 @@ public final class ChangeResponder {
         if (!outcome.notReached().isEmpty()) {
             answer.put("nodesNotReached", new JsonArray(outcome.notReached()));
         }
+        withUses(answer, outcome);
         return outcome.consequences().isEmpty() ? answer : answer.put("consequences", view(outcome.consequences()));
+    }
+
+    private static JsonObject withUses(JsonObject answer, Outcome outcome) {
+        JsonArray uses = Views.array(
+                outcome.uses(), each -> JsonObject.of("item", each.item(), "what", each.what(), "known", each.known()));
+        return uses.isEmpty() ? answer : answer.put("inUse", uses);
     }
 
     private static JsonArray view(List<Consequence> consequences) {
@@ -119,6 +138,9 @@ public final class ChangeResponder {
             JsonObject view = JsonObject.of("what", each.what(), "drops", each.drops());
             if (each.drops() && each.messages() != Consequence.UNCOUNTED) {
                 view.put("messages", each.messages());
+            }
+            if (!each.item().isEmpty()) {
+                view.put("item", each.item());
             }
             return each.wayBack().isEmpty() ? view : view.put("wayBack", each.wayBack());
         });

@@ -127,7 +127,9 @@ public final class Judge {
             order.doubtAll();
         }
         Census before = last;
-        boolean keeps = operation.object("query").getBoolean("keepMessages", false) && result.done();
+        boolean keeps = result.done()
+                && (operation.object("query").getBoolean("keepMessages", false)
+                        || operation.object("query").getBoolean("safe", false));
         if (keeps && before.unlisted() > 0) {
             awaitRest(operation.node());
         }

@@ -43,7 +43,7 @@ final class QueueRouteRows {
     }
 
     private static JsonObject deleting(Dice dice) {
-        return request(dice.flags("dryRun", 5, "keepMessages", 15, "purge", 15), null);
+        return request(dice.flags("dryRun", 5, "keepMessages", 15, "purge", 15, "safe", 10), null);
     }
 
     private static JsonObject undeleting(Dice dice, String otherName) {

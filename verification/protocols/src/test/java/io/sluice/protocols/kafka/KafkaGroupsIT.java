@@ -96,6 +96,30 @@ class KafkaGroupsIT {
         awaitEvenShares(second);
     }
 
+    private static String uses(Account account, String topic) throws Exception {
+        String path = "/groups/kafka/queues/" + topic + "?dryRun=true";
+        return String.valueOf(account.admin("DELETE", path, "").getJsonArray("inUse"));
+    }
+
+    @Test
+    void anEmptyTopicIsInUseByAnIdleReaderOrByCommits(Account account) throws Exception {
+        makeTopic(account)
+                .createTopics(List.of(new NewTopic("u", 2, (short) 1)))
+                .all()
+                .get();
+        assertThat(uses(account, "t")).isEqualTo("null");
+
+        var reader = KafkaClients.consumer(account, "group.id=g", "enable.auto.commit=false", "fetch.max.wait.ms=50");
+        clients.add(reader);
+        reader.commitSync(Map.of(FIRST, new OffsetAndMetadata(0)));
+        assertThat(uses(account, "t")).contains("is in use: consumer group 'g', last used");
+        assertThat(uses(account, "u")).isEqualTo("null");
+
+        reader.assign(List.of(new TopicPartition("u", 1)));
+        Account.eventually(() ->
+                reader.poll(Duration.ofMillis(10)).isEmpty() && uses(account, "u").contains("is in use: last used"));
+    }
+
     @Test
     void aStaticMemberKeepsItsGenerationThroughItsRestartAndAMove(Account account) throws Exception {
         makeTopic(account);

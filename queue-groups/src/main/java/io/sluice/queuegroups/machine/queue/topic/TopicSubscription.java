@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
+import io.sluice.queuegroups.machine.context.UseClock;
 import io.sluice.queuegroups.machine.queue.keyed.RetainedScan;
 import io.sluice.queuegroups.machine.queue.keyed.StateCursor;
 import io.sluice.queuegroups.machine.queue.keyed.StateCursors;
@@ -102,6 +103,7 @@ public final class TopicSubscription implements RedriveTarget {
     /** Messages that left it from format version 3 on, without those that it missed unread. */
     private long leftCount;
 
+    private long useStamp;
     private @Nullable Active active;
 
     private record Active(QueueTotals totals, Subscription consumers) {}
@@ -112,6 +114,7 @@ public final class TopicSubscription implements RedriveTarget {
         this.name = options.name();
         this.line = options.line();
         this.screened = options.screened();
+        this.useStamp = shared.context().useClock().first();
         Consumer<Run> taker = run -> active().totals.restore(run);
         this.reader = reader.apply(taker);
         this.cursor = shared.cursors() == null ? null : shared.cursors().open(id, line.filter);
@@ -237,6 +240,7 @@ public final class TopicSubscription implements RedriveTarget {
 
     /** @param newExpireAfterMs 0 leaves it as it is */
     void use(long newExpireAfterMs) {
+        useStamp = shared.context().useClock().now();
         awaitedUntilMs = 0;
         expiryMs = Run.NEVER;
         if (newExpireAfterMs > 0 && durable && !isDeclared()) {
@@ -329,9 +333,15 @@ public final class TopicSubscription implements RedriveTarget {
     void restIfUnused() {
         if (active != null && active.consumers.holders().isEmpty() && active.consumers.looseRuns() == 0) {
             expired = expired();
+            useStamp = useStamp();
             active = null;
             shared.activeIds().remove(id);
         }
+    }
+
+    /** See {@link UseClock}. */
+    public long useStamp() {
+        return active == null ? useStamp : Math.max(useStamp, active.totals.useStamp());
     }
 
     private boolean countsLeft() {
@@ -557,6 +567,7 @@ public final class TopicSubscription implements RedriveTarget {
         reader.write(out);
         out.string(owner);
         out.varint(expired());
+        UseClock.write(out, useStamp());
         if (out.has(FormatFeature.SUBSCRIPTION_LEFT_COUNT)) {
             out.varint(leftCount);
         }
@@ -590,6 +601,7 @@ public final class TopicSubscription implements RedriveTarget {
         subscription.owner = in.string();
         subscription.paused = (flags & PAUSED) != 0;
         subscription.expired = in.varint();
+        subscription.useStamp = UseClock.read(in);
         subscription.leftCount = in.has(FormatFeature.SUBSCRIPTION_LEFT_COUNT) ? in.varint() : 0;
         if ((flags & EXPIRES) != 0) {
             subscription.expireAfterMs = in.varint();

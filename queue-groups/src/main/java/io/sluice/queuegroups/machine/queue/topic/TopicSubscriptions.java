@@ -106,6 +106,11 @@ public final class TopicSubscriptions {
         return found == null ? null : byId.get(found.id());
     }
 
+    /** The one with the next greater id. */
+    public @Nullable TopicSubscription next(long id) {
+        return byId.after(id);
+    }
+
     /** Those with names, by name. */
     public Stream<TopicSubscription> after(String name) {
         return byName.tailMap(name, false).values().stream();

@@ -1,0 +1,67 @@
+package io.sluice.queuegroups.api;
+
+import io.sluice.protocol.RoutingChange;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Those of some queues, subscriptions, exchanges or bindings that are in use, or may be. Immutable.
+ *
+ * @param nextId continues the search; 0 at its end
+ */
+public record UsePage(List<Row> rows, long nextId) {
+    /** What was used within this time is in use. */
+    public static final long WINDOW_MS = 3_600_000;
+
+    /** As an idle time: longer than the window. */
+    public static final long UNUSED = Long.MAX_VALUE;
+
+    /** As an idle time: a part of the window is not on record. */
+    public static final long UNKNOWN = UNUSED - 1;
+
+    public static final UsePage EMPTY = new UsePage(List.of(), 0);
+
+    /** What a query asks for. */
+    public enum Subject {
+        /** One queue, or all of the group. */
+        QUEUES,
+        /** The subscription of a queue that has the name. */
+        SUBSCRIPTION,
+        /** All subscriptions of a queue but the one that has the name. */
+        OTHER_SUBSCRIPTIONS,
+        /** The exchange or binding that the change removes. */
+        ROUTING
+    }
+
+    /** @param queueId 0 for all queues */
+    public record Query(long groupId, Subject subject, long queueId, String name, ByteBuffer change, long afterId) {
+        public static Query of(long groupId, Subject subject, long queueId, String name) {
+            return new Query(groupId, subject, queueId, name, ByteBuffer.allocate(0), 0);
+        }
+
+        public static Query of(long groupId, RoutingChange change) {
+            return new Query(groupId, Subject.ROUTING, 0, "", ByteBuffer.wrap(change.toBytes()), 0);
+        }
+
+        public Query after(long id) {
+            return new Query(groupId, subject, queueId, name, change, id);
+        }
+
+        public RoutingChange decodedChange() {
+            byte[] bytes = new byte[change.remaining()];
+            change.duplicate().get(bytes);
+            return RoutingChange.ofBytes(bytes);
+        }
+    }
+
+    /**
+     * @param streamId of a stream, which may have readers by offset; else 0
+     * @param consumers for an exchange or binding, those of the queues that it leads to
+     * @param idleMs since its last message, pull receive or consumer; or {@link #UNKNOWN} or {@link #UNUSED}
+     */
+    public record Row(String name, long streamId, long consumers, long idleMs) {
+        public boolean isUnused() {
+            return consumers == 0 && idleMs == UNUSED;
+        }
+    }
+}

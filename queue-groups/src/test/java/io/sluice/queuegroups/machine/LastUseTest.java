@@ -1,0 +1,177 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.api.UsePage.UNKNOWN;
+import static io.sluice.queuegroups.api.UsePage.UNUSED;
+import static io.sluice.queuegroups.api.UsePage.WINDOW_MS;
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.ExchangeType;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.RouteProbe;
+import io.sluice.queuegroups.api.UsePage;
+import io.sluice.queuegroups.api.UsePage.Subject;
+import io.sluice.queuegroups.api.command.CountReadsCommand;
+import io.sluice.queuegroups.api.command.OutageCommand;
+import io.sluice.queuegroups.api.command.ReceiveCommand;
+import io.sluice.queuegroups.api.command.UnsubscribeCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a shard knows of the use of queues, subscriptions, exchanges and bindings. */
+class LastUseTest {
+    private static final long QUEUE = 10;
+    private static final long TOPIC = 11;
+    private static final RoutingChange EXCHANGE = new RoutingChange.DeleteExchange("x", false);
+
+    private final RoutedGroup group = new RoutedGroup();
+
+    private void define() {
+        group.queue(QUEUE, Map.of());
+        group.shards.queue(
+                GROUP,
+                TOPIC,
+                QueueOptions.DEFAULT.with(Map.of("form", "topic", "subscriptions", Map.of("a", "#", "b", "#"))));
+        group.change(new RoutingChange.DeclareExchange(
+                new ExchangeSpec("x", ExchangeType.DIRECT, true, false, false, "", Map.of())));
+        group.bind("x", QUEUE, "hot");
+        group.bind("x", QUEUE, "cold");
+    }
+
+    private UsePage page(UsePage.Query query) {
+        return Objects.requireNonNull(group.home().machine.groups().use(query, group.home().nowMs));
+    }
+
+    private UsePage.Row queue(long id) {
+        return page(UsePage.Query.of(GROUP, Subject.QUEUES, id, "")).rows().get(0);
+    }
+
+    private UsePage.Row subscription(String name) {
+        return page(UsePage.Query.of(GROUP, Subject.SUBSCRIPTION, TOPIC, name))
+                .rows()
+                .get(0);
+    }
+
+    private UsePage.Row route(RoutingChange change) {
+        return page(UsePage.Query.of(GROUP, change)).rows().get(0);
+    }
+
+    private UsePage.Row binding(String key) {
+        return route(new RoutingChange.Unbind(BindingSpec.of("x", "q" + QUEUE, key)));
+    }
+
+    private List<Long> idleTimes() {
+        return List.of(queue(QUEUE), route(EXCHANGE), binding("hot"), subscription("a")).stream()
+                .map(UsePage.Row::idleMs)
+                .toList();
+    }
+
+    private void pull(long queueId, String subscription) {
+        var request = new ReceiveCommand.Request(
+                1, queueId, SubscriptionSpec.NONE.withName(subscription), 1, 1_000, 0, 1_000, false);
+        group.apply(new ReceiveCommand(List.of(request)));
+    }
+
+    private void useAll() {
+        group.publish("x", List.of(new Messages.Spec(1).withKey("hot")));
+        pull(TOPIC, "a");
+    }
+
+    @Test
+    void whatWasOnlyMadeOrProbedIsUnused() {
+        group.raised();
+        define();
+        RouteProbes.answer(
+                group.home().machine,
+                new RouteProbe(GROUP, "x", Messages.encode(List.of(new Messages.Spec(1).withKey("hot")))));
+        assertThat(idleTimes()).containsOnly(UNUSED);
+        assertThat(queue(TOPIC).isUnused()).isTrue();
+    }
+
+    @Test
+    void useLastsAnHourThroughRestartsMovesAndOutages() {
+        group.raised();
+        define();
+        useAll();
+        assertThat(List.of(binding("cold"), subscription("b"))).allMatch(UsePage.Row::isUnused);
+        group.pass(1_000);
+        group.home().restart();
+        group.shards.move(GROUP, () -> {});
+        long downSinceMs = group.home().nowMs;
+        group.shards.shards.forEach(shard -> shard.nowMs += 5 * WINDOW_MS);
+        group.home().apply(new OutageCommand(downSinceMs).forShard());
+        assertThat(idleTimes()).containsOnly(1_000L);
+
+        // No entry comes to an idle shard.
+        group.home().nowMs += WINDOW_MS - 1_001;
+        assertThat(idleTimes()).containsOnly(WINDOW_MS - 1);
+        group.home().nowMs++;
+        assertThat(idleTimes()).containsOnly(UNUSED);
+    }
+
+    @Test
+    void anIdleConsumerUsesItsQueueAndTheRoutesToItUntilAnHourAfterItHasLeft() {
+        group.raised();
+        define();
+        group.shards.apply(group.home().subscribe(5, QUEUE, 1));
+        group.shards.apply(group.home().subscribe(6, TOPIC, 1, SubscriptionSpec.NONE.withName("a")));
+        group.pass(2 * WINDOW_MS);
+        assertThat(List.of(queue(QUEUE), queue(TOPIC), route(EXCHANGE), binding("cold"), subscription("a")))
+                .allMatch(row -> row.consumers() == 1);
+        assertThat(page(UsePage.Query.of(GROUP, Subject.OTHER_SUBSCRIPTIONS, TOPIC, "a"))
+                        .rows())
+                .singleElement()
+                .matches(UsePage.Row::isUnused);
+
+        for (long sender : List.of(5L, 6L)) {
+            group.shards.apply(RoutedGroup.command(new UnsubscribeCommand()).withSender(sender));
+        }
+        group.pass(7);
+        assertThat(List.of(queue(QUEUE), queue(TOPIC), subscription("a"))).allMatch(row -> row.idleMs() == 7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic", "stream", "state"})
+    void anEmptyPullCountsAlsoAfterAChangeOfForm(String form) {
+        group.raised();
+        define();
+        pull(QUEUE, "");
+        group.shards.queue(GROUP, QUEUE, QueueOptions.DEFAULT.with(Map.of("form", form, "defaultSubscription", "d")));
+        assertThat(queue(QUEUE).idleMs()).isZero();
+    }
+
+    @Test
+    void aReadByOffsetCounts() {
+        group.raised();
+        group.shards.queue(GROUP, QUEUE, QueueOptions.DEFAULT.with(QueueOption.FORM, GroupForm.STREAM));
+        group.apply(new CountReadsCommand(QUEUE, 1, 1));
+        assertThat(queue(QUEUE)).isEqualTo(new UsePage.Row("q10", QUEUE, 0, 0));
+    }
+
+    @Test
+    void whatIsOlderThanTheRecordIsUnknownForAnHour() {
+        group.shards.raise(4);
+        define();
+        useAll();
+        group.pass(2 * WINDOW_MS);
+        group.home().restart();
+        group.raised();
+        group.queue(12, Map.of());
+        group.pass(WINDOW_MS - 1);
+        group.home().restart();
+        assertThat(idleTimes()).containsOnly(UNKNOWN);
+        assertThat(queue(12).isUnused()).isTrue();
+        group.pass(1);
+        assertThat(idleTimes()).containsOnly(UNUSED);
+    }
+}

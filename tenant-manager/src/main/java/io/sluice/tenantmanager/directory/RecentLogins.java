@@ -1,0 +1,87 @@
+package io.sluice.tenantmanager.directory;
+
+import io.sluice.queuegroups.api.UsePage;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * When each key or rule of logins was last used on this node.
+ *
+ * <p><em>Invariants:</em> it has at most one entry for each key and rule that existed since the last {@link #sweep}.
+ * Safe for any thread.
+ */
+public final class RecentLogins {
+    /** A key that stays in use is saved again after this time. */
+    private static final long RESAVE_MS = 300_000;
+
+    private final LongSupplier steadyMs;
+    private final Map<Holder, Times> byHolder = new ConcurrentHashMap<>();
+
+    private record Holder(long tenantId, String keyName) {}
+
+    private static final class Times {
+        volatile long usedMs;
+        volatile long savedMs;
+
+        Times(long nowMs) {
+            usedMs = nowMs;
+            savedMs = nowMs - RESAVE_MS;
+        }
+    }
+
+    /** @param steadyMs a clock that never jumps */
+    public RecentLogins(LongSupplier steadyMs) {
+        this.steadyMs = steadyMs;
+    }
+
+    public void note(long tenantId, String keyName) {
+        long nowMs = steadyMs.getAsLong();
+        Holder holder = new Holder(tenantId, keyName);
+        Times known = byHolder.get(holder);
+        if (known == null) {
+            byHolder.putIfAbsent(holder, new Times(nowMs));
+        } else if (known.usedMs != nowMs) {
+            known.usedMs = nowMs;
+        }
+    }
+
+    /** The time since its last use, or {@link UsePage#UNUSED}. */
+    public long idleMs(long tenantId, String keyName) {
+        Times known = byHolder.get(new Holder(tenantId, keyName));
+        long idleMs = known == null ? UsePage.UNUSED : steadyMs.getAsLong() - known.usedMs;
+        return idleMs < UsePage.WINDOW_MS ? idleMs : UsePage.UNUSED;
+    }
+
+    /** Forgets what is no longer in use. Returns whether the last {@link #save} is out of date. */
+    public boolean sweep() {
+        long nowMs = steadyMs.getAsLong();
+        boolean forgot = byHolder.values().removeIf(times -> nowMs - times.usedMs >= UsePage.WINDOW_MS);
+        return forgot || byHolder.values().stream().anyMatch(times -> times.usedMs - times.savedMs >= RESAVE_MS);
+    }
+
+    /** A line for each key. They hold ages, so the time in which the node is down does not count. */
+    public List<String> save() {
+        long nowMs = steadyMs.getAsLong();
+        return byHolder.entrySet().stream()
+                .map(each -> {
+                    Times times = each.getValue();
+                    times.savedMs = times.usedMs;
+                    return each.getKey().tenantId + " " + Math.max(0, nowMs - times.savedMs) + " "
+                            + each.getKey().keyName;
+                })
+                .toList();
+    }
+
+    /** @throws IllegalArgumentException if {@link #save} has not made the line */
+    public void restore(String line) {
+        String[] parts = line.split(" ", 3);
+        if (parts.length < 3) {
+            throw new IllegalArgumentException("'" + line + "' is not a tenant, an age and a key");
+        }
+        byHolder.putIfAbsent(
+                new Holder(Long.parseLong(parts[0]), parts[2]),
+                new Times(steadyMs.getAsLong() - Long.parseLong(parts[1])));
+    }
+}

@@ -1,0 +1,211 @@
+package io.sluice.tenantmanager.service;
+
+import static io.sluice.tenantmanager.service.Consequence.several;
+
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.UsePage;
+import io.sluice.queuegroups.api.UsePage.Subject;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Asks the shards whether queues, subscriptions, exchanges and bindings are in use. Each search ends with its first
+ * finding, and none fails. Safe for any thread.
+ */
+record ShardUses(ControlService control, DataShards shards) {
+    static final String NEEDS_FORMAT = "use is recorded from format version " + FormatFeature.LAST_USE.since() + " on";
+
+    private static final int CONSUMER_GROUPS_A_PAGE = 100;
+
+    /** Goes through one part of a search. */
+    interface Look extends Supplier<Future<List<Use>>> {}
+
+    /** @param detail says which part of the subject a row is; may be empty */
+    private record Sought(String item, String subject, Function<UsePage.Row, String> detail) {
+        Use of(UsePage.Row row) {
+            String part = detail.apply(row);
+            if (row.consumers() > 0) {
+                return Use.found(item, subject, part + several(row.consumers(), "consumer"));
+            }
+            return row.idleMs() == UsePage.UNKNOWN
+                    ? Use.unknown(item, subject, part + "not all use of the last hour is on record")
+                    : Use.found(item, subject, part + Use.lastUsed(row.idleMs()));
+        }
+    }
+
+    Look ofQueue(TenantRecord tenant, List<QueuePart> parts, String item) {
+        QueuePart first = parts.get(0);
+        Sought sought = new Sought(item, "queue " + QueuePart.addressOf(parts), row -> "");
+        return firstOf(Stream.concat(
+                        parts.stream().map(part -> look(sought, part, Subject.QUEUES, "")),
+                        Stream.of(ofConsumerGroups(sought, tenant, first.group(), List.of(first.queue()))))
+                .toList());
+    }
+
+    /** @param others whether all are meant but the one with that name */
+    Look ofSubscriptions(List<QueuePart> parts, String name, boolean others, String item) {
+        String queue = QueuePart.addressOf(parts);
+        Sought sought = others
+                ? new Sought(
+                        item,
+                        "a subscription that queue " + queue + " loses",
+                        row -> row.name().isEmpty() ? "" : "'" + row.name() + "', ")
+                : new Sought(item, "subscription '" + name + "' of " + queue, row -> "");
+        Subject subject = others ? Subject.OTHER_SUBSCRIPTIONS : Subject.SUBSCRIPTION;
+        return firstOf(
+                parts.stream().map(part -> look(sought, part, subject, name)).toList());
+    }
+
+    /** @param groups home groups with their siblings */
+    Look ofGroups(TenantRecord tenant, Collection<GroupRecord> groups, String subject, String item) {
+        return firstOf(groups.stream()
+                .flatMap(group -> {
+                    Sought sought = new Sought(item, subject, row -> "queue " + group.name() + "/" + row.name() + ", ");
+                    return Stream.of(
+                            look(sought, group, UsePage.Query.of(group.id(), Subject.QUEUES, 0, "")),
+                            ofConsumerGroups(
+                                    sought, tenant, group, group.queues().values()));
+                })
+                .toList());
+    }
+
+    Removal ofLocal(String tenant, GroupRecord group, String name) {
+        Sought sought = new Sought(
+                ItemNames.queue(tenant, group.name(), name), "queue " + group.name() + "/" + name, row -> "");
+        long queueId = LocalQueueIds.of(group.id(), name);
+        return removal(tenant, sought, group, UsePage.Query.of(group.id(), Subject.QUEUES, queueId, ""));
+    }
+
+    Removal ofRouting(String tenant, GroupRecord group, RoutingChange change) {
+        Function<UsePage.Row, String> detail = row -> row.consumers() > 0 ? "it leads to " : "";
+        Sought sought;
+        if (change instanceof RoutingChange.Unbind unbind) {
+            BindingSpec binding = unbind.binding();
+            String subject = "binding " + group.name() + "/" + binding.source() + " -> " + binding.destination() + " '"
+                    + binding.key() + "'";
+            sought = new Sought(ItemNames.binding(tenant, group.name(), binding), subject, detail);
+        } else if (change instanceof RoutingChange.DeleteExchange delete) {
+            String item = ItemNames.of("exchange", tenant, group.name(), delete.name());
+            sought = new Sought(item, "exchange " + group.name() + "/" + delete.name(), detail);
+        } else {
+            return Removal.nothing(tenant);
+        }
+        return removal(tenant, sought, group, UsePage.Query.of(group.id(), change));
+    }
+
+    private Removal removal(String tenant, Sought sought, GroupRecord group, UsePage.Query query) {
+        return new Removal(
+                tenant, sought.item, requester -> look(sought, group, query).get());
+    }
+
+    private Look look(Sought sought, QueuePart part, Subject subject, String name) {
+        GroupRecord group = part.group();
+        return look(
+                sought,
+                group,
+                UsePage.Query.of(group.id(), subject, part.queue().id(), name));
+    }
+
+    /** Clients cannot reach a group that is not ready. */
+    private Look look(Sought sought, GroupRecord group, UsePage.Query query) {
+        if (!control.state().has(FormatFeature.LAST_USE)) {
+            return () -> Future.succeededFuture(List.of(Use.unknown(sought.item, sought.subject, NEEDS_FORMAT)));
+        }
+        return () -> group.ready()
+                ? pages(sought, group, query).otherwise(silent(sought, group))
+                : Future.succeededFuture(List.of());
+    }
+
+    private static List<Use> silent(Sought sought, GroupRecord group) {
+        return List.of(Use.unknown(sought.item, sought.subject, "group '" + group.name() + "' did not answer"));
+    }
+
+    private Future<List<Use>> pages(Sought sought, GroupRecord group, UsePage.Query query) {
+        return Surveys.inTime(shards.ask(group.shard(), ShardQuestion.USE, query))
+                .compose(page -> page.rows().isEmpty() && page.nextId() != 0
+                        ? pages(sought, group, query.after(page.nextId()))
+                        : Future.succeededFuture(page.rows().stream()
+                                .map(sought::of)
+                                .sorted((one, other) -> Boolean.compare(other.known(), one.known()))
+                                .limit(1)
+                                .toList()));
+    }
+
+    /** A consumer of Kafka that is paused fetches nothing, but its group has offsets. They are in the home group. */
+    private Look ofConsumerGroups(
+            Sought sought, TenantRecord tenant, GroupRecord group, Collection<QueueRecord> queues) {
+        List<Long> topicIds = queues.stream()
+                .filter(queue -> queue.form() == GroupForm.STREAM)
+                .map(queue -> queue.lastingId(tenant.id()))
+                .toList();
+        return () -> topicIds.isEmpty() || group.holdsPartitions() || !group.ready()
+                ? Future.succeededFuture(List.of())
+                : consumerGroups(sought, group, topicIds, "").otherwise(silent(sought, group));
+    }
+
+    private Future<List<Use>> consumerGroups(Sought sought, GroupRecord home, List<Long> topicIds, String after) {
+        var query = new ConsumerGroupPage.Query(home.id(), "", after, CONSUMER_GROUPS_A_PAGE, true);
+        return Surveys.inTime(shards.ask(home.shard(), ShardQuestion.CONSUMER_GROUPS, query))
+                .compose(page -> {
+                    List<Use> found = page.rows().stream()
+                            .flatMap(row -> evidence(row, topicIds))
+                            .limit(1)
+                            .map(evidence -> Use.found(sought.item, sought.subject, evidence))
+                            .toList();
+                    return found.isEmpty() && !page.next().isEmpty()
+                            ? consumerGroups(sought, home, topicIds, page.next())
+                            : Future.succeededFuture(found);
+                });
+    }
+
+    private Stream<String> evidence(ConsumerGroupPage.Row row, List<Long> topicIds) {
+        long nowMs = control.nowMs();
+        String group = "consumer group '" + row.id() + "', ";
+        return row.commits().stream()
+                .filter(commit -> row.memberCount() > 0 || nowMs - commit.committedMs() < UsePage.WINDOW_MS)
+                .filter(commit -> topicIds.contains(commit.topicId()))
+                .map(commit -> group
+                        + (row.memberCount() > 0
+                                ? several(row.memberCount(), "member")
+                                : Use.lastUsed(Math.max(0, nowMs - commit.committedMs()))));
+    }
+
+    /** One at a time, since entries of the shard wait for each. */
+    static Look firstOf(List<Look> looks) {
+        return () -> Future.future(done -> next(looks.iterator(), done));
+    }
+
+    private static void next(Iterator<Look> left, Promise<List<Use>> done) {
+        while (left.hasNext()) {
+            Future<List<Use>> found = left.next().get();
+            if (!found.succeeded() || !found.result().isEmpty()) {
+                found.onFailure(done::fail).onSuccess(uses -> {
+                    if (uses.isEmpty()) {
+                        next(left, done);
+                    } else {
+                        done.complete(uses);
+                    }
+                });
+                return;
+            }
+        }
+        done.complete(List.of());
+    }
+}

@@ -1,0 +1,23 @@
+package io.sluice.tenantmanager.service;
+
+/**
+ * Something that a change takes from its clients.
+ *
+ * @param item see {@link ItemNames}
+ * @param known false if it only may be in use
+ */
+public record Use(String item, String what, boolean known) {
+    private static final long MINUTE_MS = 60_000;
+
+    static Use found(String item, String subject, String evidence) {
+        return new Use(item, subject + " is in use: " + evidence, true);
+    }
+
+    static Use unknown(String item, String subject, String cause) {
+        return new Use(item, subject + " may be in use: " + cause, false);
+    }
+
+    static String lastUsed(long idleMs) {
+        return "last used " + (idleMs < MINUTE_MS ? idleMs / 1_000 + " s" : idleMs / MINUTE_MS + " min") + " ago";
+    }
+}
