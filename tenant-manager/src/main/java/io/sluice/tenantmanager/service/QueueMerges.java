@@ -64,7 +64,7 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
     public Future<Progress> finish(TenantRecord tenant, String group, String successor, Requester requester) {
         String source = QueueSurvey.mergeName(successor);
         var delete = ChangeOrder.of(new ControlCommand.DeleteQueue(tenant.name(), group, source));
-        var onlyIfEmpty = new ChangeTerms(false, true, true, ChangeRequests.CONFIRM_WAIT_MS);
+        var onlyIfEmpty = new ChangeTerms(false, true, true, ChangeRequests.CONFIRM_WAIT_MS, Safety.NONE);
         return await(tenant.parts(group, source), MOST_LOOKS)
                 .compose(progress -> progress.left > 0
                         ? Future.succeededFuture(progress)
