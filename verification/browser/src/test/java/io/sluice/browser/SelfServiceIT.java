@@ -147,6 +147,7 @@ class SelfServiceIT {
         String all = "['manage:keys','publish:*/*','manage:*/*']";
         browser.click("Sign out");
         signIn(post("/keys", "{'name':'keeper','permissions':" + all + "}").getString("key"));
+        browser.click("Queues");
         browser.sees("key pruned");
         browser.click("Undelete…");
         browser.agree();
