@@ -28,6 +28,7 @@ import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
 import io.sluice.queuegroups.machine.queue.topic.TopicFigures;
 import io.sluice.queuegroups.machine.queue.topic.TopicLine;
 import io.sluice.queuegroups.machine.queue.topic.TopicLines;
+import io.sluice.queuegroups.machine.queue.topic.TopicParts;
 import io.sluice.queuegroups.machine.queue.topic.TopicSessions;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscription;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscriptions;
@@ -99,7 +100,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         this.shared = cursors == null ? new SharedRuns(context.ledger()) : cursors.leased;
         this.lines = new TopicLines(new TopicLine.Shared(context, totals, positions, this::readersOf));
         this.subscriptions = new TopicSubscriptions(
-                new TopicSubscription.Shared(context, totals, shared, deadLetters, cursors), lines, due);
+                new TopicParts(context, totals, shared, deadLetters, cursors), lines, due);
         this.deleted = new KeptSubscriptions(context, totals, lines, subscriptions, this::trim);
         this.place = new Changes.Place(context, definition.queueId());
         this.intake = new TopicIntake(totals, positions, lines, subscriptions, retainedMessages, this::noteDue);

@@ -13,13 +13,11 @@ import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.TenantCounts;
-import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.context.UseClock;
 import io.sluice.queuegroups.machine.queue.keyed.RetainedScan;
 import io.sluice.queuegroups.machine.queue.keyed.StateCursor;
-import io.sluice.queuegroups.machine.queue.keyed.StateCursors;
 import io.sluice.queuegroups.machine.queue.messages.QueueHandover;
 import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
 import io.sluice.queuegroups.machine.state.Check;
@@ -30,15 +28,11 @@ import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
-import io.sluice.queuegroups.machine.store.SharedRuns;
 import io.sluice.queuegroups.machine.store.UnreadMessages;
 import io.sluice.queuegroups.machine.subscription.Attempts;
-import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.RedeliveryQueue;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import io.sluice.queuegroups.machine.subscription.Waiting;
-import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
-import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +71,7 @@ public final class TopicSubscription implements RedriveTarget {
     private final @Nullable LineMatch screened;
 
     private final long id;
-    private final Shared shared;
+    private final TopicParts shared;
     private final LineReader reader;
 
     /** What it reads instead of its line, in a state queue. */
@@ -108,7 +102,7 @@ public final class TopicSubscription implements RedriveTarget {
 
     private record Active(QueueTotals totals, Subscription consumers) {}
 
-    private TopicSubscription(long id, Options options, Shared shared, Function<Consumer<Run>, LineReader> reader) {
+    private TopicSubscription(long id, Options options, TopicParts shared, Function<Consumer<Run>, LineReader> reader) {
         this.id = id;
         this.shared = shared;
         this.name = options.name();
@@ -124,7 +118,7 @@ public final class TopicSubscription implements RedriveTarget {
     }
 
     /** A new one, which gets what is published from now on. */
-    TopicSubscription(long id, Options options, Shared shared) {
+    TopicSubscription(long id, Options options, TopicParts shared) {
         this(
                 id,
                 options,
@@ -134,30 +128,6 @@ public final class TopicSubscription implements RedriveTarget {
 
     /** @param name empty where it has none */
     record Options(String name, TopicLine line, @Nullable LineMatch screened) {}
-
-    /**
-     * What all subscriptions of a topic have in common.
-     *
-     * @param topic counts what they count
-     * @param cursors null unless the topic is part of a state queue
-     * @param activeIds of those that are not dormant
-     */
-    public record Shared(
-            GroupContext context,
-            QueueTotals topic,
-            SharedRuns runs,
-            DeadLetters deadLetters,
-            @Nullable StateCursors cursors,
-            LongSortedSet activeIds) {
-        public Shared(
-                GroupContext context,
-                QueueTotals topic,
-                SharedRuns runs,
-                DeadLetters deadLetters,
-                @Nullable StateCursors cursors) {
-            this(context, topic, runs, deadLetters, cursors, new LongAVLTreeSet());
-        }
-    }
 
     public long id() {
         return id;
@@ -192,6 +162,7 @@ public final class TopicSubscription implements RedriveTarget {
     void copySettings(TopicSubscription old) {
         durable = true;
         owner = old.owner;
+        useStamp = old.useStamp();
         pause(old.paused);
         expireAfterMs = old.expireAfterMs;
         expiryMs = expireAfterMs == 0
@@ -589,7 +560,7 @@ public final class TopicSubscription implements RedriveTarget {
         }
     }
 
-    static TopicSubscription read(StateReader in, TopicLines lines, Shared shared) {
+    static TopicSubscription read(StateReader in, TopicLines lines, TopicParts shared) {
         long id = in.varint();
         String name = in.string();
         long flags = in.varint();

@@ -12,7 +12,6 @@ import io.sluice.queuegroups.machine.queue.keyed.StateCursors;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.queue.messages.QueueHandover;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscription.Options;
-import io.sluice.queuegroups.machine.queue.topic.TopicSubscription.Shared;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
 import io.sluice.queuegroups.machine.state.StateHeap;
@@ -47,7 +46,7 @@ public final class TopicSubscriptions {
 
     private static final String NO_MEMORY = StateHeap.refusal("delete subscriptions or kept sessions");
 
-    private final Shared shared;
+    private final TopicParts shared;
     private final TopicLines lines;
     private final DueTimes due;
     private final StateMap<TopicSubscription> byId = new StateMap<>();
@@ -63,7 +62,7 @@ public final class TopicSubscriptions {
     private long dormantHeapBytes;
 
     /** @param due gets when subscriptions have something to do, those excepted that are waiting */
-    public TopicSubscriptions(Shared shared, TopicLines lines, DueTimes due) {
+    public TopicSubscriptions(TopicParts shared, TopicLines lines, DueTimes due) {
         this.shared = shared;
         this.lines = lines;
         this.due = due;

@@ -1,0 +1,34 @@
+package io.sluice.queuegroups.machine.queue.topic;
+
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueTotals;
+import io.sluice.queuegroups.machine.queue.keyed.StateCursors;
+import io.sluice.queuegroups.machine.store.SharedRuns;
+import io.sluice.queuegroups.machine.subscription.DeadLetters;
+import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
+import it.unimi.dsi.fastutil.longs.LongSortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What all subscriptions of a topic have in common.
+ *
+ * @param topic counts what they count
+ * @param cursors null unless the topic is part of a state queue
+ * @param activeIds of those that are not dormant
+ */
+public record TopicParts(
+        GroupContext context,
+        QueueTotals topic,
+        SharedRuns runs,
+        DeadLetters deadLetters,
+        @Nullable StateCursors cursors,
+        LongSortedSet activeIds) {
+    public TopicParts(
+            GroupContext context,
+            QueueTotals topic,
+            SharedRuns runs,
+            DeadLetters deadLetters,
+            @Nullable StateCursors cursors) {
+        this(context, topic, runs, deadLetters, cursors, new LongAVLTreeSet());
+    }
+}
