@@ -34,6 +34,7 @@ final class ChangeDoorTest {
     private static final Set<String> QUESTIONS = Set.of(
             "CONSUMER_GROUPS",
             "DURABLES",
+            "EXCHANGE_RATES",
             "EXPIRY",
             "EXPORT",
             "HOME_POLICIES",
@@ -41,13 +42,16 @@ final class ChangeDoorTest {
             "OUTBOXES",
             "PEEK",
             "POLICIES",
+            "QUEUE_BINDINGS",
+            "QUEUE_PAST",
             "ROUTE",
             "ROUTING",
             "STATS",
             "SUBSCRIPTIONS",
             "SUBSCRIPTION_SURVEY",
             "SURVEY",
-            "USAGE");
+            "USAGE",
+            "USE");
 
     /** They put their calls into a {@code ChangeOrder}. */
     private static final Set<String> MAKERS_OF_ORDERS =

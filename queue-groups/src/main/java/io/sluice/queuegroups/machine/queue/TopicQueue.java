@@ -99,8 +99,8 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         this.retainedMessages = definition.hasRetained() ? new RetainedMessages(context, totals) : null;
         this.shared = cursors == null ? new SharedRuns(context.ledger()) : cursors.leased;
         this.lines = new TopicLines(new TopicLine.Shared(context, totals, positions, this::readersOf));
-        this.subscriptions = new TopicSubscriptions(
-                new TopicParts(context, totals, shared, deadLetters, cursors), lines, due);
+        this.subscriptions =
+                new TopicSubscriptions(new TopicParts(context, totals, shared, deadLetters, cursors), lines, due);
         this.deleted = new KeptSubscriptions(context, totals, lines, subscriptions, this::trim);
         this.place = new Changes.Place(context, definition.queueId());
         this.intake = new TopicIntake(totals, positions, lines, subscriptions, retainedMessages, this::noteDue);
