@@ -97,8 +97,8 @@ class SafeApplyIT {
 
     @Test
     void anAllowanceCoversTheMessagesOfOneQueueAndKeepMessagesIgnoresUse() throws Exception {
-        String queues =
-                "groups: [{name: g, queues: [{name: a, %1$s}, {name: b, %1$s, partitions: 2}, {name: dead, partitions: 2}]}]";
+        String queues = "groups: [{name: g, queues: [{name: a, %1$s}, {name: b, %1$s, partitions: 2},"
+                + " {name: dead, partitions: 2}]}]";
         String before = queues.formatted("deadLetterQueue: dead");
         JsonObject team = admin("POST", "/keys", "{'name':'team','permissions':['manage:*/*']}");
         cli = new Cli(dir, node.local(), shop.name(), team.getString("key")).withoutAdminToken();
