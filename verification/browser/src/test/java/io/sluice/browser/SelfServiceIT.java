@@ -128,7 +128,7 @@ class SelfServiceIT {
         browser.click("amqp/" + ALIAS);
         browser.sees("Policy short");
         browser.click("Delete queue");
-        assertThat(browser.first("dialog .bad").getText()).contains("57");
+        assertThat(browser.first("dialog li .bad").getText()).contains("57");
         browser.fitsAPhone("delete");
         browser.press("amqp/" + ALIAS);
         browser.agree();
@@ -169,7 +169,7 @@ class SelfServiceIT {
         publish(57);
         browser.press("amqp/" + ALIAS);
         browser.agree();
-        assertThat(browser.first("dialog .bad").getText()).contains("57");
+        assertThat(browser.first("dialog li .bad").getText()).contains("57");
     }
 
     @Test
