@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.identity;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.KeySpec;
@@ -172,7 +173,7 @@ public final class KeyHandlers {
                 long keepMs = request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
                 return new KeptKeyCommand.RetireKey(request.path("tenant"), request.path("key"), keepMs);
             } else if (mustKeep) {
-                throw Declined.invalid("keepMs", needs + ": finish the upgrade, or leave it out to revoke for good");
+                throw Declined.invalid("keepMs", needs + ": leave it out to revoke for good, or " + FormatVersion.REMEDY);
             }
             request.warn("the revocation of key " + request.path("key") + " is final, since a grace period " + needs);
         }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.queues;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.RoutingPage;
@@ -139,7 +140,7 @@ public record QueueInsights(ControlState state, DataShards shards) {
             throw Declined.invalid(
                     "",
                     "this needs format version " + FormatFeature.QUEUE_INSIGHTS.since()
-                            + ": the operator must finish the upgrade, or end its hold with `sluice version raise`");
+                            + ": the operator must " + FormatVersion.REMEDY);
         }
     }
 }
