@@ -121,10 +121,10 @@ groups:
         # The second half spares queues whose clients come only now and then.
         expr: |
           max by (tenant, queue, alias, subscription) (
-            last_over_time(sluice_queue_unattended[2m]) or last_over_time(sluice_subscription_unattended[2m])
-          ) == 1
-          unless on (tenant, queue, subscription) (
-            changes(sluice_queue_consumed_total[5m]) > 0 or changes(sluice_subscription_consumed_total[5m]) > 0
+            (last_over_time(sluice_queue_unattended[2m]) or last_over_time(sluice_subscription_unattended[2m])) == 1
+            unless on (tenant, queue, subscription, partition) (
+              changes(sluice_queue_consumed_total[5m]) > 0 or changes(sluice_subscription_consumed_total[5m]) > 0
+            )
           )
       - alert: SluiceQueueWithoutConsumer
         expr: |

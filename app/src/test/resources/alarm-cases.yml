@@ -52,6 +52,7 @@ tests:
       - {series: 'sluice_queue_unattended{tenant="a",queue="g/stuck",instance="n2"}', values: _x7 1x30}
       - {series: 'sluice_queue_unattended{tenant="b",queue="g/parts",partition="0",instance="n1"}', values: 1x40}
       - {series: 'sluice_queue_unattended{tenant="b",queue="g/parts",partition="1",instance="n2"}', values: 1x40}
+      - {series: 'sluice_queue_consumed_total{tenant="b",queue="g/parts",partition="2"}', values: 0+1x40}
       - {series: 'sluice_queue_unattended{tenant="b",queue="g/polled"}', values: 1x40}
       - {series: 'sluice_queue_consumed_total{tenant="b",queue="g/polled"}', values: 0x7 5x7 9x7 12x7}
       - {series: 'sluice_subscription_unattended{tenant="b",queue="g/t",subscription="s"}', values: 1x40}

@@ -47,7 +47,7 @@ export function tenants({ query }) {
   const sort = COLUMNS.find(([field]) => field === query.get("sort"))?.[0] ?? "tenant";
   const order = ["up", "down"].find((one) => one === query.get("order")) ?? firstOrder(sort);
   const wish = { find: query.get("find") ?? "", sort, order };
-  const list = use("tenants", 10_000, () => all("tenants?figures=true", "tenants"));
+  const list = use("tenants?figures=true", 10_000, () => all("tenants?figures=true", "tenants"));
   return html`<div class="title"><h1>Tenants</h1>
       ${changesAll() ? html`<a class="button primary" href="#new">New tenant…</a>` : nothing}</div>
     ${filter("tenants", query, "Filter by name or owner")}

@@ -30,6 +30,9 @@ public final class BacklogQueries {
     /** The named subscriptions of a stream that count for its figures. */
     private static final int MOST_READERS = 1_000;
 
+    /** The bindings of a queue that are searched for a dead-letter exchange. */
+    private static final int MOST_BINDINGS = 1_000;
+
     /** How the mapped name of MQTT's {@code $share/…} begins. */
     private static final String SHARED_BY_SESSIONS = "share_";
 
@@ -38,6 +41,7 @@ public final class BacklogQueries {
     private final Set<String> deadLetterKeys = new LinkedHashSet<>();
     private final Map<String, Set<String>> keysByExchange = new LinkedHashMap<>();
     private boolean knowsRoutes;
+    private long notedQueueId = Long.MIN_VALUE;
     private int scannedCount;
 
     BacklogQueries(GroupMachine group) {
@@ -94,21 +98,52 @@ public final class BacklogQueries {
                 topic.paused() || stats.paused() || absentSession);
     }
 
+    /**
+     * Reads up to {@code most} further definitions, if the group's dead-letter routes decide about this queue.
+     *
+     * @return whether {@link #ofQueue} may follow
+     */
+    public boolean readRoutesFor(long queueId, QueueStats stats, int most) {
+        Queue queue = group.queues().find(queueId);
+        if (queue == null
+                || !lacksConsumer(stats)
+                || isParked(queue)
+                || queue.definition().hasDeadLetterExchange()
+                || queue.definition().hasDeadLetterQueue()) {
+            return true;
+        }
+        for (int left = most; left > 0 && !knowsRoutes; left--) {
+            Queue next = group.queues().after(notedQueueId);
+            if (next == null) {
+                knowsRoutes = true;
+            } else {
+                notedQueueId = next.definition().queueId();
+                noteRoute(next.definition());
+            }
+        }
+        return knowsRoutes;
+    }
+
     /** Of the queue as a whole; null if there is none. @param stats as {@link QueueQueries#waiting} gives them */
     public @Nullable ConsumerBacklog ofQueue(long queueId, QueueStats stats) {
         Queue queue = group.queues().find(queueId);
         if (queue == null) {
             return null;
         }
-        QueueDefinition definition = queue.definition();
-        // A named subscription answers for its own messages.
-        boolean parked = definition.paused()
-                || !named(queue, "", 1).isEmpty()
-                || (stats.consumers() == 0 && stats.ready() > 0 && needsNoConsumer(definition, stats));
+        boolean parked = isParked(queue) || (lacksConsumer(stats) && needsNoConsumer(queue.definition(), stats));
         return new ConsumerBacklog(null, stats.ready(), stats.consumers(), stats.unacked(), stats.consumed(), parked);
     }
 
-    /** How many definitions it has read since the last call. */
+    /** A named subscription answers for its own messages. */
+    private static boolean isParked(Queue queue) {
+        return queue.definition().paused() || !named(queue, "", 1).isEmpty();
+    }
+
+    private static boolean lacksConsumer(QueueStats stats) {
+        return stats.consumers() == 0 && stats.ready() > 0;
+    }
+
+    /** How many definitions and bindings it has read since the last call. */
     public int takeScannedCount() {
         int count = scannedCount;
         scannedCount = 0;
@@ -123,7 +158,6 @@ public final class BacklogQueries {
         if (queue.hasDeadLetterQueue()) {
             return false;
         }
-        noteRoutes();
         // An exchange also takes delayed messages to ordinary queues. Those have had a consumer.
         return queue.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
                 || deadLetterQueueIds.contains(queue.queueId())
@@ -133,35 +167,29 @@ public final class BacklogQueries {
     private boolean followsDeadLetterExchange(QueueDefinition queue) {
         return deadLetterKeys.contains(queue.name())
                 || deadLetterKeys.contains(queue.options().get(QueueOption.ALIAS))
-                || group.queues().exchanges().anyBindingOf(queue.queueId(), this::takesDeadLetters);
+                || group.queues().exchanges().anyBindingOf(queue.queueId(), MOST_BINDINGS, this::takesDeadLetters);
     }
 
     private boolean takesDeadLetters(BindingSpec binding) {
+        scannedCount++;
         Set<String> keys = keysByExchange.get(binding.source());
         String key = binding.key();
         return keys != null
                 && (keys.contains("") || keys.contains(key) || key.isEmpty() || key.contains("#") || key.contains("*"));
     }
 
-    private void noteRoutes() {
-        if (knowsRoutes) {
-            return;
-        }
-        knowsRoutes = true;
-        scannedCount = group.queues().all().size();
-        for (Queue each : group.queues().all()) {
-            QueueDefinition source = each.definition();
-            if (source.hasDeadLetterQueue()) {
-                deadLetterQueueIds.add(source.deadLetterQueueId());
-            } else if (source.hasDeadLetterExchange() && !DelayHeader.isDelayQueue(source.name())) {
-                String exchange = source.options().get(QueueOption.DEAD_LETTER_EXCHANGE);
-                String key = source.options().get(QueueOption.DEAD_LETTER_KEY);
-                keysByExchange
-                        .computeIfAbsent(exchange, any -> new LinkedHashSet<>())
-                        .add(key);
-                if (exchange.equals(ExchangeSpec.DEFAULT_NAME) && !key.isEmpty()) {
-                    deadLetterKeys.add(key);
-                }
+    private void noteRoute(QueueDefinition source) {
+        scannedCount++;
+        if (source.hasDeadLetterQueue()) {
+            deadLetterQueueIds.add(source.deadLetterQueueId());
+        } else if (source.hasDeadLetterExchange() && !DelayHeader.isDelayQueue(source.name())) {
+            String exchange = source.options().get(QueueOption.DEAD_LETTER_EXCHANGE);
+            String key = source.options().get(QueueOption.DEAD_LETTER_KEY);
+            keysByExchange
+                    .computeIfAbsent(exchange, any -> new LinkedHashSet<>())
+                    .add(key);
+            if (exchange.equals(ExchangeSpec.DEFAULT_NAME) && !key.isEmpty()) {
+                deadLetterKeys.add(key);
             }
         }
     }

@@ -154,7 +154,15 @@ final class StuckQueuesTest {
         assertThat(after).hasSize(50).contains("single").containsAll(before.subList(0, 49));
         assertThat(meters.series("sluice_queue_waiting", 50)).hasSize(50);
         assertThat(meters.series("sluice_stuck_left_out", 50)).containsExactly(Map.entry("tenant acme", 9_951.0));
-        assertThat(walk()).isGreaterThan(20);
+        assertThat(walk()).isGreaterThan(85);
+        assertThat(node.stuck().addTo(details(10_099), 10_099).figures())
+                .as("a tenant's own metrics know every queue")
+                .containsEntry(QueueDetails.STUCK, 1L)
+                .containsEntry(QueueDetails.UNATTENDED, 1L);
+        BacklogQueries group = Objects.requireNonNull(h.machine.queues().backlogs(GROUP));
+        assertThat(group.readRoutesFor(100, details(100).stats(), 6_000)).isFalse();
+        assertThat(group.takeScannedCount()).isEqualTo(6_000);
+        assertThat(group.readRoutesFor(100, details(100).stats(), 6_000)).isTrue();
     }
 
     @Test
@@ -180,6 +188,24 @@ final class StuckQueuesTest {
         assertThat(having("oldest_age_seconds", 5)).isEmpty();
         figures.leading();
         assertThat(having("stuck", 5)).containsExactly("q12");
+    }
+
+    @Test
+    void queuesThatAreOnlyBehindGiveWayAndAreNotCountedAsLeftOut() {
+        for (long id = 10; id < 130; id++) {
+            queue(id, Map.of());
+            h.applyUnverified(h.subscribe(++sender, id, 1), publishing(id, 2));
+        }
+        h.nowMs += 120_000;
+        assertThat(having("stuck", 50)).hasSize(50).doesNotContain("q129");
+        assertThat(meters.series("sluice_stuck_left_out", 50)).isEmpty();
+
+        h.apply(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, sender));
+        assertThat(having("unattended", 50)).containsExactly("q129");
+
+        h.nowMs += 480_000;
+        assertThat(having("unattended", 50)).containsExactly("q129");
+        assertThat(meters.series("sluice_stuck_left_out", 50)).containsExactly(Map.entry("tenant acme", 70.0));
     }
 
     @Test
@@ -262,7 +288,7 @@ final class StuckQueuesTest {
         publish(1, 10);
 
         assertThat(having("unattended", 5)).containsExactly("q10 z");
-        assertThat(walk()).isEqualTo(2);
+        assertThat(walk()).isEqualTo(6);
     }
 
     @Test
@@ -310,6 +336,10 @@ final class StuckQueuesTest {
     }
 
     private QueueDetails details() {
-        return Objects.requireNonNull(h.machine.queues().details(GROUP, 10));
+        return details(10);
+    }
+
+    private QueueDetails details(long queueId) {
+        return Objects.requireNonNull(h.machine.queues().details(GROUP, queueId));
     }
 }

@@ -171,9 +171,10 @@ public final class Exchanges {
         return List.copyOf(byQueue.getOrDefault(queueId, new TreeSet<>(Binding.BY_ID)));
     }
 
-    public boolean anyBindingOf(long queueId, Predicate<BindingSpec> wanted) {
+    /** Searches only the first {@code most} bindings. */
+    public boolean anyBindingOf(long queueId, int most, Predicate<BindingSpec> wanted) {
         TreeSet<Binding> all = byQueue.get(queueId);
-        return all != null && all.stream().map(Binding::spec).anyMatch(wanted);
+        return all != null && all.stream().limit(most).map(Binding::spec).anyMatch(wanted);
     }
 
     /** The changes that make the bindings to a queue again, with the auto-delete exchanges that may end with them. */

@@ -7,11 +7,13 @@ import io.sluice.queuegroups.machine.ConsumerBacklog;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.shard.figures.StuckItem.Key;
 import io.sluice.queuegroups.shard.figures.StuckItem.Signs;
-import java.util.ArrayList;
+import it.unimi.dsi.fastutil.longs.Long2LongMap;
+import it.unimi.dsi.fastutil.longs.Long2LongRBTreeMap;
+import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import it.unimi.dsi.fastutil.longs.LongSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,15 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class BacklogWalk {
     /** Queues and subscriptions of one step: entries wait for about a millisecond. */
-    static final int MOST_AT_ONCE = 500;
+    static final int MOST_AT_ONCE = 125;
 
-    /** Items that one walk keeps of a tenant. It only counts the others. */
-    static final int MOST_OF_A_TENANT = 1_000;
+    private static final int MOST_MARKS_OF_A_TENANT = 1_000;
 
-    /** Beyond so many items in the shard, a tenant gets only {@link #LEAST_OF_A_TENANT}. */
-    private static final int MOST = 20_000;
+    /** The shards that lead on a node share these. Beyond that, a tenant gets {@link #LEAST_MARKS_OF_A_TENANT}. */
+    private static final int MOST_MARKS = 20_000;
 
-    private static final int LEAST_OF_A_TENANT = 10;
+    private static final int LEAST_MARKS_OF_A_TENANT = 10;
     private static final int DEFINITIONS_PER_UNIT = 10;
     private static final int MOST_EPISODES_OF_A_QUEUE = 100;
     private static final long OLD_MS = 60_000;
@@ -39,14 +40,13 @@ final class BacklogWalk {
 
     private final int shard;
     private final NodeFigures node;
-    private final TreeMap<Long, Home> holding = new TreeMap<>();
+    /** The group of each queue that a walk visits. */
+    private final Long2LongRBTreeMap holding = new Long2LongRBTreeMap();
     /** By queue, then by subscription. */
     private final Map<Long, Map<String, Episode>> episodes = new HashMap<>();
 
     private Map<Key, Mark> marks = new HashMap<>();
     private @Nullable Round round;
-
-    private record Home(long tenantId, long groupId) {}
 
     /** Dead letters that came less than {@link #EPISODE_MS} apart. */
     private record Episode(long count, long lastMs) {}
@@ -60,9 +60,9 @@ final class BacklogWalk {
     }
 
     /** A queue changed. */
-    void note(long tenantId, long groupId, long queueId, boolean holdsMessages) {
+    void note(long groupId, long queueId, boolean holdsMessages) {
         if (holdsMessages || episodes.containsKey(queueId)) {
-            holding.put(queueId, new Home(tenantId, groupId));
+            holding.put(queueId, groupId);
         } else {
             holding.remove(queueId);
         }
@@ -100,13 +100,20 @@ final class BacklogWalk {
         return round == null ? current.end(nowMs) : null;
     }
 
-    /** Shares a bounded collection among tenants. */
-    private static final class Allowance {
+    private Long2LongMap.@Nullable Entry firstFrom(long queueId) {
+        var rest = holding.tailMap(queueId).long2LongEntrySet().iterator();
+        return rest.hasNext() ? rest.next() : null;
+    }
+
+    /** Shares the marks among tenants. */
+    private final class Allowance {
+        private final int most = MOST_MARKS / node.stuck().shardCount();
         private final Map<Long, Integer> byTenant = new HashMap<>();
         private int total;
 
         boolean take(long tenantId) {
-            if (byTenant.getOrDefault(tenantId, 0) >= (total < MOST ? MOST_OF_A_TENANT : LEAST_OF_A_TENANT)) {
+            if (byTenant.getOrDefault(tenantId, 0)
+                    >= (total < most ? MOST_MARKS_OF_A_TENANT : LEAST_MARKS_OF_A_TENANT)) {
                 return false;
             }
             byTenant.merge(tenantId, 1, Integer::sum);
@@ -116,18 +123,19 @@ final class BacklogWalk {
     }
 
     /** The queue that a walk has reached. */
-    private record Visit(long queueId, Home home, QueueTraffic.Place place, QueueStats stats) {}
+    private record Visit(long queueId, long tenantId, QueueTraffic.Place place, QueueStats stats) {}
 
     /** One walk. */
     private final class Round {
-        private final List<StuckItem> items = new ArrayList<>();
         private final Map<Long, Long> leftOut = new HashMap<>();
         private final Map<Key, Mark> newMarks = new HashMap<>();
         private final Map<Long, BacklogQueries> groups = new HashMap<>();
-        private final Allowance queues = new Allowance();
-        private final Allowance subscriptions = new Allowance();
+        private final Shortlist queues = node.stuck().queueShortlist(leftOut);
+        private final Shortlist subscriptions = node.stuck().subscriptionShortlist(leftOut);
+        private final LongSet stuckIds = new LongOpenHashSet();
+        private final LongSet unattendedIds = new LongOpenHashSet();
         private final Allowance marked = new Allowance();
-        private Map.@Nullable Entry<Long, Home> at = holding.firstEntry();
+        private Long2LongMap.@Nullable Entry at = firstFrom(Long.MIN_VALUE);
         private @Nullable Visit visit;
         /** The last subscription of the visited queue that was judged. */
         private String after = "";
@@ -137,33 +145,35 @@ final class BacklogWalk {
         /** @return whether another step is needed */
         boolean step(ShardMachine machine, long nowMs) {
             for (int left = MOST_AT_ONCE; left > 0 && at != null; ) {
-                long queueId = at.getKey();
-                Home home = at.getValue();
-                BacklogQueries group = groups.computeIfAbsent(
-                        home.groupId, id -> machine.queues().backlogs(id));
-                visit = visit == null ? begin(machine, queueId, home, nowMs) : visit;
+                long queueId = at.getLongKey();
+                long groupId = at.getLongValue();
+                BacklogQueries group =
+                        groups.computeIfAbsent(groupId, id -> machine.queues().backlogs(id));
+                visit = visit == null ? begin(machine, queueId, groupId, nowMs) : visit;
                 if (group != null && visit != null) {
                     List<ConsumerBacklog> page = group.ofSubscriptions(queueId, after, left);
                     for (ConsumerBacklog each : page) {
                         judgeSubscription(visit, each, machine.timeMs(), nowMs);
                     }
-                    if (page.size() == left) {
+                    left -= page.size();
+                    if (left == 0 || !group.readRoutesFor(queueId, visit.stats, left * DEFINITIONS_PER_UNIT)) {
+                        group.takeScannedCount();
                         return true;
                     }
                     judgeQueue(visit, group.ofQueue(queueId, visit.stats), nowMs);
-                    left -= page.size() + group.takeScannedCount() / DEFINITIONS_PER_UNIT;
+                    left -= group.takeScannedCount() / DEFINITIONS_PER_UNIT;
                 }
                 left--;
                 visit = null;
                 after = "";
                 explained = 0;
-                at = holding.higherEntry(queueId);
+                at = queueId == Long.MAX_VALUE ? null : firstFrom(queueId + 1);
             }
             return at != null;
         }
 
-        private @Nullable Visit begin(ShardMachine machine, long queueId, Home home, long nowMs) {
-            QueueStats stats = machine.queues().stats(home.groupId, queueId);
+        private @Nullable Visit begin(ShardMachine machine, long queueId, long groupId, long nowMs) {
+            QueueStats stats = machine.queues().stats(groupId, queueId);
             episodes.computeIfPresent(queueId, (any, ofQueue) -> {
                 ofQueue.values().removeIf(episode -> nowMs - episode.lastMs > EPISODE_MS);
                 return stats == null || ofQueue.isEmpty() ? null : ofQueue;
@@ -172,12 +182,13 @@ final class BacklogWalk {
                 holding.remove(queueId);
                 return null;
             }
+            long tenantId = machine.groups().tenantOf(groupId);
             long idleMs = Math.max(0, nowMs - machine.timeMs());
             return new Visit(
                     queueId,
-                    home,
-                    QueueTraffic.Place.of(shard, node.currentName(home.tenantId), machine, home.groupId, queueId),
-                    machine.queues().waiting(home.groupId, queueId, stats).after(idleMs));
+                    tenantId,
+                    QueueTraffic.Place.of(shard, node.currentName(tenantId), machine, groupId, queueId),
+                    machine.queues().waiting(groupId, queueId, stats).after(idleMs));
         }
 
         private void judgeSubscription(Visit topic, ConsumerBacklog backlog, long machineMs, long nowMs) {
@@ -212,7 +223,7 @@ final class BacklogWalk {
                 long deadLetters,
                 long nowMs) {
             Key key = new Key(queue.queueId, backlog.name());
-            long tenantId = queue.home.tenantId;
+            long tenantId = queue.tenantId;
             boolean unattended = false;
             boolean old = false;
             if (backlog.ready() > 0 && !backlog.parked()) {
@@ -228,11 +239,16 @@ final class BacklogWalk {
             if (!unattended && !old && deadLetters == 0) {
                 return;
             }
-            if ((subscription == null ? queues : subscriptions).take(tenantId)) {
+            if (unattended || old) {
+                stuckIds.add(queue.queueId);
+            }
+            if (unattended) {
+                unattendedIds.add(queue.queueId);
+            }
+            if (node.stuck().isWatched(tenantId)) {
                 Signs signs = new Signs(unattended || old, unattended, deadLetters);
-                items.add(new StuckItem(key, tenantId, queue.place, queue.stats, subscription, signs));
-            } else {
-                leftOut.merge(tenantId, 1L, Long::sum);
+                (subscription == null ? queues : subscriptions)
+                        .add(new StuckItem(key, tenantId, queue.place, queue.stats, subscription, signs));
             }
         }
 
@@ -258,7 +274,7 @@ final class BacklogWalk {
                 }
             });
             marks = newMarks;
-            return new StuckItems.Found(items, leftOut);
+            return new StuckItems.Found(queues.best(), subscriptions.best(), leftOut, stuckIds, unattendedIds);
         }
     }
 }

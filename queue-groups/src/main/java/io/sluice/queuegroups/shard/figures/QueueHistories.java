@@ -5,15 +5,16 @@ import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.shard.figures.QueueTrack.Level;
 import it.unimi.dsi.fastutil.objects.Object2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
+import it.unimi.dsi.fastutil.objects.ObjectOpenHashSet;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The last hour of the queues of all replicas on this node. A queue that has not changed in that time takes no memory.
+ * The last hour of the queues of all replicas on this node. A queue that has not changed in that time has no track.
  *
  * <p><em>Invariants:</em> the tracks take at most {@code mostBytes}. Beyond that, the tenant that uses most loses its
  * newest track, first among its local queues. Safe for any thread.
@@ -29,6 +30,7 @@ final class QueueHistories {
     /** In the order of the steps in which they last changed. */
     private final Object2ObjectLinkedOpenHashMap<Key, QueueTrack> tracks = new Object2ObjectLinkedOpenHashMap<>();
 
+    private final Map<Integer, Set<Key>> byShard = new HashMap<>();
     private final Map<Long, Share> shares = new HashMap<>();
     private final TreeSet<Share> bySize = new TreeSet<>(
             Comparator.comparingLong((Share share) -> share.bytes).thenComparingLong(share -> share.tenantId));
@@ -72,6 +74,7 @@ final class QueueHistories {
             track = new QueueTrack(Math.max(sinceMs, share.lostMs), change.before, change.atMs);
             tracks.put(key, track);
             share.like(key).add(key);
+            byShard.computeIfAbsent(key.shard, any -> new ObjectOpenHashSet<>()).add(key);
         } else if (track.changedMs() / QueuePast.STEP_MS < change.atMs / QueuePast.STEP_MS) {
             tracks.getAndMoveToLast(key);
         }
@@ -115,15 +118,19 @@ final class QueueHistories {
         if (track != null) {
             Share share = Objects.requireNonNull(shares.get(key.tenantId));
             share.like(key).remove(key);
+            byShard.computeIfPresent(key.shard, (any, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
             resize(share, -track.heapBytes());
         }
     }
 
     /** The replica has missed changes, or is gone. */
-    synchronized void forget(int shard) {
-        List<Key> keys =
-                tracks.keySet().stream().filter(key -> key.shard == shard).toList();
-        keys.forEach(this::remove);
+    void forget(int shard) {
+        // Other shards wait for this monitor while they hold their machines, so each removal takes it anew.
+        takeKeysOf(shard).forEach(this::remove);
+    }
+
+    private synchronized Set<Key> takeKeysOf(int shard) {
+        return Objects.requireNonNullElse(byShard.remove(shard), Set.of());
     }
 
     /** @param sinceMs as in {@link #changed} @param now what the queue has held since its last change */

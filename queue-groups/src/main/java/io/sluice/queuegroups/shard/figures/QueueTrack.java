@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class QueueTrack {
     /** This object, its open step, and its entries in the collections of {@link QueueHistories}. */
-    private static final int FIXED_BYTES = 280;
+    private static final int FIXED_BYTES = 288;
 
     private static final int MOST_STEP_BYTES = 51;
     private static final int SECOND_MS = 1_000;

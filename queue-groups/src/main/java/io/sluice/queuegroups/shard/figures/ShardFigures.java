@@ -202,7 +202,7 @@ public final class ShardFigures implements ChangeVisitor {
                 groupId,
                 queueId,
                 isNews && stats != null ? dropped.count(machine(), groupId, queueId, tenantId, before, stats) : 0);
-        walk.note(tenantId, groupId, queueId, stats != null && stats.ready() + level.backlog() > 0);
+        walk.note(groupId, queueId, stats != null && stats.ready() + level.backlog() > 0);
         if (leads && stats != null && stats.ready() > 0) {
             dropped.lookForHoldUp(machine(), tenantId, groupId, queueId);
         }

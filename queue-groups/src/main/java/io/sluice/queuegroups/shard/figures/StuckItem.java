@@ -17,6 +17,9 @@ record StuckItem(
         QueueStats queue,
         @Nullable SubscriptionStats subscription,
         Signs signs) {
+    /** The alarm for an old backlog fires at 15 minutes. */
+    private static final long URGENT_AGE_MS = 10 * 60_000;
+
     /** @param subscription empty for a queue */
     record Key(long queueId, String subscription) {}
 
@@ -27,10 +30,11 @@ record StuckItem(
      */
     record Signs(boolean stuck, boolean unattended, long deadLetters) {
         static final Signs NONE = new Signs(false, false, 0);
+    }
 
-        Signs plus(Signs other) {
-            return new Signs(stuck || other.stuck, unattended || other.unattended, deadLetters + other.deadLetters);
-        }
+    /** Whether an alarm needs its series now or soon. The others are only somewhat behind. */
+    boolean isUrgent() {
+        return signs.unattended || signs.deadLetters > 0 || oldestAgeMs() >= URGENT_AGE_MS;
     }
 
     long oldestAgeMs() {

@@ -4,50 +4,52 @@ import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.shard.figures.StuckItem.Key;
-import io.sluice.queuegroups.shard.figures.StuckItem.Signs;
-import java.util.ArrayList;
-import java.util.Comparator;
+import it.unimi.dsi.fastutil.longs.LongSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
  * Chooses which stuck queues and subscriptions get series, among those of the shards that lead on this node.
  *
- * <p><em>Invariants:</em> no tenant gets a further series while another one with fewer lacks one. An item keeps its
- * series while it is stuck, unless that rule takes it away. Safe for any thread.
+ * <p><em>Invariants:</em> the order is that of {@link Shortlist}. A shard contributes no more queues, and no more
+ * subscriptions, than there are series, within {@link #LEAST_OF_A_SHARD} and {@link #MOST_OF_A_SHARD}. Safe for any
+ * thread.
  */
 public final class StuckItems {
     private static final List<Meters.Column> LEFT_OUT = List.of(new Meters.Column(
             "sluice_stuck_left_out",
-            "Queues and subscriptions that are stuck or have dead letters, and have no series"));
+            "Queues and subscriptions that an alarm may have to name, and that have no series"));
+
+    /** Also serves until the first scrape tells how many series there are. */
+    private static final int LEAST_OF_A_SHARD = 50;
+
+    /** A walk sorts twice as many in one step. */
+    private static final int MOST_OF_A_SHARD = 1_000;
 
     private final TenantLookup tenants;
     private final Map<Integer, Found> byShard = new ConcurrentHashMap<>();
-    private final Choice queues = new Choice(false);
-    private final Choice subscriptions = new Choice(true);
+    private final Choice queues = new Choice(Found::queues);
+    private final Choice subscriptions = new Choice(Found::subscriptions);
 
     /**
      * The result of one walk.
      *
-     * @param leftOut by tenant, how many more there are
-     * @param byQueue the signs of each queue, together with those of its subscriptions
+     * @param leftOut by tenant, how many more urgent items there are
+     * @param stuckIds all queues that are stuck, or have a subscription that is
+     * @param unattendedIds the same for unattended ones
      */
-    record Found(List<StuckItem> items, Map<Long, Long> leftOut, Map<Long, Signs> byQueue) {
-        Found(List<StuckItem> items, Map<Long, Long> leftOut) {
-            this(
-                    items,
-                    leftOut,
-                    items.stream()
-                            .collect(Collectors.toMap(item -> item.key().queueId(), StuckItem::signs, Signs::plus)));
-        }
-    }
-
-    private record Turn(StuckItem item, int number) {}
+    record Found(
+            List<StuckItem> queues,
+            List<StuckItem> subscriptions,
+            Map<Long, Long> leftOut,
+            LongSet stuckIds,
+            LongSet unattendedIds) {}
 
     StuckItems(TenantLookup tenants) {
         this.tenants = tenants;
@@ -65,6 +67,21 @@ public final class StuckItems {
         byShard.remove(shard);
     }
 
+    /** The shards that lead here and have been walked; at least 1. */
+    int shardCount() {
+        return Math.max(1, byShard.size());
+    }
+
+    /** For one walk. */
+    Shortlist queueShortlist(Map<Long, Long> leftOut) {
+        return new Shortlist(queues.ofAShard, queues.shown, leftOut);
+    }
+
+    /** For one walk. */
+    Shortlist subscriptionShortlist(Map<Long, Long> leftOut) {
+        return new Shortlist(subscriptions.ofAShard, subscriptions.shown, leftOut);
+    }
+
     List<StuckItem> queues(int most) {
         return queues.of(most, new HashMap<>());
     }
@@ -75,12 +92,12 @@ public final class StuckItems {
 
     /** Adds what the last walk found in a queue, for its tenant's own metrics. */
     public QueueDetails addTo(QueueDetails details, long queueId) {
-        Signs signs = Signs.NONE;
+        QueueDetails all = details;
         for (Found found : byShard.values()) {
-            signs = found.byQueue.getOrDefault(queueId, signs);
+            all = found.stuckIds.contains(queueId) ? all.with(QueueDetails.STUCK, 1) : all;
+            all = found.unattendedIds.contains(queueId) ? all.with(QueueDetails.UNATTENDED, 1) : all;
         }
-        QueueDetails all = signs.stuck() ? details.with(QueueDetails.STUCK, 1) : details;
-        return signs.unattended() ? all.with(QueueDetails.UNATTENDED, 1) : all;
+        return all;
     }
 
     private List<Meters.Row> leftOut(int most) {
@@ -96,45 +113,33 @@ public final class StuckItems {
     }
 
     /** A suspended tenant cannot consume. */
-    private boolean isWatched(long tenantId) {
+    boolean isWatched(long tenantId) {
         return !tenants.name(tenantId).isEmpty() && !tenants.isSuspended(tenantId);
     }
 
     /** Among queues, or among subscriptions. */
     private final class Choice {
-        private final boolean ofSubscriptions;
-        private Set<Key> shown = Set.of();
+        private final Function<Found, List<StuckItem>> kind;
+        private volatile Set<Key> shown = Set.of();
+        private volatile int ofAShard = LEAST_OF_A_SHARD;
 
-        Choice(boolean ofSubscriptions) {
-            this.ofSubscriptions = ofSubscriptions;
+        Choice(Function<Found, List<StuckItem>> kind) {
+            this.kind = kind;
         }
 
-        /** @param leftOut gains, by tenant, the number of items that were not chosen */
+        /** @param leftOut gains, by tenant, the number of urgent items that were not chosen */
         synchronized List<StuckItem> of(int most, Map<Long, Long> leftOut) {
-            List<Turn> turns = turns();
-            int count = Math.min(most, turns.size());
-            turns.subList(count, turns.size()).forEach(turn -> leftOut.merge(turn.item.tenantId(), 1L, Long::sum));
-            List<StuckItem> chosen =
-                    turns.subList(0, count).stream().map(Turn::item).toList();
-            shown = chosen.stream().map(StuckItem::key).collect(Collectors.toSet());
-            return chosen;
-        }
-
-        /** The first item of each tenant, then the second of each, and so on. */
-        private List<Turn> turns() {
+            ofAShard = Math.max(LEAST_OF_A_SHARD, Math.min(MOST_OF_A_SHARD, most));
+            Shortlist list = new Shortlist(most, shown, leftOut);
             // While a group moves, two shards have its queues.
             Set<Key> seen = new HashSet<>();
-            Map<Long, Integer> taken = new HashMap<>();
-            List<Turn> turns = new ArrayList<>();
             byShard.values().stream()
-                    .flatMap(found -> found.items.stream())
-                    .filter(item -> (item.subscription() != null) == ofSubscriptions)
+                    .flatMap(found -> kind.apply(found).stream())
                     .filter(item -> isWatched(item.tenantId()) && seen.add(item.key()))
-                    .sorted(Comparator.comparing((StuckItem item) -> !shown.contains(item.key()))
-                            .thenComparingLong(item -> -item.oldestAgeMs()))
-                    .forEachOrdered(item -> turns.add(new Turn(item, taken.merge(item.tenantId(), 1, Integer::sum))));
-            turns.sort(Comparator.comparingInt(Turn::number));
-            return turns;
+                    .forEachOrdered(list::add);
+            List<StuckItem> chosen = list.best();
+            shown = chosen.stream().map(StuckItem::key).collect(Collectors.toSet());
+            return chosen;
         }
     }
 }

@@ -32,20 +32,27 @@ final class BacklogWalks {
             return;
         }
         dueMs = Long.MAX_VALUE;
-        reads.worker().executeBlocking(this::walk, false).onComplete(tookMs -> {
-            if (tookMs.failed()) {
-                LOG.error("looking for stuck queues failed, will try again", tookMs.cause());
-            }
-            long pauseMs = tookMs.failed() ? LONGEST_PAUSE_MS : PAUSE_FACTOR * tookMs.result();
-            dueMs = clockMs.getAsLong() + Math.max(PAUSE_MS, Math.min(LONGEST_PAUSE_MS, pauseMs));
-        });
+        step(clockMs.getAsLong());
     }
 
-    private long walk() {
-        long startMs = clockMs.getAsLong();
-        while (reads.machine().read(now -> reads.figures().walk(now, clockMs.getAsLong()))) {
-            // Entries go on in between.
-        }
-        return clockMs.getAsLong() - startMs;
+    /** Each step is a task of its own, so that recovery and answers to gateways get the threads in between. */
+    private void step(long startMs) {
+        reads.worker()
+                .executeBlocking(
+                        () -> reads.machine().read(now -> reads.figures().walk(now, clockMs.getAsLong())), false)
+                .onComplete(more -> {
+                    if (more.failed()) {
+                        LOG.error("looking for stuck queues failed, will try again", more.cause());
+                        pause(LONGEST_PAUSE_MS);
+                    } else if (more.result()) {
+                        step(startMs);
+                    } else {
+                        pause(PAUSE_FACTOR * (clockMs.getAsLong() - startMs));
+                    }
+                });
+    }
+
+    private void pause(long wantedMs) {
+        dueMs = clockMs.getAsLong() + Math.max(PAUSE_MS, Math.min(LONGEST_PAUSE_MS, wantedMs));
     }
 }

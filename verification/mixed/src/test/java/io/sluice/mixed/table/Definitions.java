@@ -61,7 +61,8 @@ final class Definitions {
     static JsonObject tenant(Dice dice) {
         JsonObject queue = queue(dice).put("name", dice.target().queue());
         return JsonObject.of(
-                "groups", List.of(JsonObject.of("name", dice.target().group(), "queues", List.of(queue))));
+                        "groups", List.of(JsonObject.of("name", dice.target().group(), "queues", List.of(queue))))
+                .put("owner", "Team " + dice.target().queue());
     }
 
     /** Rates are high, since the judge's own looks count for them. */
