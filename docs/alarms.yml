@@ -156,13 +156,18 @@ groups:
             has a backlog whose oldest message is {{ $value | humanizeDuration }} old
           runbook: operations/runbooks.md#queue-y-grows
       - record: sluice:queue_dead_letters
-        # The second half serves a tenant's own metrics, which have only the counter.
+        # The last two parts serve a tenant's own metrics. They have only the counter, which may begin above 0.
         expr: |
           sum by (tenant, queue, alias, subscription) (max by (tenant, queue, alias, subscription, partition) (
             max_over_time(sluice_queue_new_dead_letters[10m])
             or max_over_time(sluice_subscription_new_dead_letters[10m])
           )) > 0
           or on (tenant, queue) max by (tenant, queue) (increase(sluice_queue_dead_lettered_total[10m])) > 0
+          or on (tenant, queue) max by (tenant, queue) (max_over_time((
+            sluice_queue_dead_lettered_total and on (tenant, queue) sluice_queue_up
+              unless on (tenant, queue) sluice_queue_up offset 2m
+              and on (job, instance) up offset 2m == 1
+          )[10m:1m])) > 0
       - alert: SluiceQueueDeadLetters
         expr: |
           sluice:queue_dead_letters * on (tenant) group_left (owner, contact) sluice:owners

@@ -97,6 +97,11 @@ tests:
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/t"}', values: 0x20 1x20}
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/own"}', values: 0x20 1x20}
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/busy-again"}', values: _x20 7x20}
+      - {series: 'up{job="own"}', values: _x19 1x20}
+      - {series: 'sluice_queue_up{job="own",tenant="c",queue="g/born"}', values: _x23 1x20}
+      - {series: 'sluice_queue_dead_lettered_total{job="own",tenant="c",queue="g/born"}', values: _x23 1x20}
+      - {series: 'sluice_queue_up{job="own",tenant="c",queue="g/before"}', values: _x19 1x20}
+      - {series: 'sluice_queue_dead_lettered_total{job="own",tenant="c",queue="g/before"}', values: _x19 7x20}
       - {series: 'sluice_dead_lettered_total{tenant="a"}', values: 0x20 1x20}
     promql_expr_test:
       - expr: count by (alertname, tenant, queue, subscription, owner) (ALERTS{alertstate="firing"})
@@ -106,4 +111,5 @@ tests:
           - {labels: '{alertname="SluiceQueueBacklogOld",tenant="b",queue="g/t",subscription="s"}', value: 1}
           - {labels: '{alertname="SluiceQueueDeadLetters",tenant="b",queue="g/t",subscription="s"}', value: 1}
           - {labels: '{alertname="SluiceQueueDeadLetters",tenant="b",queue="g/own"}', value: 1}
+          - {labels: '{alertname="SluiceQueueDeadLetters",tenant="c",queue="g/born"}', value: 1}
           - {labels: '{alertname="SluiceDeadLetters",tenant="a",owner="Pay"}', value: 1}

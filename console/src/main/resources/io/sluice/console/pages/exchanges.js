@@ -35,8 +35,8 @@ const EXCHANGES = [
 /** @type {[string, (row: Binding) => unknown, string?][]} */
 const BINDINGS = [
   ["From", (row) => row.source, "text"],
-  ["To", (row) => `${row.toExchange ? "exchange" : "queue"} ${row.destination}`],
-  ["Key, arguments", (row) => [row.key, showPairs(row.arguments)].filter(Boolean).join(", ")],
+  ["To", (row) => `${row.toExchange ? "exchange" : "queue"} ${row.destination}`, "text"],
+  ["Key, arguments", (row) => [row.key, showPairs(row.arguments)].filter(Boolean).join(", "), "text"],
 ];
 
 const QUIET = { inPerSecond: 0, routedPerSecond: 0, unroutablePerSecond: 0 };

@@ -97,7 +97,7 @@ function revoke(tenant, { name }) {
     const { inUse } = await call("DELETE", `tenants/${tenant}/keys/${name}?dryRun=true`).catch(() => ({}));
     const sure = await ui.confirm({
       title: `Revoke ${name}?`, action: "Revoke",
-      text: html`This closes every connection that uses it. ${markInUse(inUse)}`,
+      text: html`This closes every connection that uses it, and cannot be undone. ${markInUse(inUse)}`,
     });
     if (!sure) return;
     const { made } = await call("DELETE", `tenants/${tenant}/keys/${name}`);

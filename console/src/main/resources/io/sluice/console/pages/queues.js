@@ -99,7 +99,7 @@ function sortable(page, query, rows, total) {
   const { find, sort } = wish(query);
   const heading = (/** @type {string} */ by, /** @type {string} */ text) => html`
     <a href="#${page}?${new URLSearchParams({ find, sort: by })}" title="Sort by this"
-      aria-current=${by === sort ? "true" : nothing}>${text}</a>`;
+      class=${by === "queue" ? "up" : "down"} aria-current=${by === sort ? "true" : nothing}>${text}</a>`;
   const columns = [
     [heading("queue", "Queue"), (/** @type {Row} */ { tenant, queue, alias, local, partitions, hotPartition }) => html`
       <a class="name" href="#tenant/${tenant}/queues/${queue}">

@@ -98,8 +98,8 @@ function actions(queue, { name, lag, unacked, paused }) {
   const remove = ui.act("subscription", async () => {
     // A declared subscription has no dry run of its deletion, so the row gives the count, and a purge the use.
     const { inUse } = await call("POST", `${path}/purge?dryRun=true`);
-    const text = html`Its consumers are closed, and ${count(lag + unacked)} messages are lost to it.
-      ${markInUse(inUse)}`;
+    const text = html`Its consumers are closed, and ${count(lag + unacked)} messages are taken from it.
+      Where it can be undeleted, the tenant's list of queues then offers that. ${markInUse(inUse)}`;
     if (!(await ui.confirm({ title: `Delete ${name}?`, action: "Delete", typed: name, text }))) return;
     await undeclare(queue, name);
     const { kept } = await call("DELETE", path);
