@@ -948,7 +948,8 @@ paths:
           in: query
           description: >-
             If another work queue has its name, give that one its messages and bindings. The server goes on after the
-            answer. Repeat the request until `merge.finished` is true.
+            answer. Repeat the request with the `id` in `undeleted` until `merge.finished` is true. Without `id`, it is
+            refused if several deletions of that name are kept, or a later one was merged.
           schema:
             type: boolean
         - $ref: "#/components/parameters/Tenant"
@@ -1465,7 +1466,8 @@ paths:
       summary: Delete a subscription with its messages, and close its consumers
       description: >-
         One that belongs to the definition of its queue must be taken out of that first. A durable one of a topic or
-        stream is kept for a grace period.
+        stream is kept for a grace period. Success means that no partition has it any more. If a shard has yet to
+        follow, the answer is 503, also with `Prefer: respond-async`.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
@@ -1479,8 +1481,6 @@ paths:
         - $ref: "#/components/parameters/Allow"
       responses:
         "200":
-          $ref: "#/components/responses/SubscriptionDeleted"
-        "202":
           $ref: "#/components/responses/SubscriptionDeleted"
         default:
           $ref: "#/components/responses/Problem"
@@ -4777,6 +4777,13 @@ components:
                   description: Those of `left` that are not due yet.
                 finished:
                   type: boolean
+                waiting:
+                  type: array
+                  description: >-
+                    For a request without `id` that continues a merge, the ids of other deletions of that name which
+                    have messages. They are not merged.
+                  items:
+                    type: string
             erased:
               $ref: "#/components/schemas/DeletedItem"
             expiry:

@@ -31,6 +31,14 @@ record MergeRunner(AdminOptions admin, TenantItem queue, String path) {
                 admin.say("messages left to merge: " + merge.path("left"));
             }
         }
+        JsonNode waiting = merge.path("waiting");
+        if (!waiting.isEmpty()) {
+            throw new CliException("an earlier merge into " + queue
+                    + (isOnlyDelayed(merge) ? " waits for its delayed messages" : " is finished now")
+                    + ", but another deletion of that name is not merged: run this again with --id "
+                    + waiting.get(waiting.size() - 1).asText()
+                    + (isOnlyDelayed(merge) ? ", and with --as NAME in place of --merge" : ""));
+        }
         answer.set("merge", merge);
         JsonNode messages = answer.at("/undeleted/messages");
         admin.done(

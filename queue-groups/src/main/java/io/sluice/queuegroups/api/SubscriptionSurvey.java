@@ -9,10 +9,21 @@ import java.util.List;
  * @param obstacle why it cannot be kept or brought back, for people; empty if it can
  * @param messages those that it has not acked, also if only its stream holds them
  * @param bytes of the messages that it holds itself
+ * @param runs about how many runs the shard would visit in one step, to keep it or to bring it back
+ * @param nextId subscriptions that are made from now on have this id, or a higher one
  */
 public record SubscriptionSurvey(
-        List<DurablePage.Durable> named, String obstacle, long messages, long bytes, long heapBytes) {
-    public static final SubscriptionSurvey NOTHING = new SubscriptionSurvey(List.of(), "", 0, 0, 0);
+        List<DurablePage.Durable> named,
+        String obstacle,
+        long messages,
+        long bytes,
+        long heapBytes,
+        long runs,
+        long nextId) {
+    /** So many {@link #runs} keep the other tenants of the shard waiting for about 20 ms. */
+    public static final long MOST_RUNS = 100_000;
+
+    public static final SubscriptionSurvey NOTHING = new SubscriptionSurvey(List.of(), "", 0, 0, 0, 0, 0);
 
     /** @param deletionId of the deleted subscription that would get the name; 0 asks about the living one */
     public record Query(long groupId, long queueId, String name, long deletionId) {}

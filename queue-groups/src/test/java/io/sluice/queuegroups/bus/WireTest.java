@@ -242,7 +242,8 @@ class WireTest {
         ShardAsk sent =
                 new ShardAsk.Asking(ShardQuestion.SUBSCRIPTION_SURVEY, new SubscriptionSurvey.Query(1, 2, "s", 3));
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
-        var found = new SubscriptionSurvey(List.of(new DurablePage.Durable("s", "#", "n = 1", 1, true)), "no", 2, 3, 4);
+        var found = new SubscriptionSurvey(
+                List.of(new DurablePage.Durable("s", "#", "n = 1", 1, true)), "no", 2, 3, 4, 5, 6);
         assertThat(roundTrip(registered("sluice.subscription-survey"), found)).isEqualTo(found);
     }
 

@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
@@ -70,8 +71,23 @@ class KeptSubscriptionsTest {
     }
 
     private List<Harness.Sent> tell(long controlIndex, Step step, long deletionId, String name) {
+        return tell(controlIndex, step, deletionId, name, survey(name, 0).nextId());
+    }
+
+    private SubscriptionSurvey survey(String name, long deletionId) {
+        return h.machine
+                .groupState()
+                .find(GROUP)
+                .queues()
+                .findStored(QUEUE)
+                .named()
+                .deleted()
+                .survey(new SubscriptionSurvey.Query(GROUP, QUEUE, name, deletionId));
+    }
+
+    private List<Harness.Sent> tell(long controlIndex, Step step, long deletionId, String name, long belowId) {
         ShardCommand command = new KeepSubscriptionCommand(
-                        controlIndex, QUEUE, step, deletionId, new DurablePage.Durable(name, "", "", 0, false))
+                        controlIndex, QUEUE, step, deletionId, new DurablePage.Durable(name, "", "", 0, false), belowId)
                 .forGroup(TENANT, GROUP);
         assertThat(CommandCheck.problem(command)).isNull();
         List<Harness.Sent> sent = clients.apply(command);
@@ -280,6 +296,39 @@ class KeptSubscriptionsTest {
         undelete(second, "b");
         restart();
         assertThat(living()).extracting(SubscriptionStats::lag).containsExactly(1_500L, 1_500L);
+    }
+
+    @Test
+    void aLateDeletionSparesANewerSubscriptionOfItsName() {
+        define("topic", Map.of());
+        join("a", "", 1).unsubscribe();
+        long belowId = survey("a", 0).nextId();
+        clients.apply(new ChangeSubscriptionCommand(QUEUE, ChangeSubscriptionCommand.Change.DELETE, "a")
+                .forGroup(TENANT, GROUP));
+        Taker newer = join("a", "", 1);
+        tell(50, Step.DELETE, 50, "a", belowId);
+        publish(1);
+
+        assertThat(newer.ids()).containsExactly(1L);
+    }
+
+    @Test
+    void aSurveyCountsOnlyTheRunsThatAreSharedOrDelayed() {
+        define("topic", Map.of());
+        List.of("a", "b").forEach(name -> join(name, "", 1).unsubscribe());
+        clients.send(
+                QUEUE,
+                LongStream.range(0, 600)
+                        .mapToObj(id -> new Spec(id, "", 900_000 + id, 0, 8))
+                        .toList());
+        clients.send(QUEUE, List.of(new Spec(600, "", 0, 60_000, 8)));
+        assertThat(survey("a", 0).runs()).isEqualTo(608);
+        long first = delete("a");
+        assertThat(survey("a", first).runs()).isEqualTo(1_809);
+
+        assertThat(survey("b", 0).runs()).isEqualTo(8);
+        delete("b");
+        assertThat(survey("a", first).runs()).isEqualTo(9);
     }
 
     static LongStream seeds() {

@@ -57,6 +57,7 @@ public final class EntryCodec {
         REVOKE_KEY(ControlCommand.RevokeKey.class),
         EXPIRE_KEY(ControlCommand.ExpireKey.class),
         RETIRE_KEY(KeptKeyCommand.RetireKey.class),
+        REVOKE_SPARING(KeptKeyCommand.RevokeSparing.class),
         UNDELETE_KEY(KeptKeyCommand.UndeleteKey.class),
         ERASE_KEYS(KeptKeyCommand.EraseKeys.class),
         ROTATE_KEY(ControlCommand.RotateKey.class),

@@ -171,6 +171,8 @@ record ChangePermissions(ControlState state, boolean force) {
         List<String> permissions = new ArrayList<>();
         if (command instanceof KeptKeyCommand.RetireKey retire) {
             permissions.addAll(permissionsOf(tenant, retire.key()));
+        } else if (command instanceof KeptKeyCommand.RevokeSparing revoke) {
+            permissions.addAll(permissionsEnded(tenant, revoke.revocation(), revoke.sparedIds()));
         } else if (command instanceof KeptKeyCommand.UndeleteKey undelete) {
             ids = List.of(undelete.id());
             permissions.addAll(undelete.replace() ? permissionsOf(tenant, undelete.key()) : List.of());
@@ -198,17 +200,19 @@ record ChangePermissions(ControlState state, boolean force) {
         } else if (command instanceof ControlCommand.EndSecret end) {
             return GrantedKeys.denied(key, permissionsOf(tenant, end.key()));
         } else if (command instanceof ControlCommand.RevokeKey revoke) {
-            return GrantedKeys.denied(
-                    key,
-                    state.offboarding().keys().endedBy(tenant, revoke.key(), revoke.made()).stream()
-                            .flatMap(each -> each.permissions().stream())
-                            .toList());
+            return GrantedKeys.denied(key, permissionsEnded(tenant, revoke, List.of()));
         } else if (command instanceof IdentityCommand.PutTrust put) {
             return first(Stream.of(trust, put.trust()).map(each -> GrantedKeys.denied(key, permissionsOf(each))));
         } else if (command instanceof IdentityCommand.RevokeLogin) {
             return GrantedKeys.denied(key, permissionsOf(trust));
         }
         return operatorsOnly(key);
+    }
+
+    private List<String> permissionsEnded(TenantRecord tenant, ControlCommand.RevokeKey revoke, List<Long> sparedIds) {
+        return state.offboarding().keys().endedBy(tenant, revoke.key(), revoke.made(), sparedIds).stream()
+                .flatMap(each -> each.permissions().stream())
+                .toList();
     }
 
     private static @Nullable String ofKey(Principal key, TenantRecord tenant, KeySpec spec) {

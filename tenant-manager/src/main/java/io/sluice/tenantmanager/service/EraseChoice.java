@@ -79,7 +79,10 @@ final class EraseChoice {
                 new PriorityQueue<>(Comparator.comparingLong(Holding::size).reversed());
         for (List<DeletedItem> own : byTenant(
                 some.stream().filter(item -> size.applyAsLong(item) > 0).toList())) {
-            own.sort(Comparator.comparing(DeletedItem::mayHaveMessages).thenComparingLong(DeletedItem::id));
+            // Subscriptions go before queues, since each counts the whole backlog that it shares with others.
+            own.sort(Comparator.comparing(DeletedItem::mayHaveMessages)
+                    .thenComparing(item -> !item.isSubscription())
+                    .thenComparingLong(DeletedItem::id));
             tenants.add(new Holding(
                     new ArrayDeque<>(own), own.stream().mapToLong(size).sum()));
         }

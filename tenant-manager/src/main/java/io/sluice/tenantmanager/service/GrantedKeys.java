@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A tenant's key makes, changes and revokes no key that may do more than itself. */
-final class GrantedKeys {
+public final class GrantedKeys {
     private GrantedKeys() {}
 
     /** Why the key may not make or change a key or login with these permissions, or null. */
-    static @Nullable String denied(Principal key, List<String> permissions) {
+    public static @Nullable String denied(Principal key, List<String> permissions) {
         if (!key.permissions().mayManageKeys()) {
             return "key '" + key.keyName() + "' needs the permission manage:keys for this";
         }

@@ -95,6 +95,12 @@ record ReturnQuotas(Vertx vertx, ControlService control, DataShards shards, Long
     private static Optional<Refused> obstacle(List<SubscriptionSurvey> found, String name) {
         if (found.stream().anyMatch(part -> !part.named().isEmpty())) {
             return Optional.of(KeepingRules.taken("subscription", name, ""));
+        } else if (found.stream().anyMatch(part -> part.runs() > SubscriptionSurvey.MOST_RUNS)) {
+            return Optional.of(Refused.conflict(
+                    "",
+                    "it cannot be undeleted now, since other subscriptions of its filter"
+                            + " have too many of its messages left to read: let them catch up or purge them,"
+                            + " and send the request again"));
         }
         return found.stream()
                 .filter(part -> !part.obstacle().isEmpty())

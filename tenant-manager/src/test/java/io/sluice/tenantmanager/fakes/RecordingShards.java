@@ -77,6 +77,8 @@ public final class RecordingShards implements DataShards {
 
     public volatile long queueBytes = 400;
 
+    public volatile long subscriptionRuns;
+
     /** One call. */
     public record Call(
             String what,
@@ -361,7 +363,7 @@ public final class RecordingShards implements DataShards {
             List<DurablePage.Durable> named = asked.name().equals("billing")
                     ? List.of(new DurablePage.Durable("billing", "orders.#", "", 0, false))
                     : List.of();
-            return Future.succeededFuture(new SubscriptionSurvey(named, "", 3, 300, 1_000));
+            return Future.succeededFuture(new SubscriptionSurvey(named, "", 3, 300, 1_000, subscriptionRuns, 9));
         } else if (query instanceof DurablePage.Query asked) {
             return Future.succeededFuture(
                     durables.getOrDefault(asked.queueId(), new DurablePage(true, false, List.of(), "")));
@@ -407,7 +409,7 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command) {
         told.add(command);
-        return Future.succeededFuture(Optional.empty());
+        return shard == failingShard ? Future.failedFuture("no leader") : Future.succeededFuture(Optional.empty());
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -78,6 +79,29 @@ class PartitionRoutesIT {
         assertThat(server.post(QUEUE + "/purge", null).json().getString("detail"))
                 .contains("'g~1', did not answer");
         assertThat(server.shards.calls("purgeQueue")).hasSize(2);
+    }
+
+    @Test
+    void aSubscriptionCountsAsDeletedOnlyWhenAllShardsHaveFollowed() throws Exception {
+        server.put(QUEUE + "2", "{'form':'topic','partitions':2}");
+        String billing = QUEUE + "2/subscriptions/billing";
+        server.asynchronous();
+        assertThat(server.delete(billing).status()).isEqualTo(200);
+
+        server.shards.subscriptionRuns = SubscriptionSurvey.MOST_RUNS + 1;
+        assertThat(server.post(billing + "/undelete?as=back", null).json().encode())
+                .contains("let them catch up");
+        assertThat(server.delete(billing + "?keepMs=1000").status()).isEqualTo(409);
+        assertThat(server.delete(billing).json().encode())
+                .contains("cannot be undeleted")
+                .doesNotContain("kept");
+
+        server.shards.subscriptionRuns = 0;
+        server.shards.failing(server.get("/tenants/acme/groups/g~1").json().getInteger("shard"));
+        AdminServer.Answer late = server.delete(billing);
+        assertThat(late.status()).isEqualTo(503);
+        assertThat(late.json().encode()).contains("is on record");
+        assertThat(server.delete(billing).status()).isEqualTo(503);
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import java.util.ArrayList;
@@ -61,6 +62,16 @@ class EraseChoiceTest {
             add(1, 0, 10);
         }
         assertThat(chosen(0, 30, false, -1)).containsExactly(2L, 3L, 4L);
+    }
+
+    @Test
+    void subscriptionsGiveWayBeforeAnOlderQueue() {
+        add(1, 10 * MB, 1);
+        var settings = new DurablePage.Durable("s", "#", "", 0, false);
+        for (long id = 1; id <= 3; id++) {
+            items.add(new DeletedItem(id, 1, "t", List.of(), 0, "", 100, new KeptContents(1, 10 * MB, 1), settings));
+        }
+        assertThat(chosen(0, AMPLE, false, 10 * MB)).containsExactly(1L, 2L);
     }
 
     @Test

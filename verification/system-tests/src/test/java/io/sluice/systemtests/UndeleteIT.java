@@ -217,6 +217,31 @@ class UndeleteIT {
         }
     }
 
+    @Test
+    void aMergeTakesNoOtherDeletionAndHidesNone() throws Exception {
+        fill("{}", Message.of("unwanted"));
+        String unwanted = admin("DELETE", QUEUE, "").getJsonObject("kept").getString("id");
+        fill("{}", Message.of("first"));
+        String first = admin("DELETE", QUEUE, "").getJsonObject("kept").getString("id");
+        shop.createQueue("g/q", "{\"maxMessages\":2}");
+        assertThat(run("queue undelete g/q --merge")).contains("more than once", first);
+        String merge = QUEUE + "/undelete?merge=true&id=";
+        assertThat(admin("POST", merge + first, "").getJsonObject("merge").getLong("left"))
+                .isEqualTo(1);
+
+        String second = admin("DELETE", QUEUE, "").getJsonObject("kept").getString("id");
+        shop.createQueue("g/q", "{}");
+        assertThat(run("queue undelete g/q --merge")).contains("is not merged", "--id " + second);
+        assertThat(run("queue undelete g/q --merge --id " + second)).contains("merged the deleted queue");
+        assertThat(admin("POST", merge + second, "").getJsonObject("merge").getBoolean("finished"))
+                .isTrue();
+        assertThat(run("queue undelete g/q --merge")).contains("more than once", unwanted);
+        assertThat(depth()).isEqualTo(3);
+
+        admin("DELETE", "/deleted/" + unwanted, "");
+        assertThat(run("queue undelete g/q --merge --id " + unwanted)).contains("no deleted queue");
+    }
+
     private String makeKey(String name, String permissions) throws IOException {
         return admin("POST", "/keys", "{'name':'" + name + "','permissions':[" + permissions + "]}")
                 .getString("key");
@@ -247,6 +272,10 @@ class UndeleteIT {
 
         assertThat(runWith(weak, "key undelete worker --replace")).contains("does not have itself");
         assertThat(runWith(weak, "key revoke wroker")).contains("does not have itself");
+        makeKey("wroker", "'manage:keys'");
+        assertThat(runWith(weak, "key revoke wroker")).contains("stays kept");
+        assertThat(run("key list")).doesNotContain("wroker");
+        assertThat(run("deleted list")).containsPattern("key +wroker");
         assertThat(run("key undelete worker")).contains("--replace");
         assertThat(run("key undelete worker --replace")).contains("undeleted");
         assertThat(run("key undelete worker --replace")).contains("is valid");

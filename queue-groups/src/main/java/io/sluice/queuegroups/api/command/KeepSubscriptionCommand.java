@@ -8,13 +8,15 @@ import io.sluice.queuegroups.api.DurablePage;
  * One step in the grace period of a subscription. Repeating it changes nothing.
  *
  * <p>Layout 5: {@code u64 controlIndex, u64 queueId, u8 step, u64 deletionId, string name, string filter, string where,
- * u64 expireAfterMs, u8 paused}.
+ * u64 expireAfterMs, u8 paused}, and for a deletion {@code u64 belowId}.
  *
  * @param deletionId the control index of the deletion
  * @param durable its name, which is the new one for an undeletion; a partition that has kept nothing uses the rest
+ * @param belowId a deletion spares a subscription with this id or a higher one, which is newer than its request
  */
 public record KeepSubscriptionCommand(
-        long controlIndex, long queueId, Step step, long deletionId, DurablePage.Durable durable) implements Payload {
+        long controlIndex, long queueId, Step step, long deletionId, DurablePage.Durable durable, long belowId)
+        implements Payload {
 
     /** The order is part of the layout, and the names are in the control log. */
     public enum Step {
@@ -38,6 +40,9 @@ public record KeepSubscriptionCommand(
         out.i64(controlIndex).i64(queueId).u8(step.ordinal()).i64(deletionId);
         out.string(durable.name()).string(durable.filter()).string(durable.where());
         out.i64(durable.expireAfterMs()).u8(durable.paused() ? 1 : 0);
+        if (step == Step.DELETE) {
+            out.i64(belowId);
+        }
     }
 
     public static KeepSubscriptionCommand read(PayloadReader in) {
@@ -52,6 +57,8 @@ public record KeepSubscriptionCommand(
         if (problem != null) {
             throw in.malformed(problem);
         }
-        return in.whole(new KeepSubscriptionCommand(controlIndex, queueId, Step.values()[step], deletionId, durable));
+        long belowId = step == Step.DELETE.ordinal() ? in.i64() : 0;
+        return in.whole(
+                new KeepSubscriptionCommand(controlIndex, queueId, Step.values()[step], deletionId, durable, belowId));
     }
 }

@@ -132,7 +132,7 @@ public final class GroupQueries {
     public SubscriptionSurvey subscriptionSurvey(SubscriptionSurvey.Query query) {
         GroupMachine group = groups.find(query.groupId());
         if (group != null && group.quarantinedIndex() != 0) {
-            return new SubscriptionSurvey(List.of(), "the group is quarantined", 0, 0, 0);
+            return new SubscriptionSurvey(List.of(), "the group is quarantined", 0, 0, 0, 0, 0);
         }
         Queue queue = group == null ? null : group.queues().find(query.queueId());
         NamedSubscriptions topic = queue == null ? null : queue.named();

@@ -117,7 +117,7 @@ record QueueKeeper(
             return;
         } else if (command.step() == KeepSubscriptionCommand.Step.UNDELETE) {
             topic.deleted().undelete(command.deletionId(), command.durable());
-        } else {
+        } else if (topic.deleted().isOlder(name, command.belowId())) {
             String why = "subscription " + name + " was deleted";
             topic.deleted()
                     .keep(command.deletionId(), name, each -> closeClients(queue, each, ErrorCode.NOT_FOUND, why));

@@ -247,6 +247,14 @@ public final class Line {
         return taken;
     }
 
+    /** From where on {@link #takeUnread} visits runs, since other readers need them too. */
+    long sharedFrom(long position) {
+        long place = Math.max(position, front);
+        Long2IntSortedMap ahead = places.tailMap(place + 1);
+        long othersPlace = ahead.isEmpty() ? end : ahead.firstLongKey();
+        return place == needed() && places.get(place) == 1 ? othersPlace : place;
+    }
+
     /** Adds runs that its storage holds already, by position. A reader gets only those behind its place. */
     public void merge(RunDeque runs, List<LineReader> readers) {
         readers.forEach(LineReader::catchUp);

@@ -238,6 +238,11 @@ public final class RunDeque implements ReadyRuns {
         moved.tail.forEach(this::add);
     }
 
+    /** Decodes nothing. */
+    public long runCount() {
+        return sealed.stream().mapToLong(Chunk::runs).sum() + head.size() + tail.size();
+    }
+
     /** Hands everything over and is empty then. */
     RunDeque takeAll() {
         RunDeque all = new RunDeque();

@@ -280,7 +280,7 @@ class CommandLayoutsTest {
 
     private static KeepSubscriptionCommand keepingASubscription() {
         var durable = new DurablePage.Durable("s", "a.#", "n = 1", 4, true);
-        return new KeepSubscriptionCommand(1, 2, KeepSubscriptionCommand.Step.UNDELETE, 3, durable);
+        return new KeepSubscriptionCommand(1, 2, KeepSubscriptionCommand.Step.UNDELETE, 3, durable, 0);
     }
 
     @Test

@@ -53,14 +53,19 @@ public sealed interface KeepingCommand extends ControlCommand {
         }
     }
 
-    /** Deletes a durable subscription with a grace period. */
+    /**
+     * Deletes a durable subscription with a grace period.
+     *
+     * @param belowIds for each partition, the id from which on a subscription is newer than the request
+     */
     record RetireSubscription(
             String tenant,
             String group,
             String queue,
             DurablePage.Durable subscription,
             long keepMs,
-            KeptContents contents)
+            KeptContents contents,
+            List<Long> belowIds)
             implements KeepingCommand {
         /** The same deletion without a grace period. */
         public ControlCommand.DropSubscription forGood() {

@@ -25,6 +25,23 @@ public sealed interface KeptKeyCommand extends ControlCommand {
         }
     }
 
+    /** A final revocation that leaves some kept keys of that name, which its requester may not erase. */
+    record RevokeSparing(String tenant, String key, boolean made, List<Long> sparedIds) implements KeptKeyCommand {
+        public RevokeKey revocation() {
+            return new RevokeKey(tenant, key, made);
+        }
+
+        @Override
+        public String action() {
+            return revocation().action();
+        }
+
+        @Override
+        public String target() {
+            return revocation().target();
+        }
+    }
+
     /** @param replace whether a key that has its name now is revoked, with a grace period of its own */
     record UndeleteKey(String tenant, long id, String key, boolean replace) implements KeptKeyCommand {
         @Override

@@ -22,6 +22,8 @@ public final class KeptKeyRules {
     public static @Nullable Refused decide(ChangeSet pending, KeptKeyCommand command) {
         if (command instanceof KeptKeyCommand.EraseKeys erase) {
             return erase(pending, erase);
+        } else if (command instanceof KeptKeyCommand.RevokeSparing revoke) {
+            return KeyRules.revoke(pending, revoke.revocation(), revoke.sparedIds());
         }
         TenantRecord tenant = pending.state().tenant(command.tenant());
         if (tenant == null) {

@@ -260,11 +260,15 @@ public final class KeyRules {
 
     /** It is final, so it also ends the grace period of each kept key of that name. */
     public static @Nullable Refused revoke(ChangeSet pending, ControlCommand.RevokeKey revoke) {
+        return revoke(pending, revoke, List.of());
+    }
+
+    static @Nullable Refused revoke(ChangeSet pending, ControlCommand.RevokeKey revoke, List<Long> sparedIds) {
         TenantRecord tenant = pending.state().tenant(revoke.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(revoke.tenant());
         }
-        Set<Key> ended = KeptKeyRules.keys(pending).endedBy(tenant, revoke.key(), revoke.made());
+        Set<Key> ended = KeptKeyRules.keys(pending).endedBy(tenant, revoke.key(), revoke.made(), sparedIds);
         if (ended.isEmpty()) {
             return missing(tenant, tenant.name(), revoke.key());
         }

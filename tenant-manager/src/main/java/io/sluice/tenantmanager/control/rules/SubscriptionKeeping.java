@@ -13,7 +13,6 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,10 +37,13 @@ final class SubscriptionKeeping {
         if (!KeepingRules.canKeep(pending.state(), parts.get(0).group())) {
             return Refused.conflict("", "group '" + retire.group() + "' moves to memory: send the request again");
         }
-        if (isBeingDeleted(pending, parts, retire.subscription().name())) {
-            // A repeated request waits for the first. An item of its own would hide the one that has the messages.
-            parts.forEach(part -> pending.touchedGroups.add(part.group().id()));
-            return null;
+        if (parts.size() != retire.belowIds().size()
+                || isUnderWay(pending, parts, retire.subscription().name())) {
+            // The request may have seen what that change replaces, and its item would hide the one with the messages.
+            return new Refused(
+                    Refused.Reason.UNAVAILABLE,
+                    "",
+                    "an earlier change of the subscription has yet to reach all partitions: send the request again");
         }
         DeletedItem item = new DeletedItem(
                 pending.index(),
@@ -57,21 +59,32 @@ final class SubscriptionKeeping {
                 retire.subscription());
         pending.offboarding.add(state -> state.items().put(item));
         pending.changes.add(Change.delete(item.describe()));
-        parts.forEach(part -> tell(pending, tenant, part, Step.DELETE, item.id(), retire.subscription()));
+        for (int i = 0; i < parts.size(); i++) {
+            QueuePart part = parts.get(i);
+            pending.keepSubscription(
+                    tenant,
+                    part.group(),
+                    part.queue(),
+                    new KeepSubscriptionCommand(
+                            pending.index(),
+                            part.queue().id(),
+                            Step.DELETE,
+                            item.id(),
+                            retire.subscription(),
+                            retire.belowIds().get(i)));
+        }
         return null;
     }
 
-    /** Whether the last open task about this name deletes it. */
-    private static boolean isBeingDeleted(ChangeSet pending, List<QueuePart> parts, String name) {
+    /** Whether an open task deletes or undeletes a subscription of this name. */
+    private static boolean isUnderWay(ChangeSet pending, List<QueuePart> parts, String name) {
         Set<Long> queueIds = parts.stream().map(part -> part.queue().id()).collect(Collectors.toSet());
         return pending.state().tasks().values().stream()
                 .map(ShardTask::subscription)
                 .filter(Objects::nonNull)
                 .filter(open -> queueIds.contains(open.queueId())
                         && open.durable().name().equals(name))
-                .max(Comparator.comparingLong(KeepSubscriptionCommand::controlIndex))
-                .filter(last -> last.step() == Step.DELETE)
-                .isPresent();
+                .anyMatch(open -> open.step() != Step.ERASE);
     }
 
     static @Nullable Refused undelete(ChangeSet pending, TenantRecord tenant, KeepingCommand.UndeleteSubscription to) {
@@ -136,6 +149,6 @@ final class SubscriptionKeeping {
                 tenant,
                 part.group(),
                 part.queue(),
-                new KeepSubscriptionCommand(pending.index(), part.queue().id(), step, deletionId, as));
+                new KeepSubscriptionCommand(pending.index(), part.queue().id(), step, deletionId, as, 0));
     }
 }

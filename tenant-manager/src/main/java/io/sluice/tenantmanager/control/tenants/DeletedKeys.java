@@ -38,10 +38,13 @@ public final class DeletedKeys {
      *
      * @param made also the keys that were made with these, those made with them, and so on
      */
-    public Set<Key> endedBy(TenantRecord tenant, String name, boolean made) {
+    public Set<Key> endedBy(TenantRecord tenant, String name, boolean made, List<Long> sparedIds) {
         Set<Key> named = new LinkedHashSet<>();
         Stream.ofNullable(tenant.keys().get(name)).forEach(named::add);
-        named(tenant.id(), name).forEach(kept -> named.add(kept.key()));
+        Set<Long> spared = new LinkedHashSet<>(sparedIds);
+        named(tenant.id(), name).stream()
+                .filter(kept -> !spared.contains(kept.id()))
+                .forEach(kept -> named.add(kept.key()));
         return made
                 ? tenant.withAllTheyMade(
                         named,

@@ -1,7 +1,8 @@
 package io.sluice.tenantmanager.rest.identity;
 
-import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
+import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.KeySpec;
 import io.sluice.tenantmanager.control.command.ControlCommand.SigningSpec;
@@ -20,6 +21,7 @@ import io.sluice.tenantmanager.rest.request.Pages;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.service.GrantedKeys;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
@@ -173,10 +175,38 @@ public final class KeyHandlers {
                 long keepMs = request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
                 return new KeptKeyCommand.RetireKey(request.path("tenant"), request.path("key"), keepMs);
             } else if (mustKeep) {
-                throw Declined.invalid("keepMs", needs + ": leave it out to revoke for good, or " + FormatVersion.REMEDY);
+                throw Declined.invalid(
+                        "keepMs", needs + ": leave it out to revoke for good, or " + FormatVersion.REMEDY);
             }
             request.warn("the revocation of key " + request.path("key") + " is final, since a grace period " + needs);
         }
-        return new ControlCommand.RevokeKey(request.path("tenant"), request.path("key"), made);
+        List<Long> spared = sparedIds(request);
+        return spared.isEmpty()
+                ? new ControlCommand.RevokeKey(request.path("tenant"), request.path("key"), made)
+                : new KeptKeyCommand.RevokeSparing(request.path("tenant"), request.path("key"), made, spared);
+    }
+
+    /** The kept keys of that name which the requester may not erase. None if nothing else has the name. */
+    private List<Long> sparedIds(Request request) {
+        Principal by = request.requester().key();
+        TenantRecord tenant = state.tenant(request.path("tenant"));
+        if (by == null || tenant == null || tenant.id() != by.tenantId()) {
+            return List.of();
+        }
+        String name = request.path("key");
+        List<Long> spared = state.offboarding().keys().named(tenant.id(), name).stream()
+                .filter(kept -> GrantedKeys.denied(by, kept.key().permissions()) != null)
+                .map(KeptKey::id)
+                .toList();
+        if (spared.isEmpty()
+                || state.offboarding()
+                        .keys()
+                        .endedBy(tenant, name, false, spared)
+                        .isEmpty()) {
+            return List.of();
+        }
+        request.warn(
+                "an earlier key " + name + " stays kept for undeletion, since it has permissions that yours lacks");
+        return spared;
     }
 }

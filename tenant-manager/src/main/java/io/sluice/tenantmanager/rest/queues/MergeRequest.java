@@ -25,15 +25,20 @@ import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An undeletion with {@code merge=true}. It begins a merge, or continues the one that is under way. */
 final class MergeRequest {
+    private static final Pattern DELETION_ID = Pattern.compile(" from deletion (\\d+)");
+
     private final Request request;
     private final ControlState state;
     private final DataShards shards;
@@ -43,6 +48,9 @@ final class MergeRequest {
     private final String name;
     private final String source;
     private final JsonObject answer;
+
+    /** Of the deletion that is merged; 0 if the request continues a merge without naming it. */
+    private long id;
 
     MergeRequest(Request request, ControlState state, DataShards shards, ChangeResponder changes) {
         this.request = request;
@@ -77,12 +85,19 @@ final class MergeRequest {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = tenant.groups().get(groupName);
         QueueRecord begun = group == null ? null : group.queues().get(source);
+        id = request.longParameter("id", 0);
+        if (begun == null && id != 0 && begunIds(tenant).contains(id)) {
+            request.answer(200, answer.put("merge", view(new QueueMerges.Progress(0, 0, true))));
+            return;
+        }
         DeletedItem item = begun == null ? finder.get() : null;
         if (group == null || item != null && item.home().id() != group.id()) {
             request.handle(plainly);
-        } else if (begun != null
-                && state.offboarding().items().of(tenant.id()).containsKey(request.longParameter("id", 0))) {
+        } else if (begun != null && state.offboarding().items().of(tenant.id()).containsKey(id)) {
             conflict("an earlier merge into " + address(name) + " is not finished: run it again without --id first");
+        } else if (item != null && id == 0 && isAmbiguous(tenant, item)) {
+            conflict(address(name) + " was deleted more than once: choose with --id or ?id=, such as " + item.id()
+                    + " for the last kept one. `sluice deleted list` shows them");
         } else {
             QueueOptions deleted = begun != null
                     ? begun.options()
@@ -91,6 +106,29 @@ final class MergeRequest {
                     .onFailure(failure -> request.shardFailed(group, failure))
                     .onSuccess(found -> request.handle(same -> choose(tenant, item, deleted, found, plainly)));
         }
+    }
+
+    /** The deletions of this name whose merges have begun, as far as the audit log goes back. */
+    private List<Long> begunIds(TenantRecord tenant) {
+        var undelete = new KeepingCommand.UndeleteItem(tenant.name(), 0, groupName, source);
+        String target = undelete.target();
+        return state.audit().values().stream()
+                .filter(each -> each.target().equals(target) && each.action().equals(undelete.action()))
+                .flatMap(each -> DELETION_ID.matcher(each.what()).results())
+                .map(found -> Long.valueOf(found.group(1)))
+                .filter(begun -> !state.offboarding().items().of(tenant.id()).containsKey(begun))
+                .toList();
+    }
+
+    private Stream<DeletedItem> kept(TenantRecord tenant) {
+        return state.offboarding().items().of(tenant.id()).values().stream()
+                .filter(item -> !item.isSubscription() && item.queue().equals(name))
+                .filter(item -> tenant.present(item.home()).name().equals(groupName));
+    }
+
+    /** A request that is repeated after its merge has ended must not take an older deletion. */
+    private boolean isAmbiguous(TenantRecord tenant, DeletedItem item) {
+        return kept(tenant).count() > 1 || begunIds(tenant).stream().anyMatch(begun -> begun > item.id());
     }
 
     /** The queue that has the name now. */
@@ -133,6 +171,7 @@ final class MergeRequest {
     }
 
     private void begin(TenantRecord tenant, DeletedItem item) {
+        id = item.id();
         var undelete = new KeepingCommand.UndeleteItem(tenant.name(), item.id(), groupName, source);
         changes.then(request, ChangeOrder.of(undelete), outcome -> {
             Done done = (Done) outcome.result();
@@ -153,20 +192,39 @@ final class MergeRequest {
                 new Redrives(shards).merge(new Redrives.Source(tenant, tenant.parts(groupName, source)), name),
                 made -> merges.finish(tenant, groupName, name, request.requester())
                         .onFailure(failure -> unfinished())
-                        .onSuccess(progress -> request.answer(
-                                200,
-                                answer.put(
-                                        "merge",
-                                        JsonObject.of(
-                                                "from", address(source),
-                                                "left", progress.left(),
-                                                "delayed", progress.delayed(),
-                                                "finished", progress.finished())))));
+                        .onSuccess(progress ->
+                                request.answer(200, answer.put("merge", withWaiting(tenant, view(progress))))));
+    }
+
+    private JsonObject view(QueueMerges.Progress progress) {
+        return JsonObject.of(
+                "from",
+                address(source),
+                "left",
+                progress.left(),
+                "delayed",
+                progress.delayed(),
+                "finished",
+                progress.finished());
+    }
+
+    /** A request without an id may have meant a later deletion than the one whose merge it continues. */
+    private JsonObject withWaiting(TenantRecord tenant, JsonObject merge) {
+        List<String> waiting = kept(tenant)
+                .filter(DeletedItem::mayHaveMessages)
+                .map(item -> Long.toString(item.id()))
+                .toList();
+        if (id != 0 || waiting.isEmpty()) {
+            return merge;
+        }
+        request.warn("this continued an earlier merge. Other deletions of " + address(name) + " still wait: "
+                + String.join(", ", waiting));
+        return merge.put("waiting", new JsonArray(waiting));
     }
 
     private void unfinished() {
-        request.refuse(
-                Problem.unavailable("the merge has begun, but a shard did not answer: repeat this to finish it"));
+        request.refuse(Problem.unavailable("the merge has begun, but a shard did not answer: repeat this"
+                + (id == 0 ? "" : " with --id " + id + " or ?id=" + id) + " to finish it"));
     }
 
     private void conflict(String message) {

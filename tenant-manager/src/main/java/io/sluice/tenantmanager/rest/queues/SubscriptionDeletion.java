@@ -93,6 +93,12 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                     .findFirst()
                     .ifPresentOrElse(obstacle -> cannotKeep(request, drop, obstacle), () -> refuse(request, drop));
             return;
+        } else if (durable.stream().anyMatch(part -> part.runs() > SubscriptionSurvey.MOST_RUNS)) {
+            cannotKeep(
+                    request,
+                    drop,
+                    "it has too many messages that are delayed, or that others of its filter have yet to read");
+            return;
         }
         KeptContents contents = durable.stream()
                 .map(part -> new KeptContents(part.messages(), part.bytes(), part.heapBytes()))
@@ -103,13 +109,14 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                 drop.queue(),
                 durable.get(0).named().get(0),
                 keepMs,
-                contents);
+                contents,
+                found.stream().map(SubscriptionSurvey::nextId).toList());
         control.eraser()
                 .hasRoomFor(tenant, contents)
                 .onFailure(request.ctx()::fail)
                 .onSuccess(room -> {
                     if (room) {
-                        changes.run(request, retire, done -> {
+                        changes.runToTheEnd(request, retire, done -> {
                             DeletedItem kept = itemsOf(tenant).get(done.index());
                             return kept == null
                                     ? deleted(drop)

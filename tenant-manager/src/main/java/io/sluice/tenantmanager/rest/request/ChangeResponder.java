@@ -73,19 +73,32 @@ public final class ChangeResponder {
         });
     }
 
-    /** The same for a change in shards, whose answer is known. */
+    /** For a change whose success must mean that it is in force. It always waits, and answers 503 in place of 202. */
+    public void runToTheEnd(Request request, ControlCommand command, Function<Done, JsonObject> view) {
+        then(request, ChangeOrder.of(command), ChangeRequests.CONFIRM_WAIT_MS, outcome -> {
+            Done done = (Done) outcome.result();
+            if (outcome.inForce()) {
+                request.answer(200, told(view.apply(done), outcome).put("changes", Views.changes(done.changes())));
+            } else {
+                request.refuse(Problem.unavailable("the change is on record, but a shard has yet to follow:"
+                        + " send the request again until it answers 200 or 404"));
+            }
+        });
+    }
+
+    /** For a change in shards, whose answer is known. */
     public void run(Request request, ChangeOrder order, JsonObject answer) {
         then(request, order, outcome -> request.answer(200, told(answer, outcome)));
     }
 
     /** Answers a refusal, a failure and a dry run itself. @param made goes on after the change */
     public void then(Request request, ChangeOrder order, Consumer<Outcome> made) {
-        ChangeTerms terms = new ChangeTerms(
-                request.dryRun(),
-                request.isTrue("keepMessages"),
-                true,
-                request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS,
-                safety(request));
+        then(request, order, request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS, made);
+    }
+
+    private void then(Request request, ChangeOrder order, long waitMs, Consumer<Outcome> made) {
+        ChangeTerms terms =
+                new ChangeTerms(request.dryRun(), request.isTrue("keepMessages"), true, waitMs, safety(request));
         perform(request, order, terms)
                 .map(outcome -> {
                     if (outcome.result() instanceof Refused refused) {

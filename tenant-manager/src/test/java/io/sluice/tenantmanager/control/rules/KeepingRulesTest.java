@@ -235,7 +235,8 @@ class KeepingRulesTest {
 
     private static ControlCommand retiring(String queue) {
         var settings = new DurablePage.Durable("s", "a.#", "n = 1", 5, true);
-        return new KeepingCommand.RetireSubscription("acme", "a", queue, settings, 60_000, new KeptContents(1, 2, 3));
+        return new KeepingCommand.RetireSubscription(
+                "acme", "a", queue, settings, 60_000, new KeptContents(1, 2, 3), List.of(7L, 8L));
     }
 
     private long deleteSubscription(String queue) throws IOException {
@@ -276,10 +277,13 @@ class KeepingRulesTest {
     }
 
     @Test
-    void aRepeatedDeletionOfASubscriptionWaitsForTheFirst() throws IOException {
+    void aSecondDeletionOfASubscriptionIsRefusedWhileTheFirstIsUnderWay() throws IOException {
         topic("topic");
         new ControlMachine(state).apply(++index, Commands.entry(index, retiring("t")));
-        assertThat(((Done) apply(retiring("t"))).tasks()).hasSize(2);
+        assertThat(state.tasks().values())
+                .extracting(task -> task.subscription().belowId())
+                .containsExactly(7L, 8L);
+        assertThat(((Refused) apply(retiring("t"))).reason()).isEqualTo(Refused.Reason.UNAVAILABLE);
         assertThat(state.offboarding().items().all()).hasSize(1);
     }
 

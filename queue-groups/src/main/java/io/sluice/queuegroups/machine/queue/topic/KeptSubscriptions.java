@@ -13,6 +13,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.LineVisits;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * is erased.
  */
 public final class KeptSubscriptions {
+    /** A delayed run takes as long to bring back as so many others. A deletion counts the same. */
+    private static final int DELAYED_WEIGHT = 8;
+
     private final GroupContext context;
     private final QueueTotals topic;
     private final TopicLines lines;
@@ -94,6 +98,12 @@ public final class KeptSubscriptions {
             return "its queue is a topic of MQTT";
         }
         return subscription.isDurable() ? "" : "it is not durable";
+    }
+
+    /** Whether a subscription has this name, and was made before the id was given. */
+    public boolean isOlder(String name, long id) {
+        TopicSubscription found = living.find(name);
+        return found != null && found.id() < id;
     }
 
     /**
@@ -169,6 +179,8 @@ public final class KeptSubscriptions {
         LineMatch own = LineMatch.of(settings.spec());
         TopicLine line = living.line(kept.settings.line());
         List<LineReader> others = living.readersOf(line);
+        // Before the merge, so that its own backlog is not searched.
+        List<Run> delayed = delayedNotIn(line, kept);
         if (!kept.unread.isEmpty()) {
             line.ready.merge(kept.unread, others);
             living.wake(line);
@@ -182,7 +194,7 @@ public final class KeptSubscriptions {
         back.reader().resume(place.position(), place.sinceMs(), place.missedCount() + missed);
         kept.returned.forEach(waiting -> giveTo(back, waiting));
         long othersSinceMs = sinceMs(others, kept.settings.line());
-        for (Run run : delayedNotIn(line, kept)) {
+        for (Run run : delayed) {
             if (run.publishedMs() < othersSinceMs) {
                 line.delayAgain(run);
             } else {
@@ -252,9 +264,24 @@ public final class KeptSubscriptions {
             String obstacle = lines.hasRoomFor(kept.settings.line())
                     ? ""
                     : "the topic has " + SelectorIndex.MOST_UNINDEXED + " selectors that are not indexed: delete one";
-            return new SubscriptionSurvey(named, obstacle, 0, kept.bytes(), kept.heapBytes);
+            return new SubscriptionSurvey(
+                    named, obstacle, 0, kept.bytes(), kept.heapBytes, runsToBringBack(kept), living.nextId);
         }
-        return found == null || query.deletionId() != 0 ? new SubscriptionSurvey(named, "", 0, 0, 0) : estimate(found);
+        return found == null || query.deletionId() != 0
+                ? new SubscriptionSurvey(named, "", 0, 0, 0, 0, living.nextId)
+                : estimate(found);
+    }
+
+    private long runsToBringBack(KeptSubscription kept) {
+        TopicLine line = lines.peek(kept.settings.line());
+        long delayed = DELAYED_WEIGHT * kept.delayed.runCount();
+        if (line == null) {
+            return delayed;
+        }
+        long searched = delayed == 0
+                ? 0
+                : line.delayedMessages() + new LineVisits(line.ready).between(kept.place.position(), line.ready.end());
+        return delayed + searched + new LineVisits(line.ready).toMerge(kept.unread);
     }
 
     private SubscriptionSurvey estimate(TopicSubscription found) {
@@ -276,7 +303,13 @@ public final class KeptSubscriptions {
                 obstacle(found),
                 stats.lag() + stats.unacked() + line.delayedMessages(),
                 loose[0] + Math.min(line.bytes(), lineBytes),
-                KeptSubscription.fixedHeapBytes(found) + loose[1] + lineHeapBytes);
+                KeptSubscription.fixedHeapBytes(found) + loose[1] + lineHeapBytes,
+                DELAYED_WEIGHT * line.delayedMessages()
+                        + (line.retains()
+                                ? 0
+                                : new LineVisits(line.ready)
+                                        .toTake(found.reader().position())),
+                living.nextId);
     }
 
     public void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor) {

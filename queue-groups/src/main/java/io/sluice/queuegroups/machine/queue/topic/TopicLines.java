@@ -89,6 +89,12 @@ public final class TopicLines {
         return found == null ? null : changing(found);
     }
 
+    /** For those who only look. */
+    @Nullable
+    TopicLine peek(LineMatch match) {
+        return byFilter.get(match);
+    }
+
     /** Must be called before a line changes that was reached through a subscription. */
     public TopicLine changing(TopicLine line) {
         byId.beforeChange(line.id);

@@ -56,7 +56,7 @@ public final class TopicSubscriptions {
     private final DueTimes expiries = new DueTimes();
 
     /** Of subscriptions and lines. */
-    private long nextId = 1;
+    long nextId = 1;
 
     private int weight;
     private long dormantHeapBytes;
