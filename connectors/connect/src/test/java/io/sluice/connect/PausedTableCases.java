@@ -39,11 +39,13 @@ record PausedTableCases(Rig rig, String jdbc) {
                 INSERT INTO large VALUES (1, repeat('x', 5000000));
                 INSERT INTO loose VALUES (7);
                 INSERT INTO child VALUES (7)""");
+        sql(copy, "CREATE TABLE large (id INT PRIMARY KEY, v TEXT); INSERT INTO large VALUES (1, 'old')");
         Queue<String> seen = rig.watch(
                 "g/rows", each -> each.headers().get("op") + Rig.body(each).replace("\"", ""));
         try (ConnectorSet set = rig.start(capture(ALL) + connector("copy", "sink", copy, ALL + ", create: true"))) {
             ConnectorStatus status = set.statuses().get(0);
             awaitCopies(set, copy, "items", "links", "parts");
+            assertThat(sql(copy, "TABLE large")).containsExactly("1|old");
             assertThat(status.pausedTables()).containsOnlyKeys("public.loose", "public.child", "public.large");
             assertThat(status.summary()).startsWith("capture: active: ").contains("loose has no primary key: add");
             assertThat(new StatusPages(set.statuses()).metrics())
@@ -55,7 +57,7 @@ record PausedTableCases(Rig rig, String jdbc) {
                     UPDATE parts SET id = 1; UPDATE loose SET id = id; DELETE FROM links WHERE a = 5;
                     ALTER TABLE loose ALTER id SET NOT NULL; UPDATE large SET v = 'short'""");
             awaitCopies(set, copy, "links", "parts", "loose", "child", "large");
-            assertThat(seen).contains("delete{b:1,a:5}");
+            assertThat(seen).containsSubsequence("end-snapshot{}", "commit{}", "delete{b:1,a:5}");
             sql(jdbc, """
                     DROP INDEX pair; ALTER TABLE links DROP CONSTRAINT links_n_key; DELETE FROM items WHERE id = 2;
                     ALTER TABLE child ADD "ID" INT; INSERT INTO items VALUES (3, 'c')""");
@@ -98,6 +100,9 @@ record PausedTableCases(Rig rig, String jdbc) {
                 reader.rollback();
                 sql(jdbc, paused.get("public.others").replaceAll(".*: | \\(or .*", ""));
                 assertThat(model.awaitEqual(jdbc, "items", "others", "busy")).containsOnly("others", "busy");
+                sql(jdbc, "REVOKE SELECT ON items, others, busy FROM owning; INSERT INTO items VALUES (2)");
+                eventually(() -> assertThat(set.statuses().get(0).summary())
+                        .contains("failing", "public.items is paused: the user may not read"));
             }
         }
     }

@@ -247,6 +247,56 @@ final class SinkIT {
         }
     }
 
+    /** The source has dropped the foreign key with the parent's key, so the capture goes on with the child. */
+    @Test
+    void aChildWaitsForItsPausedParentAndNoCascadePassesAPausedCopy() throws Exception {
+        String copy = asNewUser("waiting", sink(CREATING));
+        sql(jdbc, "GRANT CREATE ON SCHEMA public TO waiting");
+        script.snapshotOfAll("a", "b").table("a").table("b", "a:integer:a").commit();
+        script.add("forget", "a", "{'paused':true}").commit();
+        script.add("insert", "b", "{'id':1,'a':1}").commit();
+        try (ConnectorSet sink = rig.start(copy)) {
+            awaitStatus(sink, "which the capture has paused");
+            script.about("begin-snapshot", "a").table("a").add("snapshot", "a", "{'id':1}");
+            script.add("forget", "b", "{'paused':true}").commit();
+            awaitRows(sink, "a, b", "1|1|1");
+            sql(jdbc, """
+                    ALTER TABLE b DROP CONSTRAINT b_a_fkey, ADD FOREIGN KEY (a) REFERENCES a ON DELETE CASCADE;
+                    CREATE TABLE notes (b INT REFERENCES b ON DELETE CASCADE); INSERT INTO notes VALUES (1)""");
+            script.about("begin-snapshot", "a")
+                    .table("a")
+                    .add("snapshot", "a", "{'id':1}")
+                    .commit();
+            awaitStatus(sink, "emptying a would cascade");
+            awaitRows(sink, "b, notes", "1|1|1");
+        }
+    }
+
+    @Test
+    void aPauseKeepsOldOrphansAndANewKeyKeepsHeirsAndFiresNoTrigger() throws Exception {
+        sql(jdbc, """
+                CREATE TABLE a (id INT PRIMARY KEY); CREATE TABLE b (id INT PRIMARY KEY, a INT);
+                ALTER TABLE b ADD FOREIGN KEY (a) REFERENCES a NOT VALID;
+                CREATE TABLE c (id INT PRIMARY KEY, code TEXT);
+                CREATE TABLE heir () INHERITS (c); INSERT INTO heir VALUES (9, 'heir');
+                CREATE TRIGGER audit BEFORE UPDATE ON c FOR EACH ROW
+                  EXECUTE FUNCTION suppress_redundant_updates_trigger()""");
+        script.snapshotOfAll("a", "b", "c").table("a").table("b", "a:integer").table("c", "code:text");
+        script.add("snapshot", "b", "{'id':1,'a':7}").commit();
+        script.about("begin-snapshot", "a")
+                .table("a")
+                .add("forget", "b", "{'paused':true}")
+                .commit();
+        script.about("begin-snapshot", "c").keyedTable("c", "code", "code:text");
+        script.add("snapshot", "c", "{'id':1,'code':'new'}").commit();
+        try (ConnectorSet sink = rig.start(sink(CREATING))) {
+            awaitStatus(sink, "would fire the trigger audit");
+            sql(jdbc, "DROP TRIGGER audit ON c");
+            awaitRows(sink, "c", "1|new", "9|heir");
+            awaitRows(sink, "b", "1|7");
+        }
+    }
+
     @Test
     void anOrdinaryUserCopiesACycleAndIsToldOfTriggers() throws Exception {
         String copy = asNewUser("plain", sink(CREATING));

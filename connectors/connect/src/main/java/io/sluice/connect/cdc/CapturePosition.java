@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What a capture has published.
  *
  * @param tables by {@code schema.table}
- * @param overlaps snapshots that are ahead of {@code wal}
+ * @param overlaps snapshots that are ahead of {@code wal}, or unfinished
  */
 record CapturePosition(WalMark wal, Map<String, TableMark> tables, List<Overlap> overlaps) {
     /** The snapshot of these tables includes the changes that it shows, so those are not published again. */
@@ -26,7 +26,8 @@ record CapturePosition(WalMark wal, Map<String, TableMark> tables, List<Overlap>
                 overlaps.isEmpty()
                         ? overlaps
                         : overlaps.stream()
-                                .filter(overlap -> overlap.visibility().endLsn() > next.lsn())
+                                .filter(overlap -> overlap.visibility().endLsn() > next.lsn()
+                                        || overlap.tables().stream().anyMatch(this::isDue))
                                 .toList());
     }
 
@@ -59,6 +60,17 @@ record CapturePosition(WalMark wal, Map<String, TableMark> tables, List<Overlap>
 
     SnapshotNeed needOf(String table) {
         return Objects.requireNonNull(tables.get(table)).need();
+    }
+
+    private boolean isDue(String table) {
+        TableMark mark = tables.getOrDefault(table, TableMark.PAUSED);
+        return !mark.equals(TableMark.PAUSED) && mark.need() != SnapshotNeed.NONE;
+    }
+
+    /** Whether a snapshot may have emptied the table's copies without filling them. No commit may follow yet. */
+    boolean isUnfinished(String table) {
+        return isDue(table)
+                && overlaps.stream().anyMatch(overlap -> overlap.tables().contains(table));
     }
 
     SnapshotNeed greatestNeed() {

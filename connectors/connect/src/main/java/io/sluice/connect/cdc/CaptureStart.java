@@ -89,7 +89,7 @@ record CaptureStart(Tenure tenure, SourceTables source) {
     }
 
     private TableChoice publish() throws SQLException {
-        return new TablePublisher(tenure.database(), source).publish(Map.of(), Map.of());
+        return new TablePublisher(tenure, source).publish(Map.of(), Map.of());
     }
 
     /** A new slot waits for all transactions on its server, also for a sink that waits for this capture's commit. */

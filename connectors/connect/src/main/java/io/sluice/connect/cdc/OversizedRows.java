@@ -6,19 +6,22 @@ import io.sluice.connect.postgres.PgSnapshot;
 import io.sluice.connect.postgres.PgTable;
 import io.sluice.connect.run.PublishProbe;
 import io.sluice.connect.run.Tenure;
-import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * For each table, a row that Sluice has refused as too large. The table is paused until that row fits or is gone. These
- * are only hints: a process without them meets the row again. <em>Confined to:</em> the connector's thread.
+ * are only hints: a process without them finds the row again before the next snapshot.
+ * <em>Confined to:</em> the connector's thread.
  */
 final class OversizedRows {
     private static final long MIN_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -37,29 +40,66 @@ final class OversizedRows {
         this.source = source;
     }
 
-    /** Ends the run, so that the next one pauses the row's table. Returns if no other table could go on. */
-    void pause(PgCatalog captured, RowLayout layout, List<@Nullable String> row) {
-        if (TableChoice.of(captured, Map.of(layout.table(), ""))
-                .captured()
-                .tables()
-                .isEmpty()) {
-            return;
-        }
+    /** Notes the row, so that the next inspection pauses its table. Returns false if the connector must wait. */
+    boolean suspect(PgCatalog captured, CapturePosition position, RowLayout layout, List<@Nullable String> row) {
         for (PgTable table : captured.tables()) {
-            if (table.fullName().equals(layout.table())) {
+            if (table.fullName().equals(layout.table())
+                    && layout.key().size() == table.key().size()
+                    && mayPause(captured, position, table)) {
                 LoggerFactory.getLogger(OversizedRows.class)
                         .warn("{}: {} is too large to publish", source.spec().name(), layout.nameOf(row));
                 List<String> key = layout.key().stream()
                         .map(field -> Objects.requireNonNull(field.in(row)))
                         .toList();
-                if (key.size() == table.key().size()) {
-                    suspects.put(table.fullName(), new Suspect(table, RowLayout.of(captured, table), key));
-                    pauseNs = 0;
-                    probeAtNs = System.nanoTime();
-                    throw new RunEnded();
-                }
+                suspects.put(table.fullName(), new Suspect(table, RowLayout.of(captured, table), key));
+                pauseNs = 0;
+                probeAtNs = System.nanoTime();
+                return true;
             }
         }
+        return false;
+    }
+
+    /** Another table must go on, and no copy may stay half filled. */
+    private boolean mayPause(PgCatalog captured, CapturePosition position, PgTable table) {
+        Map<String, String> problems = new LinkedHashMap<>(causes());
+        problems.put(table.fullName(), "");
+        Set<String> paused = TableChoice.of(captured, problems).paused().keySet();
+        return paused.size() < captured.tables().size() && paused.stream().noneMatch(position::isUnfinished);
+    }
+
+    /** Tries the longest row of each table before a snapshot empties the copies. Returns false after a suspect. */
+    boolean admits(
+            Tenure tenure, PgCatalog captured, CapturePosition position, PgSnapshot snapshot, List<PgTable> tables)
+            throws SQLException {
+        boolean admits = true;
+        int fittingBytes = 0;
+        for (PgTable table : tables) {
+            PgSnapshot.Row row = mayPause(captured, position, table) ? snapshot.longestOfAll(table) : null;
+            if (row == null) {
+                continue;
+            }
+            RowLayout layout = RowLayout.of(captured, table);
+            Message message = messageOf(layout, row);
+            int bytes = MessageWriter.sizeBytes(message);
+            if (bytes > fittingBytes && isTooLarge(tenure, message)) {
+                admits &= !suspect(captured, position, layout, row.values());
+            } else {
+                fittingBytes = Math.max(fittingBytes, bytes);
+            }
+        }
+        return admits;
+    }
+
+    private Message messageOf(RowLayout layout, PgSnapshot.Row row) {
+        return source.messages()
+                .row(ChangeLayout.SNAPSHOT, layout, row.values())
+                .withHeader(ChangeLayout.SEQ, String.valueOf(Long.MAX_VALUE));
+    }
+
+    private boolean isTooLarge(Tenure tenure, Message message) {
+        return PublishProbe.isTooLarge(
+                tenure.client(), source.spec().positions(), source.spec().queue(), message);
     }
 
     /** Tries the rows again from time to time, and returns cause and remedy by table. */
@@ -78,6 +118,10 @@ final class OversizedRows {
             pauseNs = Math.min(MAX_PAUSE_NS, Math.max(MIN_PAUSE_NS, 2 * pauseNs));
             probeAtNs = System.nanoTime() + pauseNs;
         }
+        return causes();
+    }
+
+    private Map<String, String> causes() {
         Map<String, String> problems = new LinkedHashMap<>();
         suspects.keySet()
                 .forEach(table -> problems.put(
@@ -91,19 +135,7 @@ final class OversizedRows {
         try {
             PgSnapshot.Row row = PgSnapshot.find(tenure.database(), suspect.table(), suspect.key());
             tenure.database().commit();
-            if (row != null) {
-                PublishProbe.require(
-                        tenure.client(),
-                        source.spec().positions(),
-                        source.spec().queue(),
-                        source.messages()
-                                .row(ChangeLayout.SNAPSHOT, suspect.layout(), row.values())
-                                .withHeader(ChangeLayout.SEQ, String.valueOf(Long.MAX_VALUE)),
-                        "the row");
-            }
-            return true;
-        } catch (ConnectorProblem e) {
-            return false;
+            return row == null || !isTooLarge(tenure, messageOf(suspect.layout(), row));
         } catch (SQLException e) {
             // After any other failure, such as a dropped column, only a snapshot can tell.
             tenure.database().rollback();

@@ -18,7 +18,7 @@ record SnapshotPublisher(Tenure tenure, SourceTables source, ChangeBatcher batch
     private static final long POLL_MS = 100;
     private static final int QUIET_POLLS = 20;
 
-    /** Does nothing if one of the tables was altered just now. The next inspection finds that. */
+    /** Does nothing if one of the tables was altered just now, or must be paused. The next inspection finds that. */
     void publish() throws SQLException, InterruptedException {
         List<PgTable> tables = watch.catalog().tables().stream()
                 .filter(table -> batcher.position().needOf(table.fullName()) != SnapshotNeed.NONE)
@@ -27,8 +27,9 @@ record SnapshotPublisher(Tenure tenure, SourceTables source, ChangeBatcher batch
         try (PgSnapshot snapshot = new PgSnapshot(source.spec().database())) {
             PgSnapshot.Visibility visibility = snapshot.begin(source.name(), tables);
             if (!source.read(snapshot.session(), batcher.position().tables())
-                    .tables()
-                    .containsAll(tables)) {
+                            .tables()
+                            .containsAll(tables)
+                    || !watch.admits(snapshot, tables)) {
                 return;
             }
             batcher.attendWith(waiting -> giveWay(snapshot, waiting));
@@ -103,12 +104,10 @@ record SnapshotPublisher(Tenure tenure, SourceTables source, ChangeBatcher batch
             batcher.addRow(
                     source.messages().row(ChangeLayout.SNAPSHOT, layout, row.values()),
                     batcher.position(),
-                    () -> row.isOutdated(tenure.database(), table) ? null : adviceFor(layout, row));
+                    () -> row.isOutdated(tenure.database(), table)
+                            ? null
+                            : layout.nameOf(row.values())
+                                    + " cannot be published: shorten or delete it, or raise the limit");
         }
-    }
-
-    private String adviceFor(RowLayout layout, PgSnapshot.Row row) {
-        watch.tooLarge(layout, row.values());
-        return layout.nameOf(row.values()) + " cannot be published: shorten or delete it, or raise the limit";
     }
 }

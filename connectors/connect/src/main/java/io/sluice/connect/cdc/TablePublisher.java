@@ -3,6 +3,8 @@ package io.sluice.connect.cdc;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.postgres.PgTable;
 import io.sluice.connect.postgres.Publication;
+import io.sluice.connect.run.ConnectorStatus;
+import io.sluice.connect.run.Tenure;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +23,7 @@ final class TablePublisher {
     private static final int RETRY_SHARE = 5;
 
     private final SqlSession session;
+    private final ConnectorStatus status;
     private final SourceTables source;
     private final Publication publication;
     /** By the table's name, or by the statement of a removal. */
@@ -29,8 +32,9 @@ final class TablePublisher {
     private long failedNs;
     private long retryAtNs = System.nanoTime();
 
-    TablePublisher(SqlSession session, SourceTables source) {
-        this.session = session;
+    TablePublisher(Tenure tenure, SourceTables source) {
+        this.session = tenure.database();
+        this.status = tenure.status();
         this.source = source;
         this.publication = source.publication(session);
     }
@@ -45,6 +49,7 @@ final class TablePublisher {
         while (align(choice)) {
             choice = choose(marks, known);
         }
+        status.pause(choice.problems());
         if (choice.captured().tables().isEmpty() && !failures.isEmpty()) {
             throw failures.values().iterator().next();
         }

@@ -4,8 +4,10 @@ import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.postgres.PgCatalog;
 import io.sluice.connect.postgres.PgQueries;
+import io.sluice.connect.postgres.PgSnapshot;
 import io.sluice.connect.postgres.PgTable;
 import io.sluice.connect.run.Tenure;
+import io.sluice.connect.settings.ConnectorProblem;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -40,7 +42,7 @@ final class TableWatch {
         this.session = tenure.database();
         this.tenure = tenure;
         this.oversized = oversized;
-        this.publisher = new TablePublisher(session, source);
+        this.publisher = new TablePublisher(tenure, source);
         this.source = source;
         this.batcher = batcher;
         this.many = source.spec().hasManyTables();
@@ -61,8 +63,12 @@ final class TableWatch {
 
         TableChoice choice =
                 publisher.publish(batcher.position().tables(), oversized.problems(tenure, batcher.position()));
+        choice.paused().forEach((table, cause) -> {
+            if (batcher.position().isUnfinished(table)) {
+                throw new ConnectorProblem("the snapshot of " + table + " has begun, and cannot go on: " + cause);
+            }
+        });
         catalog = choice.captured();
-        tenure.status().pause(choice.problems());
         Set<String> gone = new LinkedHashSet<>(batcher.position().tables().keySet());
         for (String table : choice.paused().keySet()) {
             gone.remove(table);
@@ -131,7 +137,14 @@ final class TableWatch {
 
     /** Sluice has refused this row. Returns only if the connector must wait for it. */
     void tooLarge(RowLayout layout, List<@Nullable String> row) {
-        oversized.pause(catalog, layout, row);
+        if (oversized.suspect(catalog, batcher.position(), layout, row)) {
+            throw new RunEnded();
+        }
+    }
+
+    /** Returns false if one of these tables has a row that is too large, so that the next inspection pauses it. */
+    boolean admits(PgSnapshot snapshot, List<PgTable> tables) throws SQLException {
+        return oversized.admits(tenure, catalog, batcher.position(), snapshot, tables);
     }
 
     /** Notes that a table needs a snapshot. */

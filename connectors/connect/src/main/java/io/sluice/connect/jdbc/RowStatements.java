@@ -198,7 +198,11 @@ public final class RowStatements {
         if (rules.hidesRows()) {
             throw TableRules.hidden(session, table, "may hide rows that are to be deleted");
         }
-        session.patiently(() -> session.execute("DELETE FROM " + scope));
+        session.patiently(() -> session.execute(deleteAllSql()));
+    }
+
+    public String deleteAllSql() {
+        return "DELETE FROM " + scope;
     }
 
     /** Returns whether each statement has changed a row, as far as the driver tells. */

@@ -109,10 +109,18 @@ public final class PgSnapshot implements AutoCloseable {
 
     /** The longest of a table's first rows. */
     public static Rows longestRow(SqlSession session, PgTable table) throws SQLException {
-        return copy(
-                session,
-                "SELECT * FROM (" + select(table) + " LIMIT " + SAMPLED_ROWS
-                        + ") sample ORDER BY octet_length(ROW(sample.*)::text) DESC LIMIT 1");
+        return copy(session, longest(select(table) + " LIMIT " + SAMPLED_ROWS));
+    }
+
+    /** The longest of all rows, or null if the table is empty. The server reads the whole table. */
+    public @Nullable Row longestOfAll(PgTable table) throws SQLException {
+        List<@Nullable Row> found = new ArrayList<>();
+        session.patiently(() -> found.add(only(copy(session, longest(select(table))))));
+        return found.get(0);
+    }
+
+    private static String longest(String query) {
+        return "SELECT * FROM (" + query + ") sample ORDER BY octet_length(ROW(sample.*)::text) DESC LIMIT 1";
     }
 
     /** The row with these values of the key, or null. It waits only a moment for a lock. */
@@ -124,7 +132,10 @@ public final class PgSnapshot implements AutoCloseable {
                     session.dialect().quote(table.key().get(i)) + " = '" + connection.escapeLiteral(key.get(i)) + "'");
         }
         session.execute("SET LOCAL lock_timeout = 100");
-        Rows rows = copy(session, select(table) + condition + " LIMIT 1");
+        return only(copy(session, select(table) + condition + " LIMIT 1"));
+    }
+
+    private static @Nullable Row only(Rows rows) throws SQLException {
         Row row = rows.next();
         if (row != null) {
             // The session is free once the end of the copy is read.

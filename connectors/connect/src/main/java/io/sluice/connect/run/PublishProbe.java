@@ -4,6 +4,7 @@ import io.sluice.client.Consumer;
 import io.sluice.client.Delivery;
 import io.sluice.client.PublishRejectedException;
 import io.sluice.client.SluiceClient;
+import io.sluice.client.SluiceException;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tries the permissions and quotas that a publish needs, without storing the message. Its transaction also acks a
@@ -28,6 +30,20 @@ public final class PublishProbe {
      * @param subject names the message for people
      */
     public static void require(SluiceClient client, String positions, String queue, Message message, String subject) {
+        Throwable refusal = refusal(client, positions, queue, message);
+        if (refusal != null) {
+            throw new ConnectorProblem(subject + " cannot be published: " + refusal.getMessage());
+        }
+    }
+
+    /** Other refusals do not count. */
+    public static boolean isTooLarge(SluiceClient client, String positions, String queue, Message message) {
+        Throwable refusal = refusal(client, positions, queue, message);
+        return refusal instanceof IllegalArgumentException
+                || (refusal instanceof SluiceException e && e.code() == ErrorCode.TOO_LARGE);
+    }
+
+    private static @Nullable Throwable refusal(SluiceClient client, String positions, String queue, Message message) {
         String key = "check-" + UUID.randomUUID();
         CompletableFuture<Delivery> arrival = new CompletableFuture<>();
         try (Consumer unused = client.consumer(positions, QueueProbes.idle(key).withFilter(key), arrival::complete)) {
@@ -40,11 +56,12 @@ public final class PublishProbe {
                     .publish(positions, Message.of("").withKey(key))
                     .commit());
             await(client.transaction().ack(held).publish(queue, message).commit());
+            return null;
         } catch (ExecutionException | IllegalArgumentException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            if (!(cause instanceof PublishRejectedException rejected && rejected.code() == ErrorCode.CONFLICT)) {
-                throw new ConnectorProblem(subject + " cannot be published: " + cause.getMessage());
-            }
+            return cause instanceof PublishRejectedException rejected && rejected.code() == ErrorCode.CONFLICT
+                    ? null
+                    : cause;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ConnectorProblem("the check was interrupted");

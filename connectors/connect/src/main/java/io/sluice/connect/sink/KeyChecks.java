@@ -40,7 +40,9 @@ final class KeyChecks {
     private final PausedCopies paused;
     private final Set<ForeignKey> whole = new LinkedHashSet<>();
     private final Map<Lookup, List<List<@Nullable Object>>> suspects = new LinkedHashMap<>();
+    private final List<ForeignKey> unmet = new ArrayList<>();
     private boolean suspended;
+    private @Nullable ForeignKey awaited;
 
     /** @param condition finds the children that one list of values names */
     private record Lookup(ForeignKey key, String condition) {}
@@ -98,9 +100,9 @@ final class KeyChecks {
         }
     }
 
-    /** The orphans of a paused copy must be gone before a deferred check of the database would find them. */
+    /** Orphans that come from a pause must be found before a deferred check of the database would refuse them. */
     private boolean watches(ForeignKey key) {
-        return suspended || paused.hasChildOf(key);
+        return suspended || paused.hasChildOf(key) || paused.hasOnlyParentOf(key);
     }
 
     /** The table may have got only a part of this transaction or snapshot. */
@@ -139,9 +141,12 @@ final class KeyChecks {
     }
 
     /** The rows with these primary keys may have left children behind. */
-    void removed(CopyTable copy, List<List<@Nullable Object>> keys) {
+    void removed(CopyTable copy, List<List<@Nullable Object>> keys) throws SQLException {
         updated(copy);
         for (ForeignKey key : copy.fromChildren()) {
+            if (key.acts() && paused.hasChildOf(key)) {
+                requireNoCascadeBelow(key);
+            }
             suspect(
                     key,
                     copy,
@@ -185,8 +190,17 @@ final class KeyChecks {
         }
     }
 
-    /** Call it before each commit. */
+    /** A key whose child has a row that lacks its parent in a paused copy, as of the last {@link #verify}. */
+    @Nullable
+    ForeignKey awaited() {
+        return awaited;
+    }
+
+    /** Call it before each commit, and commit only if no key is {@link #awaited}. */
     void verify() throws SQLException {
+        if (awaited != null && paused.hasOnlyParentOf(awaited)) {
+            return;
+        }
         suspects.keySet().removeIf(lookup -> whole.contains(lookup.key()));
         for (Map.Entry<Lookup, List<List<@Nullable Object>>> each : suspects.entrySet()) {
             List<List<@Nullable Object>> all = each.getValue();
@@ -209,21 +223,29 @@ final class KeyChecks {
             whole.remove(key);
             requireNoOrphan(key, "", List.of());
         }
+        whole.addAll(unmet);
+        awaited = unmet.isEmpty() ? null : unmet.get(0);
+        unmet.clear();
     }
 
     private void requireNoOrphan(ForeignKey key, String condition, List<List<@Nullable Object>> values)
             throws SQLException {
-        if (paused.hasChildOf(key)) {
-            deleteOrphans(key, condition, values);
+        boolean mayWait = paused.hasOnlyParentOf(key);
+        // The source may have orphans of a key that is NOT VALID, but the database refuses new ones.
+        if (!key.valid() && (suspended || !mayWait)) {
             return;
-        } else if (!key.valid()) {
+        } else if (paused.hasChildOf(key)) {
+            deleteOrphans(key, condition, values);
             return;
         }
         try (PreparedStatement query = session.prepare(key.orphans() + condition)) {
             session.bind(query, values);
             query.setMaxRows(1);
             try (ResultSet orphan = query.executeQuery()) {
-                if (orphan.next()) {
+                boolean found = orphan.next();
+                if (found && mayWait) {
+                    unmet.add(key);
+                } else if (found) {
                     throw new ConnectorProblem(
                             "a transaction would leave a row of " + key.child().table() + " with "
                                     + key.child().columns().get(0)
@@ -242,8 +264,16 @@ final class KeyChecks {
         try (PreparedStatement deletion = session.prepare(key.orphansDeletion(session.dialect()) + condition)) {
             session.bind(deletion, values);
             if (deletion.executeUpdate() > 0) {
+                requireNoCascadeBelow(key);
                 whole.addAll(paused.keysBelow(key));
             }
+        }
+    }
+
+    /** The source may only have given a row of a paused copy another parent, so its own children must stay. */
+    private void requireNoCascadeBelow(ForeignKey key) throws SQLException {
+        if (!suspended && paused.keysBelow(key).stream().anyMatch(ForeignKey::acts)) {
+            throw cannotSuspend("a deletion from the paused " + key.child().table() + " would cascade to other tables");
         }
     }
 
@@ -253,6 +283,8 @@ final class KeyChecks {
             resume(session);
         }
         suspended = false;
+        awaited = null;
+        unmet.clear();
         whole.clear();
         suspects.clear();
     }

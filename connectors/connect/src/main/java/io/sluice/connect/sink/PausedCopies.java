@@ -49,10 +49,16 @@ final class PausedCopies {
         return sources.containsKey(key.child().table());
     }
 
-    /** The foreign keys of this table's copy. */
+    /** Whether only the parent is paused. The capture does not know a key that only the copy has, or still has. */
+    boolean hasOnlyParentOf(ForeignKey key) {
+        return sources.containsKey(key.parent().table()) && !hasChildOf(key);
+    }
+
+    /** The foreign keys from and to this table's copy. */
     List<ForeignKey> keysOf(String table) throws SQLException {
         return copies.foreignKeys().stream()
-                .filter(key -> table.equals(sources.get(key.child().table())))
+                .filter(key -> table.equals(sources.get(key.child().table()))
+                        || table.equals(sources.get(key.parent().table())))
                 .toList();
     }
 

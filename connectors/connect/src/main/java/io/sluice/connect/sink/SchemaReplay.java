@@ -99,7 +99,7 @@ final class SchemaReplay implements StreamWatch.Policy {
                 begin(change);
             }
             writer.apply(change);
-            if (change.op().equals(ChangeLayout.COMMIT) && !canJoinNext(batch, i)) {
+            if (change.op().equals(ChangeLayout.COMMIT) && !canJoinNext(batch, i) && writer.mayCommit()) {
                 int rowCount = writer.commit(StreamMark.of(change.delivery(), change.seq()));
                 ledger.committed();
                 tenure.status().copied(rowCount);

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sluice.client.Delivery;
 import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.change.TableDescription;
+import io.sluice.connect.jdbc.ForeignKey;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.run.ConnectorSpec;
+import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.connect.run.Tenure;
 import io.sluice.connect.settings.ConnectorProblem;
 import java.sql.SQLException;
@@ -190,9 +192,8 @@ final class SchemaWriter {
             }
             if (!checks.isSuspended()
                     && copy.fromChildren().stream()
-                            .anyMatch(key -> key.acts()
-                                    && !paused.hasChildOf(key)
-                                    && !names.contains(key.child().table()))) {
+                            .anyMatch(key ->
+                                    key.acts() && !names.contains(key.child().table()))) {
                 throw checks.cannotSuspend("emptying " + copy.table().name() + " would cascade to other tables");
             }
             checks.inAnyOrder(copy.statements()::deleteAll);
@@ -200,18 +201,30 @@ final class SchemaWriter {
         }
     }
 
-    /** Returns the number of changed rows. */
-    int commit(StreamMark position) throws SQLException, InterruptedException, Misfit {
+    /** Checks the transaction. Returns false if it must go on until the snapshot of a paused table brings parents. */
+    boolean mayCommit() throws SQLException, Misfit {
         if (!unkeyed.isEmpty()) {
             throw new Misfit(
                     "a column of the copy's key is not in the source's primary key of " + String.join(", ", unkeyed));
         }
         runs.flush();
+        session.patiently(checks::verify);
+        ForeignKey awaited = checks.awaited();
+        if (awaited != null) {
+            tenure.status()
+                    .enter(
+                            ConnectorStatus.Phase.WAITING,
+                            "a row of " + awaited.child().table()
+                                    + " needs its parent in " + awaited.parent().table()
+                                    + ", which the capture has paused: correct that table in the source");
+        }
+        return awaited == null;
+    }
+
+    /** Call it after {@link #mayCommit}. Returns the number of changed rows. */
+    int commit(StreamMark position) throws SQLException, InterruptedException {
         ledger.store();
-        session.patiently(() -> {
-            checks.verify();
-            tenure.position().commit(position.toString());
-        });
+        session.patiently(() -> tenure.position().commit(position.toString()));
         int count = rowCount;
         reset();
         return count;

@@ -3,6 +3,7 @@ package io.sluice.connect.sink;
 import io.sluice.connect.change.TableDescription;
 import io.sluice.connect.change.TableDescription.Column;
 import io.sluice.connect.jdbc.ForeignKey;
+import io.sluice.connect.jdbc.RowStatements;
 import io.sluice.connect.jdbc.SqlColumn;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlSession;
@@ -141,6 +142,11 @@ record TablePlan(
             throw new ConnectorProblem(
                     cause + ": drop the foreign keys that refer to it, and the sink changes the key");
         }
+        RowStatements rows = new RowStatements(session, copy, false);
+        if (!rows.rules().trigger().isEmpty()) {
+            throw new ConnectorProblem(cause + ", but emptying it would fire the trigger "
+                    + rows.rules().trigger() + ": change the key yourself, or drop the trigger for a while");
+        }
         List<SqlColumn> former = hasPrimary ? copy.key() : List.of();
         StringJoiner changes = new StringJoiner(", ", alter, "");
         if (hasPrimary) {
@@ -154,8 +160,7 @@ record TablePlan(
         copy.columns().forEach(column -> retype(source, column, former).ifPresent(changes::add));
         // The old rows may lack the new key, or share it.
         List<String> statements = new ArrayList<>(extend(source, copy, former));
-        statements.addAll(
-                List.of("DELETE FROM " + copy.sql(), changes.add(addKey).toString()));
+        statements.addAll(List.of(rows.deleteAllSql(), changes.add(addKey).toString()));
         return statements;
     }
 
