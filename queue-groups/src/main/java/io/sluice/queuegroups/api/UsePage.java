@@ -19,6 +19,9 @@ public record UsePage(List<Row> rows, long nextId) {
     /** As an idle time: a part of the window is not on record. */
     public static final long UNKNOWN = UNUSED - 1;
 
+    /** As an idle time of a queue behind a route: unused here, but ask its partitions and consumer groups too. */
+    public static final long UNUSED_HERE = UNKNOWN - 1;
+
     public static final UsePage EMPTY = new UsePage(List.of(), 0);
 
     /** What a query asks for. */
@@ -29,7 +32,10 @@ public record UsePage(List<Row> rows, long nextId) {
         SUBSCRIPTION,
         /** All subscriptions of a queue but the one that has the name. */
         OTHER_SUBSCRIPTIONS,
-        /** The exchange or binding that the change removes. */
+        /**
+         * The routes that end with the change, or else with the queue, in a row without a name. Then the queues that
+         * depend on them. One that is {@link #UNUSED_HERE} has its stored name.
+         */
         ROUTING
     }
 
@@ -56,7 +62,6 @@ public record UsePage(List<Row> rows, long nextId) {
 
     /**
      * @param streamId of a stream, which may have readers by offset; else 0
-     * @param consumers for an exchange or binding, those of the queues that it leads to
      * @param idleMs since its last message, pull receive or consumer; or {@link #UNKNOWN} or {@link #UNUSED}
      */
     public record Row(String name, long streamId, long consumers, long idleMs) {

@@ -10,6 +10,7 @@ import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
@@ -24,8 +25,11 @@ import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a shard knows of the use of queues, subscriptions, exchanges and bindings. */
@@ -68,6 +72,86 @@ class LastUseTest {
 
     private UsePage.Row binding(String key) {
         return route(new RoutingChange.Unbind(BindingSpec.of("x", "q" + QUEUE, key)));
+    }
+
+    private static RoutingChange unbind(String source, String key) {
+        return new RoutingChange.Unbind(BindingSpec.of(source, "q" + QUEUE, key));
+    }
+
+    /** The names of the queues in use that depend on what it removes, and an empty one for the routes themselves. */
+    private List<String> used(RoutingChange change) {
+        return page(UsePage.Query.of(GROUP, change)).rows().stream()
+                .filter(row -> !row.isUnused())
+                .map(UsePage.Row::name)
+                .toList();
+    }
+
+    private void exchange(String name, boolean autoDelete, String alternate) {
+        group.change(new RoutingChange.DeclareExchange(
+                new ExchangeSpec(name, ExchangeType.DIRECT, true, autoDelete, false, alternate, Map.of())));
+    }
+
+    private static RoutingChange policy(String pattern, String key, String value) {
+        return new RoutingChange.PutPolicy(new PolicySpec("p", pattern, "all", 0, Map.of(key, value)));
+    }
+
+    @Test
+    void aPullUsesTheRoutesToItsQueueAlsoThroughAnAlternate() {
+        group.raised();
+        define();
+        exchange("front", false, "x");
+        var changes = List.of(unbind("x", "cold"), new RoutingChange.DeleteExchange("front", false));
+        pull(QUEUE, "");
+        assertThat(changes).allMatch(change -> used(change).equals(List.of("q10")));
+        group.pass(WINDOW_MS);
+        assertThat(changes).allMatch(change -> used(change).isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"^front$,alternate-exchange", "^q10$,dead-letter-exchange"})
+    void aPolicyThatTakesARouteAwayNamesTheQueuesInUse(String pattern, String key) {
+        group.raised();
+        define();
+        exchange("front", false, "");
+        pull(QUEUE, "");
+        assertThat(used(policy(pattern, key, "x"))).isEmpty();
+        group.change(policy(pattern, key, "x"));
+        assertThat(used(policy(pattern + "|^more$", key, "x"))).isEmpty();
+        assertThat(List.of(policy("^slip$", key, "x"), policy(pattern, key, "y"), new RoutingChange.DeletePolicy("p")))
+                .allMatch(change -> used(change).equals(List.of("q10")));
+    }
+
+    @Test
+    void anAutoDeleteExchangeCountsWithItsLastBinding() {
+        group.raised();
+        define();
+        exchange("auto", true, "");
+        group.bind("auto", QUEUE, "a");
+        group.bind("auto", QUEUE, "b");
+        group.publish("auto", List.of(new Messages.Spec(1).withKey("neither")));
+        assertThat(used(unbind("auto", "a"))).isEmpty();
+        assertThat(page(UsePage.Query.of(GROUP, Subject.ROUTING, QUEUE, "")).rows())
+                .containsExactly(new UsePage.Row("", 0, 0, 0));
+        group.change(unbind("auto", "b"));
+        assertThat(used(unbind("auto", "a"))).containsExactly("");
+    }
+
+    @Test
+    void aPageEndsEarlyAfterManySubscriptions() {
+        group.raised();
+        define();
+        Map<String, String> many = new TreeMap<>();
+        IntStream.range(0, 100).forEach(each -> many.put("s" + each, "#"));
+        for (long id = 100; id < 160; id++) {
+            group.shards.queue(GROUP, id, QueueOptions.DEFAULT.with(Map.of("form", "topic", "subscriptions", many)));
+            group.bind("x", id, "wide");
+        }
+        group.publish("x", List.of(new Messages.Spec(1).withKey("wide")));
+        group.pass(1_000);
+        for (var query : List.of(UsePage.Query.of(GROUP, EXCHANGE), UsePage.Query.of(GROUP, Subject.QUEUES, 0, ""))) {
+            assertThat(page(query).nextId()).isEqualTo(149);
+            assertThat(page(query.after(149)).nextId()).isZero();
+        }
     }
 
     private List<Long> idleTimes() {
@@ -126,8 +210,8 @@ class LastUseTest {
         group.shards.apply(group.home().subscribe(5, QUEUE, 1));
         group.shards.apply(group.home().subscribe(6, TOPIC, 1, SubscriptionSpec.NONE.withName("a")));
         group.pass(2 * WINDOW_MS);
-        assertThat(List.of(queue(QUEUE), queue(TOPIC), route(EXCHANGE), binding("cold"), subscription("a")))
-                .allMatch(row -> row.consumers() == 1);
+        assertThat(List.of(queue(QUEUE), queue(TOPIC), subscription("a"))).allMatch(row -> row.consumers() == 1);
+        assertThat(List.of(used(EXCHANGE), used(unbind("x", "cold")))).containsOnly(List.of("q10"));
         assertThat(page(UsePage.Query.of(GROUP, Subject.OTHER_SUBSCRIPTIONS, TOPIC, "a"))
                         .rows())
                 .singleElement()

@@ -4,10 +4,14 @@ import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.TopicRules;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.identity.Key;
+import io.sluice.tenantmanager.control.identity.TokenIssuer;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.CompiledPermissions;
 import io.sluice.tenantmanager.directory.Glob;
 import io.sluice.tenantmanager.directory.TenantDirectory;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -54,7 +58,7 @@ record AccessLoss(String item, String subject, String keyName, long createdMs) {
 
     /** The first rule that matches gives the permissions, so a rule that newly comes before can take some away. */
     static Optional<String> loss(ClientTrust.Rule rule, ClientTrust before, ClientTrust after) {
-        if (rule.by().equals(ClientTrust.JWT) && !Objects.equals(before.jwt(), after.jwt())) {
+        if (rule.by().equals(ClientTrust.JWT) && !acceptsAllOf(after.jwt(), before.jwt())) {
             return Optional.of(", whose issuer changes,");
         } else if (rule.by().equals(ClientTrust.CERTIFICATE)
                 && !authorities(after.ca()).containsAll(authorities(before.ca()))) {
@@ -73,6 +77,22 @@ record AccessLoss(String item, String subject, String keyName, long createdMs) {
             }
         }
         return Optional.of("");
+    }
+
+    private static boolean acceptsAllOf(@Nullable TokenIssuer after, @Nullable TokenIssuer before) {
+        if (before == null || after == null || before.jwks() == null || after.jwks() == null) {
+            return Objects.equals(before, after);
+        }
+        try {
+            return before.equals(new TokenIssuer(after.issuer(), after.audience(), after.jwksUrl(), before.jwks()))
+                    && publicKeys(after.jwks()).containsAll(publicKeys(before.jwks()));
+        } catch (DecodeException | ClassCastException unreadable) {
+            return before.equals(after);
+        }
+    }
+
+    private static List<?> publicKeys(String jwks) {
+        return new JsonObject(jwks).getJsonArray("keys", new JsonArray()).getList();
     }
 
     private static boolean matchesAllOf(ClientTrust.Rule wider, ClientTrust.Rule rule) {
@@ -106,7 +126,14 @@ record AccessLoss(String item, String subject, String keyName, long createdMs) {
         Permissions left = CompiledPermissions.of(after);
         return before.stream()
                 .filter(each -> !after.contains(each) && !GrantedKeys.covers(left, TopicRules.withoutFilter(each)))
+                .filter(each -> !isCoveredRule(each, after))
                 .findFirst()
                 .map(permission -> ", which loses " + permission + ",");
+    }
+
+    private static boolean isCoveredRule(String permission, List<String> after) {
+        String[] parts = permission.split(":", 3);
+        return TopicRules.isRule(permission)
+                && TopicRules.of(parts[0] + ":", after).covers(parts[2]);
     }
 }

@@ -38,13 +38,13 @@ record Removals(ControlService control, ShardUses shards, KeyUseList keys) {
         } else if (command instanceof KeepingCommand.RetireItem retire) {
             return retire.queue().isEmpty()
                     ? ofGroup(tenant, retire.group())
-                    : ofQueue(tenant, retire.group(), retire.queue());
+                    : ofQueue(tenant, retire.group(), retire.queue(), true);
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
             return ofGroup(tenant, delete.group());
         } else if (command instanceof ControlCommand.DeleteQueue delete) {
-            return ofQueue(tenant, delete.group(), delete.queue());
+            return ofQueue(tenant, delete.group(), delete.queue(), true);
         } else if (command instanceof ControlCommand.PurgeQueue purge) {
-            return ofQueue(tenant, purge.group(), purge.queue());
+            return ofQueue(tenant, purge.group(), purge.queue(), false);
         } else if (command instanceof ControlCommand.DropSubscription drop) {
             return ofSubscription(tenant, drop.group(), drop.queue(), drop.subscription());
         } else if (command instanceof KeepingCommand.RetireSubscription retire) {
@@ -89,14 +89,23 @@ record Removals(ControlService control, ShardUses shards, KeyUseList keys) {
                 item -> shards.ofGroups(tenant, tenant.withSiblings(group), "group " + group, item));
     }
 
-    private Removal ofQueue(TenantRecord tenant, String group, String queue) {
+    private Removal ofQueue(TenantRecord tenant, String group, String queue, boolean deletes) {
         List<QueuePart> parts = tenant.parts(group, queue);
         return parts.isEmpty()
                 ? Removal.nothing(tenant.name())
-                : removal(
-                        tenant,
-                        ItemNames.queue(tenant.name(), group, queue),
-                        item -> shards.ofQueue(tenant, parts, item));
+                : removal(tenant, ItemNames.queue(tenant.name(), group, queue), item -> {
+                    Look own = shards.ofQueue(tenant, parts, item);
+                    QueuePart home = parts.get(0);
+                    return deletes
+                            ? ShardUses.firstOf(List.of(
+                                    own,
+                                    shards.ofSources(
+                                            tenant,
+                                            home.group(),
+                                            queue,
+                                            home.queue().id())))
+                            : own;
+                });
     }
 
     private Removal ofSubscription(TenantRecord tenant, String group, String queue, String name) {
@@ -106,7 +115,7 @@ record Removals(ControlService control, ShardUses shards, KeyUseList keys) {
                 : removal(
                         tenant,
                         ItemNames.of("subscription", tenant.name(), group, queue, name),
-                        item -> shards.ofSubscriptions(parts, name, false, item));
+                        item -> shards.ofSubscriptions(tenant, parts, name, false, item));
     }
 
     /** A definition deletes no queue, but a work queue keeps only one subscription. */
@@ -119,7 +128,7 @@ record Removals(ControlService control, ShardUses shards, KeyUseList keys) {
                 if (!parts.isEmpty() && parts.get(0).queue().form() != GroupForm.WORK) {
                     String item = ItemNames.queue(before.name(), group.name(), queue.name());
                     String stays = queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION);
-                    looks.add(shards.ofSubscriptions(parts, stays, true, item));
+                    looks.add(shards.ofSubscriptions(before, parts, stays, true, item));
                 }
             }
         }

@@ -69,7 +69,7 @@ public final class RoutingChanges {
                             .otherwise(failure -> Made.of(requester.unanswered(group, failure)));
                 },
                 invalid == null
-                        ? consequences.uses().ofRouting(tenant.name(), group, change)
+                        ? consequences.uses().ofRouting(tenant, group, change)
                         : Removal.nothing(tenant.name()));
     }
 

@@ -255,7 +255,7 @@ public final class ShardChanges {
                         "delete",
                         DeclareCommand.deletion(name).forGroup(tenant.id(), group.id()),
                         requester -> consequences.ofDeletingLocal(group, name, requester))
-                .removing(consequences.uses().ofLocal(tenant.name(), group, name));
+                .removing(consequences.uses().ofLocal(tenant, group, name, true));
     }
 
     public ChangeOrder purgeLocal(TenantRecord tenant, GroupRecord group, String name) {
@@ -265,7 +265,7 @@ public final class ShardChanges {
                         new PurgeQueueCommand(0, LocalQueueIds.of(group.id(), name), false)
                                 .forGroup(tenant.id(), group.id()),
                         requester -> consequences.ofPurgingLocal(group, name, requester))
-                .removing(consequences.uses().ofLocal(tenant.name(), group, name));
+                .removing(consequences.uses().ofLocal(tenant, group, name, false));
     }
 
     /** @param managed the name for which a key needs the permission */
@@ -297,7 +297,7 @@ public final class ShardChanges {
                 requester -> Future.succeededFuture(Made.UNRECORDED),
                 consequences
                         .uses()
-                        .ofLocal(tenant.name(), Objects.requireNonNull(tenant.group(retire.group())), retire.queue()));
+                        .ofLocal(tenant, Objects.requireNonNull(tenant.group(retire.group())), retire.queue(), true));
     }
 
     static Function<Principal, @Nullable String> managing(List<QueuePart> parts) {

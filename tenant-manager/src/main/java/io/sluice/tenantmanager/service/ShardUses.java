@@ -4,6 +4,7 @@ import static io.sluice.tenantmanager.service.Consequence.several;
 
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.RoutingChange;
@@ -18,7 +19,9 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -30,7 +33,8 @@ import java.util.stream.Stream;
  * finding, and none fails. Safe for any thread.
  */
 record ShardUses(ControlService control, DataShards shards) {
-    static final String NEEDS_FORMAT = "use is recorded from format version " + FormatFeature.LAST_USE.since() + " on";
+    static final String NEEDS_FORMAT =
+            "use is recorded from format version " + FormatFeature.LAST_USE.since() + " on: " + FormatVersion.REMEDY;
 
     private static final int CONSUMER_GROUPS_A_PAGE = 100;
 
@@ -38,7 +42,7 @@ record ShardUses(ControlService control, DataShards shards) {
     interface Look extends Supplier<Future<List<Use>>> {}
 
     /** @param detail says which part of the subject a row is; may be empty */
-    private record Sought(String item, String subject, Function<UsePage.Row, String> detail) {
+    private record Sought(TenantRecord tenant, String item, String subject, Function<UsePage.Row, String> detail) {
         Use of(UsePage.Row row) {
             String part = detail.apply(row);
             if (row.consumers() > 0) {
@@ -46,28 +50,52 @@ record ShardUses(ControlService control, DataShards shards) {
             }
             return row.idleMs() == UsePage.UNKNOWN
                     ? Use.unknown(item, subject, part + "not all use of the last hour is on record")
-                    : Use.found(item, subject, part + Use.lastUsed(row.idleMs()));
+                    : Use.found(
+                            item,
+                            subject,
+                            part
+                                    + (tenant.suspended()
+                                            ? Use.lastUsedBeforeSuspension(row.idleMs())
+                                            : Use.lastUsed(row.idleMs())));
         }
     }
 
     Look ofQueue(TenantRecord tenant, List<QueuePart> parts, String item) {
-        QueuePart first = parts.get(0);
-        Sought sought = new Sought(item, "queue " + QueuePart.addressOf(parts), row -> "");
+        return ofParts(new Sought(tenant, item, "queue " + QueuePart.addressOf(parts), row -> ""), parts);
+    }
+
+    private Look ofParts(Sought sought, List<QueuePart> parts) {
         return firstOf(Stream.concat(
                         parts.stream().map(part -> look(sought, part, Subject.QUEUES, "")),
-                        Stream.of(ofConsumerGroups(sought, tenant, first.group(), List.of(first.queue()))))
+                        parts.stream()
+                                .limit(1)
+                                .map(first ->
+                                        ofConsumerGroups(sought, sought.tenant, first.group(), List.of(first.queue()))))
                 .toList());
     }
 
+    /** Of the auto-delete exchanges that lose their last binding with the queue. */
+    Look ofSources(TenantRecord tenant, GroupRecord group, String queue, long queueId) {
+        String subject = "an auto-delete exchange that ends with queue " + group.name() + "/" + queue;
+        Sought sought =
+                new Sought(tenant, ItemNames.queue(tenant.name(), group.name(), queue), subject, ShardUses::ledTo);
+        return look(sought, group, UsePage.Query.of(group.id(), Subject.ROUTING, queueId, ""));
+    }
+
+    private static String ledTo(UsePage.Row row) {
+        return row.name().isEmpty() ? "" : "it leads to queue " + row.name() + ", ";
+    }
+
     /** @param others whether all are meant but the one with that name */
-    Look ofSubscriptions(List<QueuePart> parts, String name, boolean others, String item) {
+    Look ofSubscriptions(TenantRecord tenant, List<QueuePart> parts, String name, boolean others, String item) {
         String queue = QueuePart.addressOf(parts);
         Sought sought = others
                 ? new Sought(
+                        tenant,
                         item,
                         "a subscription that queue " + queue + " loses",
                         row -> row.name().isEmpty() ? "" : "'" + row.name() + "', ")
-                : new Sought(item, "subscription '" + name + "' of " + queue, row -> "");
+                : new Sought(tenant, item, "subscription '" + name + "' of " + queue, row -> "");
         Subject subject = others ? Subject.OTHER_SUBSCRIPTIONS : Subject.SUBSCRIPTION;
         return firstOf(
                 parts.stream().map(part -> look(sought, part, subject, name)).toList());
@@ -77,7 +105,8 @@ record ShardUses(ControlService control, DataShards shards) {
     Look ofGroups(TenantRecord tenant, Collection<GroupRecord> groups, String subject, String item) {
         return firstOf(groups.stream()
                 .flatMap(group -> {
-                    Sought sought = new Sought(item, subject, row -> "queue " + group.name() + "/" + row.name() + ", ");
+                    Sought sought =
+                            new Sought(tenant, item, subject, row -> "queue " + group.name() + "/" + row.name() + ", ");
                     return Stream.of(
                             look(sought, group, UsePage.Query.of(group.id(), Subject.QUEUES, 0, "")),
                             ofConsumerGroups(
@@ -86,33 +115,49 @@ record ShardUses(ControlService control, DataShards shards) {
                 .toList());
     }
 
-    Removal ofLocal(String tenant, GroupRecord group, String name) {
-        Sought sought = new Sought(
-                ItemNames.queue(tenant, group.name(), name), "queue " + group.name() + "/" + name, row -> "");
+    Removal ofLocal(TenantRecord tenant, GroupRecord group, String name, boolean deletes) {
+        String item = ItemNames.queue(tenant.name(), group.name(), name);
+        Sought sought = new Sought(tenant, item, "queue " + group.name() + "/" + name, row -> "");
         long queueId = LocalQueueIds.of(group.id(), name);
-        return removal(tenant, sought, group, UsePage.Query.of(group.id(), Subject.QUEUES, queueId, ""));
+        Look own = look(sought, group, UsePage.Query.of(group.id(), Subject.QUEUES, queueId, ""));
+        return removal(sought, deletes ? firstOf(List.of(own, ofSources(tenant, group, name, queueId))) : own);
     }
 
-    Removal ofRouting(String tenant, GroupRecord group, RoutingChange change) {
-        Function<UsePage.Row, String> detail = row -> row.consumers() > 0 ? "it leads to " : "";
+    Removal ofRouting(TenantRecord tenant, GroupRecord group, RoutingChange change) {
         Sought sought;
         if (change instanceof RoutingChange.Unbind unbind) {
             BindingSpec binding = unbind.binding();
             String subject = "binding " + group.name() + "/" + binding.source() + " -> " + binding.destination() + " '"
                     + binding.key() + "'";
-            sought = new Sought(ItemNames.binding(tenant, group.name(), binding), subject, detail);
+            sought = new Sought(
+                    tenant, ItemNames.binding(tenant.name(), group.name(), binding), subject, ShardUses::ledTo);
         } else if (change instanceof RoutingChange.DeleteExchange delete) {
-            String item = ItemNames.of("exchange", tenant, group.name(), delete.name());
-            sought = new Sought(item, "exchange " + group.name() + "/" + delete.name(), detail);
+            String item = ItemNames.of("exchange", tenant.name(), group.name(), delete.name());
+            sought = new Sought(tenant, item, "exchange " + group.name() + "/" + delete.name(), ShardUses::ledTo);
+        } else if (change instanceof RoutingChange.PutPolicy put) {
+            sought = ofPolicy(tenant, group, put.policy().name());
+        } else if (change instanceof RoutingChange.DeletePolicy delete) {
+            sought = ofPolicy(tenant, group, delete.name());
         } else {
-            return Removal.nothing(tenant);
+            return Removal.nothing(tenant.name());
         }
-        return removal(tenant, sought, group, UsePage.Query.of(group.id(), change));
+        Look look = look(sought, group, UsePage.Query.of(group.id(), change));
+        // Most policies take no route away, so their consequences keep the items of their queues.
+        return change.feature() == FormatFeature.POLICIES
+                ? new Removal(tenant.name(), "", requester -> look.get())
+                : removal(sought, look);
     }
 
-    private Removal removal(String tenant, Sought sought, GroupRecord group, UsePage.Query query) {
-        return new Removal(
-                tenant, sought.item, requester -> look(sought, group, query).get());
+    private static Sought ofPolicy(TenantRecord tenant, GroupRecord group, String name) {
+        return new Sought(
+                tenant,
+                ItemNames.of("policy", tenant.name(), group.name(), name),
+                "an alternate or dead-letter exchange that policy " + group.name() + "/" + name + " changes",
+                row -> row.name().isEmpty() ? "" : "queue " + row.name() + ", ");
+    }
+
+    private static Removal removal(Sought sought, Look look) {
+        return new Removal(sought.tenant.name(), sought.item, requester -> look.get());
     }
 
     private Look look(Sought sought, QueuePart part, Subject subject, String name) {
@@ -139,13 +184,27 @@ record ShardUses(ControlService control, DataShards shards) {
 
     private Future<List<Use>> pages(Sought sought, GroupRecord group, UsePage.Query query) {
         return Surveys.inTime(shards.ask(group.shard(), ShardQuestion.USE, query))
-                .compose(page -> page.rows().isEmpty() && page.nextId() != 0
-                        ? pages(sought, group, query.after(page.nextId()))
-                        : Future.succeededFuture(page.rows().stream()
-                                .map(sought::of)
-                                .sorted((one, other) -> Boolean.compare(other.known(), one.known()))
-                                .limit(1)
-                                .toList()));
+                .compose(page -> {
+                    List<Use> found = page.rows().stream()
+                            .filter(row -> row.idleMs() != UsePage.UNUSED_HERE)
+                            .map(sought::of)
+                            .sorted((one, other) -> Boolean.compare(other.known(), one.known()))
+                            .limit(1)
+                            .toList();
+                    if (!found.isEmpty()) {
+                        return Future.succeededFuture(found);
+                    }
+                    List<Look> further = new ArrayList<>();
+                    for (UsePage.Row row : page.rows()) {
+                        Sought behind =
+                                new Sought(sought.tenant, sought.item, sought.subject, any -> sought.detail.apply(row));
+                        further.add(ofParts(behind, sought.tenant.parts(group.name(), row.name())));
+                    }
+                    if (page.nextId() != 0) {
+                        further.add(() -> pages(sought, group, query.after(page.nextId())));
+                    }
+                    return firstOf(further).get();
+                });
     }
 
     /** A consumer of Kafka that is paused fetches nothing, but its group has offsets. They are in the home group. */
@@ -181,10 +240,20 @@ record ShardUses(ControlService control, DataShards shards) {
         return row.commits().stream()
                 .filter(commit -> row.memberCount() > 0 || nowMs - commit.committedMs() < UsePage.WINDOW_MS)
                 .filter(commit -> topicIds.contains(commit.topicId()))
-                .map(commit -> group
-                        + (row.memberCount() > 0
-                                ? several(row.memberCount(), "member")
-                                : Use.lastUsed(Math.max(0, nowMs - commit.committedMs()))));
+                .max(Comparator.comparingLong(ConsumerGroupPage.Commit::committedMs))
+                .map(commit -> group + evidence(row.memberCount(), Math.max(0, nowMs - commit.committedMs())))
+                .stream();
+    }
+
+    /** What the members subscribe to is not stored, so an old commit may be all that is left of their use. */
+    private static String evidence(int members, long commitAgeMs) {
+        if (members == 0) {
+            return Use.lastUsed(commitAgeMs);
+        }
+        return several(members, "member")
+                + (commitAgeMs < UsePage.WINDOW_MS
+                        ? ""
+                        : ", but no commit there within the hour: if they read it no more, allow the item");
     }
 
     /** One at a time, since entries of the shard wait for each. */

@@ -18,6 +18,15 @@ public record Use(String item, String what, boolean known) {
     }
 
     static String lastUsed(long idleMs) {
-        return "last used " + (idleMs < MINUTE_MS ? idleMs / 1_000 + " s" : idleMs / MINUTE_MS + " min") + " ago";
+        return "last used " + span(idleMs) + " ago";
+    }
+
+    /** The clock of a suspended tenant's groups stands still. */
+    static String lastUsedBeforeSuspension(long idleMs) {
+        return "last used " + span(idleMs) + " before the tenant's suspension";
+    }
+
+    private static String span(long ms) {
+        return ms < MINUTE_MS ? ms / 1_000 + " s" : ms / MINUTE_MS + " min";
     }
 }

@@ -52,6 +52,30 @@ class AccessLossTest {
         assertThat(loss(before, trust("jwt", "a", ONE, rules)).isPresent()).isEqualTo(loses);
     }
 
+    @ParameterizedTest
+    @CsvSource({"publish,up/#,false", "publish,up/+/#,false", "publish,up/a/+,true", "consume,up/#,true"})
+    void aWiderTopicRuleIsNoLoss(String verb, String filter, boolean loses) {
+        ClientTrust before = trust("jwt", "a", ONE, "sub s publish:mqtt/topics:up/a/#");
+        ClientTrust after = trust("jwt", "a", ONE, "sub s " + verb + ":mqtt/topics:" + filter);
+        assertThat(loss(before, after).isPresent()).isEqualTo(loses);
+    }
+
+    private static ClientTrust withKeys(String audience, String keys) {
+        String jwks = ("{'keys':[" + keys + "]}").replace('\'', '"');
+        List<ClientTrust.Rule> rules =
+                trust("jwt", "a", ONE, "sub s publish:g/q").rules();
+        return new ClientTrust(new TokenIssuer("i", audience, null, jwks), null, rules, new TreeSet<>());
+    }
+
+    @Test
+    void aFurtherKeyOfTheIssuerIsNoLoss() {
+        ClientTrust before = withKeys("a", "{'kid':'1','n':'x'}");
+        assertThat(loss(before, withKeys("a", "{'kid':'2'}, {'n':'x','kid':'1'}")))
+                .isEmpty();
+        assertThat(loss(before, withKeys("a", "{'kid':'1','n':'y'}"))).isPresent();
+        assertThat(loss(before, withKeys("b", "{'kid':'1','n':'x'}"))).isPresent();
+    }
+
     @Test
     void aRuleLosesWithItsIssuerOrAnAuthority() {
         String rules = "sub app-1 consume:g/*; sub app-* publish:g/*";

@@ -71,7 +71,9 @@ class SafeApplyIT {
             channel.basicConsume("own", (tag, message) -> {}, tag -> {});
 
             assertThat(apply(1, both.replace("order.#", "ordre.#"), ""))
-                    .contains("it leads to 1 consumer", "--allow 'binding:T/amqp/amq.topic/orders/order.#'");
+                    .contains(
+                            "it leads to queue orders, 1 consumer",
+                            "--allow 'binding:T/amqp/amq.topic/orders/order.#'");
             String misspelt = "groups: [{name: amqp, queues: [{name: ordres}], bindings: []}]";
             assertThat(apply(1, misspelt, "--dry-run"))
                     .contains("! T: queue amqp/orders is in use: 1 consumer (needs --allow queue:T/amqp/orders)")
@@ -93,6 +95,24 @@ class SafeApplyIT {
             assertThat(apply(0, misspelt, "--allow queue:T/amqp/orders"))
                     .contains("- T: queue amqp/idle", "- T: queue amqp/orders", "1 consumer (allowed)");
         }
+    }
+
+    @Test
+    void routesToAQueueAreInUseByItsLastPartition() throws Exception {
+        String file = "groups: [{name: g, queues: [{name: q, partitions: 2}], exchanges: [{name: x, type: direct}],"
+                + " bindings: [{source: amq.direct, destination: q, key: %s}],"
+                + " policies: [{name: p, pattern: '%s', definition: {alternate-exchange: amq.direct}}]}]";
+        apply(0, file.formatted("k", "^x"), "");
+        apply(0, file.formatted("slip", "^y"), "--dry-run");
+        try (SluiceClient client = shop.connect();
+                Publisher publisher = client.publisher("g~1")) {
+            publisher.publish("q", Message.of("m")).join();
+        }
+        assertThat(apply(1, file.formatted("slip", "^y"), ""))
+                .contains("it leads to queue q, last used", "binding:T/g/amq.direct/q/k", "--allow policy:T/g/p");
+        apply(0, file.formatted("k", "^y"), "--allow policy:T/g/p");
+        admin("POST", "/suspend", "");
+        assertThat(admin("DELETE", "/groups/g?dryRun=true", "").encode()).contains("s before the tenant's suspension");
     }
 
     @Test

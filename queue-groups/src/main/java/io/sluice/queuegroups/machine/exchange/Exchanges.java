@@ -171,6 +171,19 @@ public final class Exchanges {
         return List.copyOf(byQueue.getOrDefault(queueId, new TreeSet<>(Binding.BY_ID)));
     }
 
+    Collection<Binding> boundTo(long queueId) {
+        Set<Binding> bound = byQueue.get(queueId);
+        return bound == null ? List.of() : bound;
+    }
+
+    /** The built-in exchanges, and the declared ones. */
+    Iterable<ExchangeNode> all() {
+        return () -> Stream.concat(
+                        ExchangeSpec.BUILT_IN.stream().flatMap(spec -> Stream.ofNullable(find(spec.name()))),
+                        byName.values().stream().filter(each -> each.id != 0))
+                .iterator();
+    }
+
     /** Searches only the first {@code most} bindings. */
     public boolean anyBindingOf(long queueId, int most, Predicate<BindingSpec> wanted) {
         TreeSet<Binding> all = byQueue.get(queueId);

@@ -1,8 +1,14 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.UsePage;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.exchange.Policies;
 import io.sluice.queuegroups.machine.exchange.RouteUse;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
@@ -10,11 +16,23 @@ import io.sluice.queuegroups.machine.queue.topic.TopicSubscription;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscriptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Answers one {@link UsePage} within a bounded time. It has rows of unused parts too. Changes nothing. */
 record UsePages(GroupMachine group, long nowMs) {
     private static final int MOST_ROWS = 500;
+
+    /** Of subscriptions whose consumers are counted. */
+    private static final int MOST_SUBSCRIPTIONS = 5_000;
+
+    private static final int MOST_PATTERN_STEPS = 500_000;
+    private static final String LONGEST_NAME = "x".repeat(255);
 
     UsePage answer(UsePage.Query query) {
         Queue queue = group.queues().find(query.queueId());
@@ -22,15 +40,13 @@ record UsePages(GroupMachine group, long nowMs) {
         return switch (query.subject()) {
             case QUEUES ->
                 query.queueId() == 0
-                        ? queuesAfter(query.afterId())
+                        ? queuesAfter(query.afterId(), group.queues()::after, MOST_ROWS, this::row)
                         : whole(Stream.ofNullable(queue).map(this::row));
             case SUBSCRIPTION ->
                 whole(Stream.ofNullable(named == null ? null : named.all().find(query.name()))
                         .map(this::row));
             case OTHER_SUBSCRIPTIONS -> named == null ? UsePage.EMPTY : others(named.all(), query);
-            case ROUTING ->
-                whole(new RouteUse(group.queues().exchanges(), this::consumersOf)
-                        .removedBy(query.decodedChange(), nowMs).stream());
+            case ROUTING -> routing(query);
         };
     }
 
@@ -38,22 +54,74 @@ record UsePages(GroupMachine group, long nowMs) {
         return new UsePage(rows.toList(), 0);
     }
 
-    private long consumersOf(long queueId) {
-        Queue queue = group.queues().find(queueId);
-        return queue == null ? 0 : queue.stats().consumers();
+    private UsePage routing(UsePage.Query query) {
+        RoutingChange change = query.queueId() == 0 ? query.decodedChange() : null;
+        RouteUse search = new RouteUse(group.queues().exchanges(), nowMs);
+        RouteUse.Found found = change == null ? search.removedWith(query.queueId()) : search.removedBy(change);
+        UsePage queues = change != null && change.feature() == FormatFeature.POLICIES
+                ? ofPolicy(query.afterId(), change, found.queueIds())
+                : queuesAfter(query.afterId(), id -> next(found.queueIds(), id), MOST_ROWS, this::behindRoute);
+        UsePage.Row own = new UsePage.Row("", 0, 0, found.idleMs());
+        return new UsePage(Stream.concat(Stream.of(own), queues.rows().stream()).toList(), queues.nextId());
     }
 
-    private UsePage queuesAfter(long afterId) {
+    private @Nullable Queue next(NavigableSet<Long> queueIds, long afterId) {
+        return queueIds.tailSet(afterId, false).stream()
+                .map(group.queues()::find)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The queues behind lost alternates, and those whose dead letters lose their route. */
+    private UsePage ofPolicy(long afterId, RoutingChange change, Set<Long> behindAlternates) {
+        Policies policies = group.queues().exchanges().policies();
+        if (policies.isEmpty()) {
+            return UsePage.EMPTY;
+        }
+        var choice = policies.choiceAfter(change);
+        int steps = policies.steps(LONGEST_NAME);
+        int most = Math.max(1, Math.min(MOST_ROWS, MOST_PATTERN_STEPS / steps));
+        return queuesAfter(afterId, group.queues()::after, most, queue -> {
+            QueueDefinition now = queue.definition();
+            boolean loses = behindAlternates.contains(now.queueId());
+            if (!loses && !now.options().get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty()) {
+                QueueDefinition own = group.queues().policies().own(now);
+                PolicySpec policy = group.queues().policies().choose(own, choice, change);
+                QueueOptions after = policy == null ? own.options() : policy.over(own.options());
+                loses = Stream.of(QueueOption.DEAD_LETTER_EXCHANGE, QueueOption.DEAD_LETTER_KEY)
+                        .anyMatch(option ->
+                                !after.get(option).equals(now.options().get(option)));
+            }
+            return loses ? behindRoute(queue) : null;
+        });
+    }
+
+    private UsePage.Row behindRoute(Queue queue) {
+        QueueDefinition definition = queue.definition();
+        UsePage.Row row = row(queue);
+        boolean goesOn =
+                definition.partitions() > 1 || definition.isStream() && !LocalQueueIds.isLocal(definition.queueId());
+        return row.isUnused() && goesOn
+                ? new UsePage.Row(definition.name(), row.streamId(), 0, UsePage.UNUSED_HERE)
+                : row;
+    }
+
+    private UsePage queuesAfter(
+            long afterId, LongFunction<@Nullable Queue> after, int most, Function<Queue, UsePage.@Nullable Row> rowOf) {
         List<UsePage.Row> rows = new ArrayList<>();
         long lastId = afterId;
-        for (int i = 0; i < MOST_ROWS; i++) {
-            Queue queue = group.queues().after(lastId);
+        int subscriptions = 0;
+        for (int i = 0; i < most && subscriptions < MOST_SUBSCRIPTIONS; i++) {
+            Queue queue = after.apply(lastId);
             if (queue == null) {
                 return new UsePage(rows, 0);
             }
             lastId = queue.definition().queueId();
-            if (!group.queues().kept().has(lastId)) {
-                rows.add(row(queue));
+            UsePage.Row row = group.queues().kept().has(lastId) ? null : rowOf.apply(queue);
+            if (row != null) {
+                rows.add(row);
+                subscriptions += queue.subscriptions().size();
             }
         }
         return new UsePage(rows, lastId);
