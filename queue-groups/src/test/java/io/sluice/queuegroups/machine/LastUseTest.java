@@ -22,6 +22,7 @@ import io.sluice.queuegroups.api.command.CountReadsCommand;
 import io.sluice.queuegroups.api.command.OutageCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -142,12 +143,16 @@ class LastUseTest {
         define();
         Map<String, String> many = new TreeMap<>();
         IntStream.range(0, 100).forEach(each -> many.put("s" + each, "#"));
-        for (long id = 100; id < 160; id++) {
+        List<ReceiveCommand.Request> waiting = new ArrayList<>();
+        for (long id = 100; id < 151; id++) {
             group.shards.queue(GROUP, id, QueueOptions.DEFAULT.with(Map.of("form", "topic", "subscriptions", many)));
             group.bind("x", id, "wide");
+            for (String name : many.keySet()) {
+                var spec = SubscriptionSpec.NONE.withName(name);
+                waiting.add(new ReceiveCommand.Request(waiting.size() + 1, id, spec, 1, 1_000, 1_000, 1_000, false));
+            }
         }
-        group.publish("x", List.of(new Messages.Spec(1).withKey("wide")));
-        group.pass(1_000);
+        group.apply(new ReceiveCommand(waiting));
         for (var query : List.of(UsePage.Query.of(GROUP, EXCHANGE), UsePage.Query.of(GROUP, Subject.QUEUES, 0, ""))) {
             assertThat(page(query).nextId()).isEqualTo(149);
             assertThat(page(query.after(149)).nextId()).isZero();
