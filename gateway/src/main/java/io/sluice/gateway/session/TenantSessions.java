@@ -91,7 +91,7 @@ final class TenantSessions {
             end(tenant.all(), ErrorCode.UNAUTHENTICATED, "the tenant was deleted");
         } else if (change instanceof TenantChange.KeyRevoked revoked) {
             String key = revoked.keyName();
-            end(tenant.of(key), ErrorCode.UNAUTHENTICATED, "key " + key + " was revoked");
+            end(tenant.of(key), ErrorCode.UNAUTHENTICATED, "key " + key + " was revoked, or has other permissions now");
         } else if (change instanceof TenantChange.SecretEnded ended) {
             endSecret(tenant.of(ended.keyName()), ended);
         } else {
