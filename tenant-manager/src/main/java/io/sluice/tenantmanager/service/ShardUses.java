@@ -7,6 +7,8 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.PolicyKey;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ShardQuestion;
@@ -144,8 +146,27 @@ record ShardUses(ControlService control, DataShards shards) {
         Look look = look(sought, group, UsePage.Query.of(group.id(), change));
         // Most policies take no route away, so their consequences keep the items of their queues.
         return change.feature() == FormatFeature.POLICIES
-                ? new Removal(tenant.name(), "", requester -> look.get())
+                ? new Removal(tenant.name(), "", requester -> unlessNoPolicyRoutes(sought, group, look))
                 : removal(sought, look);
+    }
+
+    /** Where use is not recorded, only the policies themselves can show that no route is at stake. */
+    private Future<List<Use>> unlessNoPolicyRoutes(Sought sought, GroupRecord group, Look look) {
+        if (control.state().has(FormatFeature.LAST_USE) || !control.state().has(FormatFeature.POLICIES)) {
+            return look.get();
+        } else if (!group.ready()) {
+            return Future.succeededFuture(List.of());
+        }
+        return PartitionPolicies.all(shards, group)
+                .compose(all ->
+                        all.stream().anyMatch(ShardUses::routes) ? look.get() : Future.succeededFuture(List.of()))
+                .otherwise(silent(sought, group));
+    }
+
+    private static boolean routes(PolicySpec policy) {
+        return Stream.of(
+                        PolicyKey.ALTERNATE_EXCHANGE, PolicyKey.DEAD_LETTER_EXCHANGE, PolicyKey.DEAD_LETTER_ROUTING_KEY)
+                .anyMatch(key -> policy.definition().containsKey(key.label()));
     }
 
     private static Sought ofPolicy(TenantRecord tenant, GroupRecord group, String name) {

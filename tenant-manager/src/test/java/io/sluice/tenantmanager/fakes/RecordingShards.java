@@ -97,6 +97,9 @@ public final class RecordingShards implements DataShards {
     /** What each home group tells its further partitions. */
     public volatile Map<Long, RoutingChange> homePolicies = Map.of();
 
+    /** What a survey of a subscription says; 0 as for a partition that has moved away. */
+    public volatile long nextSubscriptionId = 9;
+
     /** By the id of the queue. */
     public volatile Map<Long, DurablePage> durables = Map.of();
 
@@ -363,7 +366,8 @@ public final class RecordingShards implements DataShards {
             List<DurablePage.Durable> named = asked.name().equals("billing")
                     ? List.of(new DurablePage.Durable("billing", "orders.#", "", 0, false))
                     : List.of();
-            return Future.succeededFuture(new SubscriptionSurvey(named, "", 3, 300, 1_000, subscriptionRuns, 9));
+            return Future.succeededFuture(
+                    new SubscriptionSurvey(named, "", 3, 300, 1_000, subscriptionRuns, nextSubscriptionId));
         } else if (query instanceof DurablePage.Query asked) {
             return Future.succeededFuture(
                     durables.getOrDefault(asked.queueId(), new DurablePage(true, false, List.of(), "")));

@@ -15,12 +15,14 @@ import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.RecordingShards;
+import io.sluice.tenantmanager.spi.OwnVersion;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -296,6 +298,31 @@ class AdminRoutesIT {
         assertThat(server.delete(base).status()).isEqualTo(200);
         assertThat(server.get(base).status()).isEqualTo(404);
         assertThat(server.manager.directory().tenant("acme").groups()).containsOnlyKeys("orders");
+    }
+
+    @Test
+    void underAHeldVersionAPolicyWithoutRoutesIsSafe() throws Exception {
+        server.manager.allowVersion("n1", new OwnVersion() {
+            @Override
+            public int allowed() {
+                return 4;
+            }
+
+            @Override
+            public void allow(int version) {}
+        });
+        server.manager.enter("n1", List.of("n1"), 2, 1, false).await(60, TimeUnit.SECONDS);
+        server.put("/tenants/held", "{'groups':[{'name':'g','queues':[{'name':'q'}]}]}");
+        String group = "/tenants/held/groups/g";
+
+        assertThat(server.post(
+                                group + "/policies?dryRun=true",
+                                "{'name':'p','pattern':'^z','definition':{'max-length':9}}")
+                        .json()
+                        .encode())
+                .doesNotContain("may be in use", "detail");
+        assertThat(server.delete(group + "/queues/q?dryRun=true").json().encode())
+                .contains("may be in use", "version raise");
     }
 
     @Test

@@ -97,6 +97,9 @@ class PartitionRoutesIT {
                 .doesNotContain("kept");
 
         server.shards.subscriptionRuns = 0;
+        server.shards.nextSubscriptionId = 0;
+        assertThat(server.delete(billing).json().encode()).contains("being made or moved");
+        server.shards.nextSubscriptionId = 9;
         server.shards.failing(server.get("/tenants/acme/groups/g~1").json().getInteger("shard"));
         AdminServer.Answer late = server.delete(billing);
         assertThat(late.status()).isEqualTo(503);

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -79,8 +80,8 @@ final class MergeRequest {
         } else if (!state.has(FormatFeature.QUEUE_MERGES)) {
             throw Declined.invalid(
                     "merge",
-                    "needs format version " + FormatFeature.QUEUE_MERGES.since()
-                            + ": finish the upgrade, or use --as NAME");
+                    "needs format version " + FormatFeature.QUEUE_MERGES.since() + ": use --as NAME, or "
+                            + FormatVersion.REMEDY);
         }
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = tenant.groups().get(groupName);
@@ -95,9 +96,6 @@ final class MergeRequest {
             request.handle(plainly);
         } else if (begun != null && state.offboarding().items().of(tenant.id()).containsKey(id)) {
             conflict("an earlier merge into " + address(name) + " is not finished: run it again without --id first");
-        } else if (item != null && id == 0 && isAmbiguous(tenant, item)) {
-            conflict(address(name) + " was deleted more than once: choose with --id or ?id=, such as " + item.id()
-                    + " for the last kept one. `sluice deleted list` shows them");
         } else {
             QueueOptions deleted = begun != null
                     ? begun.options()
@@ -165,6 +163,9 @@ final class MergeRequest {
             request.refuse(Problem.of(refused));
         } else if (item == null) {
             proceed(tenant);
+        } else if (id == 0 && isAmbiguous(tenant, item)) {
+            conflict(address(name) + " was deleted more than once: choose with --id or ?id=, such as " + item.id()
+                    + " for the last kept one. `sluice deleted list` shows them");
         } else {
             begin(tenant, item);
         }

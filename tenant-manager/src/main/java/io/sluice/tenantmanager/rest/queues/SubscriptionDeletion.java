@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -43,7 +44,11 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
         if (request.isTrue("purge")) {
             forGood(request, drop);
         } else if (!state.has(FormatFeature.KEPT_SUBSCRIPTIONS)) {
-            cannotKeep(request, drop, "that needs format version " + FormatFeature.KEPT_SUBSCRIPTIONS.since());
+            cannotKeep(
+                    request,
+                    drop,
+                    "that needs format version " + FormatFeature.KEPT_SUBSCRIPTIONS.since() + " ("
+                            + FormatVersion.REMEDY + ")");
         } else if (tenant == null || parts.isEmpty()) {
             refuse(request, drop);
         } else if (!KeepingRules.canKeep(state, parts.get(0).group())) {
@@ -86,18 +91,16 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
         List<SubscriptionSurvey> durable = found.stream()
                 .filter(part -> !part.named().isEmpty() && part.obstacle().isEmpty())
                 .toList();
-        if (durable.isEmpty()) {
-            found.stream()
-                    .map(SubscriptionSurvey::obstacle)
-                    .filter(obstacle -> !obstacle.isEmpty())
-                    .findFirst()
-                    .ifPresentOrElse(obstacle -> cannotKeep(request, drop, obstacle), () -> refuse(request, drop));
+        String obstacle = obstacle(found, durable);
+        if (!obstacle.isEmpty()) {
+            cannotKeep(request, drop, obstacle);
             return;
-        } else if (durable.stream().anyMatch(part -> part.runs() > SubscriptionSurvey.MOST_RUNS)) {
-            cannotKeep(
-                    request,
-                    drop,
-                    "it has too many messages that are delayed, or that others of its filter have yet to read");
+        } else if (durable.isEmpty()) {
+            refuse(request, drop);
+            return;
+        } else if (found.stream().anyMatch(part -> part.nextId() == 0)) {
+            // The deletion would spare that partition, since it takes only subscriptions below the id.
+            request.refuse(Problem.unavailable("a partition of the queue is being made or moved: try again"));
             return;
         }
         KeptContents contents = durable.stream()
@@ -126,6 +129,19 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                         cannotKeep(request, drop, DeletionHandlers.NO_ROOM);
                     }
                 });
+    }
+
+    /** Why the subscription cannot be kept; empty if nothing speaks against it. */
+    private static String obstacle(List<SubscriptionSurvey> found, List<SubscriptionSurvey> durable) {
+        if (durable.stream().anyMatch(part -> part.runs() > SubscriptionSurvey.MOST_RUNS)) {
+            return "it has too many messages that are delayed, or that others of its filter have yet to read";
+        }
+        return found.stream()
+                .filter(part -> durable.isEmpty() || part.nextId() == 0)
+                .map(SubscriptionSurvey::obstacle)
+                .filter(obstacle -> !obstacle.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private void cannotKeep(Request request, ControlCommand.DropSubscription drop, String reason) {
