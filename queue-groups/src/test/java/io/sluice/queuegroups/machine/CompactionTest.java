@@ -36,7 +36,8 @@ final class CompactionTest {
         assertThat(s.figures()).containsEntry("uncompacted", 5L);
         s.compactAfter(1);
         assertThat(s.offsets()).containsExactly(3L, 4L, 5L);
-        assertThat(s.figures()).isEqualTo(Map.of("firstOffset", 1L, "nextOffset", 6L, "gaps", 2L, "uncompacted", 0L));
+        assertThat(s.figures())
+                .isEqualTo(Map.of("firstOffset", 1L, "nextOffset", 6L, "gaps", 2L, "uncompacted", 0L, "waiting", 0L));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.QueueSurvey;

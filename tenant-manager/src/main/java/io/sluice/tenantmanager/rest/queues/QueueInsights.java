@@ -1,7 +1,7 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardQuestion;
@@ -139,8 +139,8 @@ public record QueueInsights(ControlState state, DataShards shards) {
         if (!state.has(FormatFeature.QUEUE_INSIGHTS)) {
             throw Declined.invalid(
                     "",
-                    "this needs format version " + FormatFeature.QUEUE_INSIGHTS.since()
-                            + ": the operator must " + FormatVersion.REMEDY);
+                    "this needs format version " + FormatFeature.QUEUE_INSIGHTS.since() + ": the operator must "
+                            + FormatVersion.REMEDY);
         }
     }
 }

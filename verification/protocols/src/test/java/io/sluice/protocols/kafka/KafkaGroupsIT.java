@@ -116,8 +116,8 @@ class KafkaGroupsIT {
         assertThat(uses(account, "u")).isEqualTo("null");
 
         reader.assign(List.of(new TopicPartition("u", 1)));
-        Account.eventually(() ->
-                reader.poll(Duration.ofMillis(10)).isEmpty() && uses(account, "u").contains("is in use: last used"));
+        Account.eventually(() -> reader.poll(Duration.ofMillis(10)).isEmpty()
+                && uses(account, "u").contains("is in use: last used"));
     }
 
     @Test
