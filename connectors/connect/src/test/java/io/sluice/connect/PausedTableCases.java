@@ -69,7 +69,22 @@ record PausedTableCases(Rig rig, String jdbc) {
             awaitCopies(set, copy, "links", "child");
             assertThat(status.pausedTables()).isEmpty();
             assertThat(Comparisons.of(List.of(set), line -> {}).allAreEqual()).isTrue();
+            aTableThatIsDroppedWithinItsSnapshotKeepsItsCopy(set, copy);
         }
+    }
+
+    /** The longest row fits a message. A shorter one does not once it is escaped, so the snapshot sticks. */
+    private void aTableThatIsDroppedWithinItsSnapshotKeepsItsCopy(ConnectorSet set, String copy) throws Exception {
+        sql(jdbc, "INSERT INTO large VALUES (2, 'kept')");
+        awaitCopies(set, copy, "large");
+        sql(jdbc, """
+                ALTER TABLE large ALTER v TYPE TEXT
+                  USING CASE id WHEN 1 THEN repeat('x', 900000) ELSE repeat(chr(1), 850000) END;
+                INSERT INTO items VALUES (4, 'd')""");
+        eventually(() -> assertThat(set.statuses().get(0).summary()).startsWith("capture: failing"));
+        sql(jdbc, "DROP TABLE large; INSERT INTO items VALUES (5, 'e')");
+        awaitCopies(set, copy, "items");
+        assertThat(sql(copy, "SELECT id, left(v, 9) FROM large")).containsExactlyInAnyOrder("1|short", "2|kept");
     }
 
     void aTableThatIsLockedOrUnreadableOrMissingHoldsUpNoOther(String password) throws Exception {

@@ -256,6 +256,10 @@ final class SinkIT {
         script.add("forget", "a", "{'paused':true}").commit();
         script.add("insert", "b", "{'id':1,'a':1}").commit();
         try (ConnectorSet sink = rig.start(copy)) {
+            awaitStatus(sink, "or stop the sink and run ALTER TABLE");
+            script.add("update", "b", "{'id':1,'a':null}").commit();
+            awaitRows(sink, "b", "1|null");
+            script.add("update", "b", "{'id':1,'a':1}").commit();
             awaitStatus(sink, "which the capture has paused");
             script.about("begin-snapshot", "a").table("a").add("snapshot", "a", "{'id':1}");
             script.add("forget", "b", "{'paused':true}").commit();
@@ -269,6 +273,17 @@ final class SinkIT {
                     .commit();
             awaitStatus(sink, "emptying a would cascade");
             awaitRows(sink, "b, notes", "1|1|1");
+        }
+        sql(jdbc, """
+                ALTER TABLE b DROP CONSTRAINT b_a_fkey, ADD FOREIGN KEY (a) REFERENCES a DEFERRABLE NOT VALID""");
+        script.add("delete", "a", "{'id':1}").commit();
+        try (ConnectorSet sink = rig.start(copy)) {
+            awaitStatus(sink, "NOT VALID");
+            awaitStatus(sink, "GRANT SET ON PARAMETER session_replication_role TO ");
+            sql(jdbc, "GRANT SET ON PARAMETER session_replication_role TO waiting");
+        }
+        try (ConnectorSet sink = rig.start(copy)) {
+            awaitRows(sink, "b LEFT JOIN a ON a.id = b.a", "1|1|null");
         }
     }
 

@@ -78,6 +78,12 @@ final class TableWatch {
             gone.remove(table.fullName());
             compare(table);
         }
+        if (gone.stream().anyMatch(batcher.position()::isUnfinished)) {
+            // A sink has emptied that copy. Only a snapshot of all tables makes it roll back.
+            for (PgTable table : catalog.tables()) {
+                require(table.fullName(), SnapshotNeed.ROWS, "must not be committed with half a snapshot of " + gone);
+            }
+        }
         for (String table : gone) {
             LOG.warn(
                     "{}: {} was dropped, renamed or left out; its copies stay as they are",

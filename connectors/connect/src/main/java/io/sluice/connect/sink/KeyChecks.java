@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class KeyChecks {
     private static final int MAX_SUSPECTS = 2_000;
 
     private static final int SUSPECTS_IN_A_QUERY = 100;
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final SqlSession session;
     private final boolean allowed;
@@ -43,6 +45,8 @@ final class KeyChecks {
     private final List<ForeignKey> unmet = new ArrayList<>();
     private boolean suspended;
     private @Nullable ForeignKey awaited;
+    private long verifiedNanos;
+    private @Nullable ForeignKey leftWithOrphans;
 
     /** @param condition finds the children that one list of values names */
     private record Lookup(ForeignKey key, String condition) {}
@@ -103,6 +107,23 @@ final class KeyChecks {
     /** Orphans that come from a pause must be found before a deferred check of the database would refuse them. */
     private boolean watches(ForeignKey key) {
         return suspended || paused.hasChildOf(key) || paused.hasOnlyParentOf(key);
+    }
+
+    /** Whether a paused copy keeps its orphans by this key. The database refuses new ones unless it is suspended. */
+    boolean keepsOrphans(ForeignKey key) {
+        return !key.valid() && paused.hasChildOf(key);
+    }
+
+    /** Returns if the refusal of a commit has nothing to do with a paused copy. */
+    void explain(SQLException ofCommit) throws SQLException {
+        ForeignKey key = leftWithOrphans;
+        if (key != null && SqlRefusal.of(ofCommit).byForeignKey()) {
+            session.rollback();
+            throw new ConnectorProblem("the paused " + key.child().table() + " keeps rows whose parents are gone, since"
+                    + " its foreign key is NOT VALID ("
+                    + SqlRefusal.of(ofCommit).reason() + "): "
+                    + (allowed ? "" : grant(session) + ", or ") + key.dropSql());
+        }
     }
 
     /** The table may have got only a part of this transaction or snapshot. */
@@ -198,7 +219,7 @@ final class KeyChecks {
 
     /** Call it before each commit, and commit only if no key is {@link #awaited}. */
     void verify() throws SQLException {
-        if (awaited != null && paused.hasOnlyParentOf(awaited)) {
+        if (awaited != null && paused.hasOnlyParentOf(awaited) && System.nanoTime() - verifiedNanos < RECHECK_NANOS) {
             return;
         }
         suspects.keySet().removeIf(lookup -> whole.contains(lookup.key()));
@@ -225,6 +246,7 @@ final class KeyChecks {
         }
         whole.addAll(unmet);
         awaited = unmet.isEmpty() ? null : unmet.get(0);
+        verifiedNanos = System.nanoTime();
         unmet.clear();
     }
 
@@ -232,7 +254,10 @@ final class KeyChecks {
             throws SQLException {
         boolean mayWait = paused.hasOnlyParentOf(key);
         // The source may have orphans of a key that is NOT VALID, but the database refuses new ones.
-        if (!key.valid() && (suspended || !mayWait)) {
+        if (keepsOrphans(key)) {
+            leftWithOrphans = key;
+            return;
+        } else if (!key.valid() && (suspended || !mayWait)) {
             return;
         } else if (paused.hasChildOf(key)) {
             deleteOrphans(key, condition, values);
@@ -284,6 +309,7 @@ final class KeyChecks {
         }
         suspended = false;
         awaited = null;
+        leftWithOrphans = null;
         unmet.clear();
         whole.clear();
         suspects.clear();

@@ -102,7 +102,7 @@ final class RowRuns {
 
     /** Writes all that has gathered. */
     void flush() throws SQLException {
-        if (runs.stream().anyMatch(Run::hasSideEffects)) {
+        if (runs.stream().anyMatch(run -> run.hasSideEffects() || mayLeaveOrphans(run))) {
             checks.suspend();
         }
         for (Run run : runs) {
@@ -120,6 +120,11 @@ final class RowRuns {
             checks.inAnyOrder(this::write);
         }
         clear();
+    }
+
+    /** An update can change a unique column that children refer to. */
+    private boolean mayLeaveOrphans(Run run) {
+        return run.verb() != Verb.INSERT && run.copy().fromChildren().stream().anyMatch(checks::keepsOrphans);
     }
 
     void clear() {

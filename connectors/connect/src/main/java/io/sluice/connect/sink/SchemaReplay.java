@@ -9,6 +9,7 @@ import io.sluice.connect.settings.ConnectorProblem;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a {@link SchemaSink}: it follows the sequence of changes, and chooses where to commit. After a gap it
@@ -29,6 +30,9 @@ final class SchemaReplay implements StreamWatch.Policy {
     private long lastSeq;
     private boolean open;
     private boolean troubled;
+
+    /** Set while the last message is a commit that the sink has not made. */
+    private @Nullable StreamMark due;
 
     SchemaReplay(Tenure tenure, ConnectorSpec spec, SchemaSettings settings) throws SQLException {
         this.tenure = tenure;
@@ -54,10 +58,9 @@ final class SchemaReplay implements StreamWatch.Policy {
         while (tenure.lasts()) {
             List<SchemaChange> batch = feed.next();
             feed.ack();
+            applyOrExplain(batch);
             if (batch.isEmpty()) {
                 idle(feed.isAtTheEnd());
-            } else {
-                applyOrExplain(batch);
             }
         }
     }
@@ -91,20 +94,33 @@ final class SchemaReplay implements StreamWatch.Policy {
     }
 
     private void apply(List<SchemaChange> batch) throws SQLException, InterruptedException, Misfit {
+        if (batch.isEmpty()) {
+            commitIfDue();
+        }
         for (int i = 0; i < batch.size(); i++) {
             SchemaChange change = batch.get(i);
+            due = null;
             if (!accepts(change)) {
                 continue;
             } else if (!open) {
                 begin(change);
             }
             writer.apply(change);
-            if (change.op().equals(ChangeLayout.COMMIT) && !canJoinNext(batch, i) && writer.mayCommit()) {
-                int rowCount = writer.commit(StreamMark.of(change.delivery(), change.seq()));
-                ledger.committed();
-                tenure.status().copied(rowCount);
-                open = false;
+            if (change.op().equals(ChangeLayout.COMMIT) && !canJoinNext(batch, i)) {
+                due = StreamMark.of(change.delivery(), change.seq());
+                commitIfDue();
             }
+        }
+    }
+
+    private void commitIfDue() throws SQLException, InterruptedException, Misfit {
+        StreamMark position = due;
+        if (position != null && writer.mayCommit()) {
+            int rowCount = writer.commit(position);
+            ledger.committed();
+            tenure.status().copied(rowCount);
+            open = false;
+            due = null;
         }
     }
 

@@ -216,7 +216,8 @@ final class SchemaWriter {
                             ConnectorStatus.Phase.WAITING,
                             "a row of " + awaited.child().table()
                                     + " needs its parent in " + awaited.parent().table()
-                                    + ", which the capture has paused: correct that table in the source");
+                                    + ", which the capture has paused: correct that table in the source,"
+                                    + " or stop the sink and run " + awaited.dropSql());
         }
         return awaited == null;
     }
@@ -224,7 +225,12 @@ final class SchemaWriter {
     /** Call it after {@link #mayCommit}. Returns the number of changed rows. */
     int commit(StreamMark position) throws SQLException, InterruptedException {
         ledger.store();
-        session.patiently(() -> tenure.position().commit(position.toString()));
+        try {
+            session.patiently(() -> tenure.position().commit(position.toString()));
+        } catch (SQLException e) {
+            checks.explain(e);
+            throw e;
+        }
         int count = rowCount;
         reset();
         return count;
