@@ -139,7 +139,10 @@ class SelfServiceIT {
         browser.agree();
         browser.click("amqp/" + ALIAS);
         browser.sees("<b>order 0");
+        undeleteAKeyAndMergeAQueue();
+    }
 
+    private void undeleteAKeyAndMergeAQueue() throws Exception {
         node.admin("DELETE", "/v1/tenants/" + shop.name() + "/groups/amqp/queues/" + QUEUE, "");
         shop.createQueue("amqp/" + QUEUE, JsonObject.of("alias", ALIAS).encode());
         post("/keys", "{'name':'pruned','permissions':['publish:amqp/x']}");
