@@ -137,10 +137,15 @@ record TablePlan(
                     .toList();
         } else if (!settings.create() || !mayEmpty) {
             throw new ConnectorProblem(cause + ": change it, or rename its columns");
-        } else if (ForeignKey.readAll(session).stream()
-                .anyMatch(key -> key.parent().table().equals(copy.sql()))) {
+        }
+        List<String> drops = ForeignKey.readAll(session).stream()
+                .filter(key -> key.parent().table().equals(copy.sql()))
+                .map(ForeignKey::dropSql)
+                .toList();
+        if (!drops.isEmpty()) {
             throw new ConnectorProblem(
-                    cause + ": drop the foreign keys that refer to it, and the sink changes the key");
+                    cause + ": drop the foreign keys that refer to it, and the sink changes the key: "
+                            + String.join("; ", drops));
         }
         RowStatements rows = new RowStatements(session, copy, false);
         if (!rows.rules().trigger().isEmpty()) {
