@@ -94,6 +94,21 @@ class DataLossGuardsTest {
 
         assertThat(err.toString()).contains("warning for old: now purge first");
         assertThat(out.toString()).contains("\"warning\"", "now purge first");
+
+        Files.writeString(file, "tenant: acme\nkeys: []\n");
+        try (ScriptedAdminServer server = new ScriptedAdminServer(request -> (request.startsWith("GET")
+                        ? "{'tenants':[{'tenant':'acme','keys':[{'name':'a'}]}],'tenant':'acme','keys':[{'name':'a'}]}"
+                        : request.contains("dryRun=true&keep=true") ? "{'warnings':['it is final']}" : "{}")
+                .replace('\'', '"'))) {
+            String[] line = {
+                "apply", "-f", file.toString(), "--prune", "--dry-run", "--admin-token", "t", "--server", server.url()
+            };
+            Main.commandLine("apply")
+                    .setOut(new PrintWriter(out))
+                    .setErr(new PrintWriter(err))
+                    .execute(line);
+        }
+        assertThat(err.toString()).contains("warning for acme: it is final");
     }
 
     @Test

@@ -30,7 +30,7 @@ record DroppingRequests(AdminApi api, boolean keepMessages, SafeRun safe) {
         ObjectNode change = ApplyPlanner.change("delete", "key " + key);
         try {
             change.setAll(
-                    api.delete(path + "?dryRun=true").<ObjectNode>deepCopy().retain("inUse"));
+                    send.apply(path + "?dryRun=true").<ObjectNode>deepCopy().retain("inUse", "warnings"));
         } catch (CliException e) {
             // A node of an earlier release has no dry run here.
             if (safe.on()) {
@@ -75,7 +75,7 @@ record DroppingRequests(AdminApi api, boolean keepMessages, SafeRun safe) {
     private Step step(
             String tenant, ObjectNode change, Supplier<JsonNode> dryRun, String path, Function<String, JsonNode> send) {
         try {
-            change.setAll(dryRun.get().<ObjectNode>deepCopy().retain("consequences", "inUse"));
+            change.setAll(dryRun.get().<ObjectNode>deepCopy().retain("consequences", "inUse", "warnings"));
         } catch (CliException e) {
             // A node of an earlier release has no dry run here.
             if (keepMessages || safe.on() || !e.isInvalid()) {
