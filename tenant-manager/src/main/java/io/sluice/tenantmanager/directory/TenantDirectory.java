@@ -372,7 +372,7 @@ public final class TenantDirectory implements Directory {
     private void retire(TenantRecord tenant, Key old, @Nullable Key fresh, List<TenantChange> changes) {
         boolean stays = fresh != null
                 && fresh.seed().equals(old.seed())
-                && fresh.permissions().equals(old.permissions());
+                && Set.copyOf(fresh.permissions()).equals(Set.copyOf(old.permissions()));
         if (!stays) {
             changes.add(new TenantChange.KeyRevoked(tenant.id(), old.name()));
         }

@@ -92,6 +92,11 @@ class TenantDirectoryTest {
         assertThat(changes).containsExactly(new TenantChange.KeyRevoked(id, "app"), new TenantChange.Updated(id));
         AuthResult.Granted granted = (AuthResult.Granted) directory.authenticate(new Credential.Key("acme", key));
         assertThat(granted.principal().permissions().mayPublish("a", "b")).isFalse();
+
+        apply(put("acme", "00".repeat(32), List.of("consume:*/*", "publish:a/b")));
+        changes.clear();
+        apply(put("acme", "00".repeat(32), List.of("publish:a/b", "consume:*/*")));
+        assertThat(changes).noneMatch(TenantChange.KeyRevoked.class::isInstance);
     }
 
     @Test
