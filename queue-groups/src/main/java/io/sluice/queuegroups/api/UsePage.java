@@ -36,7 +36,12 @@ public record UsePage(List<Row> rows, long nextId) {
          * The routes that end with the change, or else with the queue, in a row without a name. Then the queues that
          * depend on them. One that is {@link #UNUSED_HERE} has its stored name.
          */
-        ROUTING
+        ROUTING,
+        /**
+         * The queues whose dead letters take a route that ends with the change, or else go to the queue or through a
+         * route that ends with it. Names are as for {@link #ROUTING}. A row without one says that the search gave up.
+         */
+        DEAD_LETTERS
     }
 
     /** @param queueId 0 for all queues */
@@ -47,6 +52,10 @@ public record UsePage(List<Row> rows, long nextId) {
 
         public static Query of(long groupId, RoutingChange change) {
             return new Query(groupId, Subject.ROUTING, 0, "", ByteBuffer.wrap(change.toBytes()), 0);
+        }
+
+        public Query about(Subject other) {
+            return new Query(groupId, other, queueId, name, change, afterId);
         }
 
         public Query after(long id) {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,7 +82,11 @@ class LastUseTest {
 
     /** The names of the queues in use that depend on what it removes, and an empty one for the routes themselves. */
     private List<String> used(RoutingChange change) {
-        return page(UsePage.Query.of(GROUP, change)).rows().stream()
+        return used(UsePage.Query.of(GROUP, change));
+    }
+
+    private List<String> used(UsePage.Query query) {
+        return page(query).rows().stream()
                 .filter(row -> !row.isUnused())
                 .map(UsePage.Row::name)
                 .toList();
@@ -104,7 +109,26 @@ class LastUseTest {
         var changes = List.of(unbind("x", "cold"), new RoutingChange.DeleteExchange("front", false));
         pull(QUEUE, "");
         assertThat(changes).allMatch(change -> used(change).equals(List.of("q10")));
+
+        group.queue(12, Map.of("x-dead-letter-exchange", "front"));
+        group.queue(13, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "q11"));
+        exchange("apart", false, "");
+        var routes = Stream.concat(
+                        Stream.of(changes.get(0), changes.get(1), EXCHANGE).map(each -> UsePage.Query.of(GROUP, each)),
+                        Stream.of(UsePage.Query.of(GROUP, Subject.ROUTING, QUEUE, "")))
+                .map(query -> query.about(Subject.DEAD_LETTERS))
+                .toList();
+        assertThat(routes).allMatch(query -> used(query).isEmpty());
+        pull(12, "");
+        pull(13, "");
+        assertThat(routes).allMatch(query -> used(query).equals(List.of("q12")));
+        assertThat(used(UsePage.Query.of(GROUP, Subject.DEAD_LETTERS, TOPIC, "")))
+                .containsExactly("q13");
+        var apart = UsePage.Query.of(GROUP, new RoutingChange.DeleteExchange("apart", false));
+        assertThat(used(apart.about(Subject.DEAD_LETTERS))).isEmpty();
+
         group.pass(WINDOW_MS);
+        assertThat(routes).allMatch(query -> used(query).isEmpty());
         assertThat(changes).allMatch(change -> used(change).isEmpty());
     }
 

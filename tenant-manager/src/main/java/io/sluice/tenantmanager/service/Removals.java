@@ -5,6 +5,7 @@ import static io.sluice.tenantmanager.service.Consequence.several;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.UsePage;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Finds what a command of the control shard takes from clients. Safe for any thread. */
 record Removals(ControlService control, ShardUses shards, KeyUseList keys) {
@@ -118,15 +120,21 @@ record Removals(ControlService control, ShardUses shards, KeyUseList keys) {
                         item -> shards.ofSubscriptions(tenant, parts, name, false, item));
     }
 
-    /** A definition deletes no queue, but a work queue keeps only one subscription. */
+    /** A definition deletes no queue, but a work queue keeps only one subscription, and dead letters can go astray. */
     private Removal ofDefinition(TenantRecord before, TenantRecord after) {
         List<Look> looks = new ArrayList<>();
         for (GroupRecord group : after.homeGroups().values()) {
             for (QueueRecord queue : group.queues().values()) {
-                List<QueuePart> parts =
-                        queue.form() == GroupForm.WORK ? before.parts(group.name(), queue.name()) : List.of();
-                if (!parts.isEmpty() && parts.get(0).queue().form() != GroupForm.WORK) {
-                    String item = ItemNames.queue(before.name(), group.name(), queue.name());
+                List<QueuePart> parts = before.parts(group.name(), queue.name());
+                if (parts.isEmpty()) {
+                    continue;
+                }
+                QueueRecord old = parts.get(0).queue();
+                String item = ItemNames.queue(before.name(), group.name(), queue.name());
+                if (losesDeadLetterRoute(old.options(), queue.options())) {
+                    looks.add(shards.ofDeadLetterRoute(before, parts, item));
+                }
+                if (queue.form() == GroupForm.WORK && old.form() != GroupForm.WORK) {
                     String stays = queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION);
                     looks.add(shards.ofSubscriptions(before, parts, stays, true, item));
                 }
@@ -140,6 +148,16 @@ record Removals(ControlService control, ShardUses shards, KeyUseList keys) {
                     .map(done ->
                             all.stream().flatMap(each -> each.result().stream()).toList());
         });
+    }
+
+    /** Another dead-letter queue is no loss, since it must exist. */
+    private static boolean losesDeadLetterRoute(QueueOptions before, QueueOptions after) {
+        if (before.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty()) {
+            return !before.get(QueueOption.DEAD_LETTER_QUEUE).isEmpty()
+                    && after.get(QueueOption.DEAD_LETTER_QUEUE).isEmpty();
+        }
+        return Stream.of(QueueOption.DEAD_LETTER_EXCHANGE, QueueOption.DEAD_LETTER_KEY)
+                .anyMatch(option -> !after.get(option).equals(before.get(option)));
     }
 
     private Future<List<Use>> ofAccess(TenantRecord tenant, List<AccessLoss> losses, Requester requester) {

@@ -76,12 +76,30 @@ record ShardUses(ControlService control, DataShards shards) {
                 .toList());
     }
 
-    /** Of the auto-delete exchanges that lose their last binding with the queue. */
+    /** Of a queue whose own options no longer send its dead letters the same way. */
+    Look ofDeadLetterRoute(TenantRecord tenant, List<QueuePart> parts, String item) {
+        String subject = "the dead-letter route that queue " + QueuePart.addressOf(parts) + " loses";
+        return ofParts(new Sought(tenant, item, subject, row -> ""), parts);
+    }
+
+    /** Of the auto-delete exchanges that lose their last binding with the queue, and of who sends it dead letters. */
     Look ofSources(TenantRecord tenant, GroupRecord group, String queue, long queueId) {
         String subject = "an auto-delete exchange that ends with queue " + group.name() + "/" + queue;
         Sought sought =
                 new Sought(tenant, ItemNames.queue(tenant.name(), group.name(), queue), subject, ShardUses::ledTo);
-        return look(sought, group, UsePage.Query.of(group.id(), Subject.ROUTING, queueId, ""));
+        UsePage.Query query = UsePage.Query.of(group.id(), Subject.ROUTING, queueId, "");
+        return firstOf(List.of(
+                look(sought, group, query),
+                ofDeadLetters(sought, "queue " + group.name() + "/" + queue, group, query)));
+    }
+
+    private Look ofDeadLetters(Sought route, String subject, GroupRecord group, UsePage.Query query) {
+        Sought sought = new Sought(
+                route.tenant,
+                route.item,
+                subject,
+                row -> row.name().isEmpty() ? "" : "it takes the dead letters of queue " + row.name() + ", ");
+        return look(sought, group, query.about(Subject.DEAD_LETTERS));
     }
 
     private static String ledTo(UsePage.Row row) {
@@ -143,7 +161,8 @@ record ShardUses(ControlService control, DataShards shards) {
         } else {
             return Removal.nothing(tenant.name());
         }
-        Look look = look(sought, group, UsePage.Query.of(group.id(), change));
+        UsePage.Query query = UsePage.Query.of(group.id(), change);
+        Look look = firstOf(List.of(look(sought, group, query), ofDeadLetters(sought, sought.subject, group, query)));
         // Most policies take no route away, so their consequences keep the items of their queues.
         return change.feature() == FormatFeature.POLICIES
                 ? new Removal(tenant.name(), "", requester -> unlessNoPolicyRoutes(sought, group, look))

@@ -94,7 +94,23 @@ class SafeApplyIT {
                     .isFalse();
             assertThat(apply(0, misspelt, "--allow queue:T/amqp/orders"))
                     .contains("- T: queue amqp/idle", "- T: queue amqp/orders", "1 consumer (allowed)");
+            misspellADeadLetterRoute(channel);
         }
+    }
+
+    private void misspellADeadLetterRoute(Channel channel) throws Exception {
+        String dead = "groups: [{name: amqp, queues: [{name: ordres, deadLetterExchange: %s}, {name: %s}],"
+                + " exchanges: [{name: %3$s, type: topic}],"
+                + " bindings: [{source: %3$s, destination: %2$s, key: %4$s}]}]";
+        apply(0, dead.formatted("dlx", "dead", "dlx", "k"), "");
+        channel.basicConsume("ordres", (tag, message) -> {}, tag -> {});
+        assertThat(apply(1, dead.formatted("dxl", "dead", "dlx", "k"), ""))
+                .contains("the dead-letter route that queue amqp/ordres loses is in use: 1 consumer");
+        assertThat(apply(1, dead.formatted("dlx", "daed", "dxl", "k"), "--dry-run"))
+                .contains("exchange amqp/dlx is in use: it takes the dead letters of queue ordres, 1 consumer")
+                .contains("queue amqp/dead is in use: it takes the dead letters of queue ordres");
+        assertThat(apply(1, dead.formatted("dlx", "dead", "dlx", "slip"), ""))
+                .contains("--allow binding:T/amqp/dlx/dead/k");
     }
 
     @Test
@@ -131,7 +147,7 @@ class SafeApplyIT {
         }
         admin("POST", "/groups/g/queues/dead/purge", "");
         assertThat(apply(1, "groups: [{name: g, queues: [{name: a}, {name: b, partitions: 2}]}]", ""))
-                .contains("queue g/dead is in use: last used");
+                .contains("queue g/dead is in use: last used", "route that queue g/a loses is in use");
 
         String brief = queues.formatted("ttlMs: 1");
         assertThat(apply(1, brief, "--allow queue:T/g/a")).contains("add --allow queue:T/g/b (");

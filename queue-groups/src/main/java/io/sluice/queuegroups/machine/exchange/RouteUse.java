@@ -29,6 +29,9 @@ public final class RouteUse {
 
     private static final int BINDING_STEPS = MOST_STEPS / 1_000;
 
+    /** For a binding whose queue is not looked at. */
+    private static final int PASSING_STEPS = MOST_STEPS / 20_000;
+
     private final Exchanges exchanges;
     private final NavigableSet<Long> queueIds = new TreeSet<>();
     private final Set<String> seen = new TreeSet<>();
@@ -36,7 +39,10 @@ public final class RouteUse {
     private final Set<Binding> unbound = new TreeSet<>(Binding.BY_ID);
     private final Map<String, Integer> unboundCounts = new TreeMap<>();
     private final ArrayDeque<ExchangeNode> ending = new ArrayDeque<>();
+    private final Set<String> cut = new TreeSet<>();
+    private final Map<String, Boolean> leadsToLoss = new TreeMap<>();
     private final long nowMs;
+    private long removedQueueId;
     private long idleMs = UsePage.UNUSED;
     private long stepsLeft = MOST_STEPS;
 
@@ -53,6 +59,7 @@ public final class RouteUse {
             Binding binding = exchanges.find(unbind.binding());
             if (binding != null) {
                 note(binding.useStamp);
+                cut.add(binding.spec().source());
                 follow(binding);
                 unbind(List.of(binding));
             }
@@ -69,6 +76,7 @@ public final class RouteUse {
 
     /** Of the auto-delete exchanges that end with the queue. */
     public Found removedWith(long queueId) {
+        removedQueueId = queueId;
         unbind(exchanges.boundTo(queueId).stream()
                 .filter(binding -> source(binding).spec.autoDelete())
                 .toList());
@@ -85,10 +93,53 @@ public final class RouteUse {
                 PolicySpec next = after.apply(exchange.spec.name(), PolicyTarget.EXCHANGE);
                 if (next == null || !next.alternate().equals(alternate)) {
                     note(exchange.useStamp);
+                    cut.add(exchange.spec.name());
                     reach(alternate);
                 }
             }
         }
+    }
+
+    /** After the search: whether {@link #leadsToLoss} can hold for any exchange. */
+    public boolean losesAny() {
+        return removedQueueId != 0 || !cut.isEmpty();
+    }
+
+    /** After the search: whether a message to the exchange may need what is removed, whatever its key. */
+    public boolean leadsToLoss(String exchange) {
+        return leadsToLoss.computeIfAbsent(exchange, this::searchLoss);
+    }
+
+    /** Whether an answer may have missed something. */
+    public boolean gaveUp() {
+        return stepsLeft < 0;
+    }
+
+    private boolean searchLoss(String start) {
+        Set<String> passed = new TreeSet<>();
+        ArrayDeque<String> left = new ArrayDeque<>(List.of(start));
+        while (!left.isEmpty()) {
+            String name = left.remove();
+            ExchangeNode exchange = exchanges.find(name);
+            if (cut.contains(name)) {
+                return true;
+            } else if (exchange == null || !passed.add(name)) {
+                continue;
+            }
+            for (Iterator<Binding> all = exchange.outgoing.iterator(); all.hasNext() && spend(PASSING_STEPS); ) {
+                Binding binding = all.next();
+                if (binding.spec().toExchange()) {
+                    left.add(binding.spec().destination());
+                } else if (binding.queueId() == removedQueueId) {
+                    return true;
+                }
+            }
+            String alternate = alternateOf(exchange);
+            if (!alternate.isEmpty() && spend(PASSING_STEPS)) {
+                left.add(alternate);
+            }
+        }
+        return false;
     }
 
     /** As {@link Exchanges#remove} would. */
@@ -112,6 +163,7 @@ public final class RouteUse {
         while (!ending.isEmpty()) {
             ExchangeNode exchange = ending.remove();
             note(exchange.useStamp);
+            cut.add(exchange.spec.name());
             reach(exchange.spec.name());
             unbind(exchange.incoming);
         }

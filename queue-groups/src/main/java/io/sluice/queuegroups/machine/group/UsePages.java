@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.DelayHeader;
+import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
@@ -47,6 +49,7 @@ record UsePages(GroupMachine group, long nowMs) {
                         .map(this::row));
             case OTHER_SUBSCRIPTIONS -> named == null ? UsePage.EMPTY : others(named.all(), query);
             case ROUTING -> routing(query);
+            case DEAD_LETTERS -> deadLetters(query, queue);
         };
     }
 
@@ -63,6 +66,39 @@ record UsePages(GroupMachine group, long nowMs) {
                 : queuesAfter(query.afterId(), id -> next(found.queueIds(), id), MOST_ROWS, this::behindRoute);
         UsePage.Row own = new UsePage.Row("", 0, 0, found.idleMs());
         return new UsePage(Stream.concat(Stream.of(own), queues.rows().stream()).toList(), queues.nextId());
+    }
+
+    private UsePage deadLetters(UsePage.Query query, @Nullable Queue removed) {
+        RouteUse search = new RouteUse(group.queues().exchanges(), nowMs);
+        if (query.queueId() == 0) {
+            search.removedBy(query.decodedChange());
+        } else if (removed != null) {
+            search.removedWith(query.queueId());
+        }
+        if (!search.losesAny()) {
+            return UsePage.EMPTY;
+        }
+        UsePage sources = queuesAfter(query.afterId(), group.queues()::after, MOST_ROWS, queue -> {
+            QueueDefinition source = queue.definition();
+            boolean loses = source.queueId() != query.queueId()
+                    && !DelayHeader.isDelayQueue(source.name())
+                    && losesDeadLetters(source, search, query.queueId());
+            return loses ? behindRoute(queue) : null;
+        });
+        UsePage.Row own = new UsePage.Row("", 0, 0, search.gaveUp() ? UsePage.UNKNOWN : UsePage.UNUSED);
+        return new UsePage(
+                Stream.concat(Stream.of(own), sources.rows().stream()).toList(), sources.nextId());
+    }
+
+    private boolean losesDeadLetters(QueueDefinition source, RouteUse search, long removedQueueId) {
+        String exchange = source.options().get(QueueOption.DEAD_LETTER_EXCHANGE);
+        if (source.hasDeadLetterExchange() && !exchange.equals(ExchangeSpec.DEFAULT_NAME)) {
+            return search.leadsToLoss(exchange);
+        }
+        String name = source.options()
+                .get(source.hasDeadLetterExchange() ? QueueOption.DEAD_LETTER_KEY : QueueOption.DEAD_LETTER_QUEUE);
+        Queue target = name.isEmpty() ? null : group.queues().named(name);
+        return target != null && target.definition().queueId() == removedQueueId;
     }
 
     private @Nullable Queue next(NavigableSet<Long> queueIds, long afterId) {
