@@ -167,7 +167,7 @@ class WrongInputIT {
     /** A mistyped dry run must not become the real thing. */
     @Test
     void refusesAMistypedDryRun() throws Exception {
-        refused(server.put("/tenants/acme?dryrun=true", "{}"), 400, "dryrun", "parameters are dryRun");
+        refused(server.put("/tenants/acme?dryrun=true", "{}"), 400, "dryrun", "parameters are allow, dryRun");
         refused(server.put("/tenants/acme?dryRun=yes", "{}"), 400, "dryRun", "must be of type boolean");
         refused(server.put("/tenants/acme?dryRun=%20true", "{}"), 400, "dryRun", "has blanks around its value");
     }

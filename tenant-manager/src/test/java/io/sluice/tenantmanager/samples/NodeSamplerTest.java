@@ -18,7 +18,8 @@ class NodeSamplerTest {
     void countersBecomeRatesAndGaugesStay() {
         TenantMeters acme = meters.tenant("acme");
         acme.counter("published", "").add(100);
-        acme.gauge("ready", "", () -> 40);
+        acme.gauge("ready", "", () -> 70);
+        acme.gauge("backlog", "", () -> 40);
         acme.counter("throttled.ms", "", "limit", "publish.messagesPerSecond").add(500);
         nowNs.addAndGet(2_000_000_000L);
         TenantSample first = sampler.sample().get(0);

@@ -121,7 +121,7 @@ public record Request(RoutingContext ctx) {
 
     /** Builds the answer off the event loop. Completes once the client's socket has taken it, or is closed. */
     public Future<Void> answer(int status, Supplier<JsonObject> body) {
-        return offLoop(() -> encoded(body.get())).onFailure(ctx::fail).compose(bytes -> answer(status, bytes));
+        return offLoop(() -> encoded(body.get())).onFailure(this::fail).compose(bytes -> answer(status, bytes));
     }
 
     public void answer(int status, JsonObject body) {
