@@ -98,7 +98,7 @@ record ShardUses(ControlService control, DataShards shards) {
                 route.tenant,
                 route.item,
                 subject,
-                row -> row.name().isEmpty() ? "" : "it takes the dead letters of queue " + row.name() + ", ");
+                row -> row.name().isEmpty() ? "" : "it may take the dead letters of queue " + row.name() + ", ");
         return look(sought, group, query.about(Subject.DEAD_LETTERS));
     }
 

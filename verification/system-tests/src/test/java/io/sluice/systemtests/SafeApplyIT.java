@@ -107,8 +107,8 @@ class SafeApplyIT {
         assertThat(apply(1, dead.formatted("dxl", "dead", "dlx", "k"), ""))
                 .contains("the dead-letter route that queue amqp/ordres loses is in use: 1 consumer");
         assertThat(apply(1, dead.formatted("dlx", "daed", "dxl", "k"), "--dry-run"))
-                .contains("exchange amqp/dlx is in use: it takes the dead letters of queue ordres, 1 consumer")
-                .contains("queue amqp/dead is in use: it takes the dead letters of queue ordres");
+                .contains("exchange amqp/dlx is in use: it may take the dead letters of queue ordres, 1 consumer")
+                .contains("queue amqp/dead is in use: it may take the dead letters of queue ordres");
         assertThat(apply(1, dead.formatted("dlx", "dead", "dlx", "slip"), ""))
                 .contains("--allow binding:T/amqp/dlx/dead/k");
     }
