@@ -226,6 +226,7 @@ class UndeleteIT {
         shop.createQueue("g/q", "{\"maxMessages\":2}");
         assertThat(run("queue undelete g/q --merge")).contains("more than once", first);
         String merge = QUEUE + "/undelete?merge=true&id=";
+        assertThat(admin("POST", merge + first + "&dryRun=true", "").encode()).contains("would go to g/q");
         assertThat(admin("POST", merge + first, "").getJsonObject("merge").getLong("left"))
                 .isEqualTo(1);
 

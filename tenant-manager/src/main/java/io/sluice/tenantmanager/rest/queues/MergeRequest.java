@@ -173,6 +173,10 @@ final class MergeRequest {
 
     private void begin(TenantRecord tenant, DeletedItem item) {
         id = item.id();
+        if (request.dryRun()) {
+            request.warn("the messages and bindings of deletion " + id + " would go to " + address(name)
+                    + ", by way of " + address(source) + ", which is deleted afterwards");
+        }
         var undelete = new KeepingCommand.UndeleteItem(tenant.name(), item.id(), groupName, source);
         changes.then(request, ChangeOrder.of(undelete), outcome -> {
             Done done = (Done) outcome.result();
