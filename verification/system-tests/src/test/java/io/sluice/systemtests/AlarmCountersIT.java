@@ -21,8 +21,8 @@ class AlarmCountersIT {
     @RegisterExtension
     static final EmbeddedNodes sluice = new EmbeddedNodes(1);
 
-    /** Only a stuck subscription has series. Its alarm waits 10 minutes, and does not need the first increase. */
-    private static final String OF_STUCK_SUBSCRIPTIONS = "sluice_subscription_consumed_total";
+    /** It needs a subscription. Its alarm waits 10 minutes, and does not need the first increase. */
+    private static final String OF_SUBSCRIPTIONS = "sluice_subscription_consumed_total";
 
     @Test
     void everyCounterOfAnAlarmExistsBeforeItsFirstEvent() throws Exception {
@@ -36,7 +36,7 @@ class AlarmCountersIT {
                 .matcher(Files.readString(Path.of("../../docs/alarms.yml")))
                 .results()
                 .map(MatchResult::group)
-                .filter(name -> !name.equals(OF_STUCK_SUBSCRIPTIONS))
+                .filter(name -> !name.equals(OF_SUBSCRIPTIONS))
                 .toList();
 
         // A confirm can overtake the shard's first count for the tenant.
