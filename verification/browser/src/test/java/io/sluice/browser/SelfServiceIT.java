@@ -267,7 +267,8 @@ class SelfServiceIT {
         browser.sees("erase deleted");
         browser.fitsAPhone("history");
         browser.click("Delete tenant");
-        assertThat(browser.first("dialog .bad").getText()).contains("3 messages");
+        assertThat(browser.first("dialog li .bad").getText()).contains("3 messages");
+        assertThat(browser.first("dialog p .bad").getText()).contains("is in use");
         browser.fitsAPhone("delete-tenant");
         assertThat(node.admin("GET", "/v1/tenants/" + shop.name() + "/deleted", ""))
                 .doesNotContain("old");
