@@ -104,7 +104,8 @@ function actions(queue, { name, lag, unacked, paused }) {
     await undeclare(queue, name);
     const { kept } = await call("DELETE", path);
     await reload();
-    ui.tell(`${name} is deleted. ${kept ? "The tenant's list of queues can undelete it." : "That is final."}`, undefined);
+    const wayBack = kept ? "The tenant's list of queues can undelete it." : "That is final.";
+    ui.tell(`${name} is deleted. ${wayBack}`, undefined);
   });
   const busy = ui.busy("subscription");
   return html`<button class="quiet" ?disabled=${busy} @click=${pause}>${paused ? "Resume" : "Pause"} it</button>
