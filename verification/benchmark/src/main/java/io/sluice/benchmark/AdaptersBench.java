@@ -50,7 +50,7 @@ final class AdaptersBench implements Callable<Integer> {
                 KafkaPerfTools tools = new KafkaPerfTools(jars.resolve("kafka"), options.folder())) {
             List<Side> sides = new ArrayList<>();
             for (Server server : List.of(own, other)) {
-                KafkaLoad kafka = new KafkaLoad(tools, library, KafkaBench.sluice(server));
+                KafkaLoad kafka = new KafkaLoad(tools, library, KafkaBench.sluice("Sluice", server, "unlimited"));
                 sides.add(new Side(RabbitBench.onboard(server, "rabbit"), MqttBench.onboard(server, "mqtt"), kafka));
             }
             for (int run = -warmupRuns; run < options.runs(); run++) {
@@ -77,7 +77,7 @@ final class AdaptersBench implements Callable<Integer> {
                 side -> Map.of("PerfTest", RabbitBench.rate(RabbitBench.load(perfTest, options, side.url, 0, seconds))),
                 side -> Map.of("MQTT", MqttLoad.run(side.mqtt, 4, 1_000, seconds)),
                 side -> {
-                    KafkaLoad.Alone kafka = side.kafka.alone(seconds);
+                    KafkaLoad.Alone kafka = side.kafka.alone(seconds, false);
                     return Map.of(
                             "Kafka produced", kafka.producedPerSecond(), "Kafka consumed", kafka.consumedPerSecond());
                 });

@@ -9,9 +9,11 @@ import java.util.List;
  * A tenant at a steady rate beside floods, on a node that has just started. A new node for each run.
  *
  * @param perSecond messages of that tenant
+ * @param consumed whether the floods have consumers; without, their backlog grows
  */
-record BesideFloods(double perSecond, int floodCount) implements Scenario.Measurement {
-    static final BesideFloods USUAL = new BesideFloods(500, 4);
+record BesideFloods(double perSecond, int floodCount, boolean consumed) implements Scenario.Measurement {
+    static final BesideFloods USUAL = new BesideFloods(500, 4, false);
+    static final BesideFloods CONSUMED = new BesideFloods(500, 4, true);
 
     private static final int SIZE_BYTES = 256;
     private static final int FLOOD_BODY_BYTES = 1_024;
@@ -36,6 +38,9 @@ record BesideFloods(double perSecond, int floodCount) implements Scenario.Measur
 
     private void measure(Server server, int seconds, Warmup warmup, Medians medians) throws Exception {
         TenantFloods floods = new TenantFloods(server, floodCount, FLOOD_BODY_BYTES, FLOOD_UNDER_WAY);
+        if (consumed) {
+            floods.consume(server);
+        }
         String key = server.onboard("victim", List.of("q"), new JsonObject());
         PublisherOptions publishing = PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true);
         try (Pair victim = new Pair(server, "victim", key, "q", SIZE_BYTES, publishing)) {
@@ -48,9 +53,12 @@ record BesideFloods(double perSecond, int floodCount) implements Scenario.Measur
             CpuFigures cpu = CpuFigures.start(server.node());
             long before = Arrays.stream(floods.confirmed()).sum();
             long startNs = System.nanoTime();
+            long loggedBefore = server.loggedBytes();
             measure(victim, "later", seconds, medians);
+            double tookSeconds = (System.nanoTime() - startNs) / 1e9;
+            medians.add("logged, later", (server.loggedBytes() - loggedBefore) / tookSeconds, Medians::megabytes);
             long count = Arrays.stream(floods.confirmed()).sum() - before;
-            medians.add("floods, later", count / ((System.nanoTime() - startNs) / 1e9), Medians::rate);
+            medians.add("floods, later", count / tookSeconds, Medians::rate);
             cpu.add(medians, "", count);
             victim.check();
         }

@@ -3,6 +3,7 @@ package io.sluice.benchmark;
 import io.sluice.benchmark.KafkaLoad.Alone;
 import io.sluice.benchmark.KafkaLoad.Flooded;
 import io.sluice.benchmark.KafkaLoad.Side;
+import io.sluice.local.LocalNodeSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +16,10 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** One node and one Kafka in turn, with Kafka's own tools. */
 @Command(
@@ -26,8 +30,15 @@ import picocli.CommandLine.Option;
             "Needs ./mvnw -f verification/benchmark/peers/kafka.xml."
         })
 final class KafkaBench implements Callable<Integer> {
+    private static final List<String> PARTS = List.of("alone", "zstd", "floods");
+    private static final int WARMUP_SECONDS = 3;
+    private static final String FLOODS_BYTES = "stored of them";
+
     @Mixin
     private Options options;
+
+    @Spec
+    private CommandSpec spec;
 
     @Option(names = "--kafka", defaultValue = "target/kafka", description = "its jars (default: ${DEFAULT-VALUE})")
     private Path jars;
@@ -38,37 +49,82 @@ final class KafkaBench implements Callable<Integer> {
     @Option(names = "--only-sluice", description = "puts no load on Kafka, for example to take a profile")
     private boolean onlySluice;
 
+    @Option(names = "--only", split = ",", description = "of alone, zstd and floods (default: all)")
+    private List<String> parts = PARTS;
+
+    @Option(names = "--no-forcing", description = "leaves out the Kafka that forces each batch")
+    private boolean noForcing;
+
+    @Option(names = "--before", paramLabel = "CLASSPATH", description = "compare with a node of another build too")
+    private String before = "";
+
+    @Option(
+            names = "--plan",
+            defaultValue = "unlimited",
+            description = "of Sluice's tenants (default: ${DEFAULT-VALUE})")
+    private String plan = "";
+
+    @Option(names = "--plain", description = "after the floods, times a plain program that writes as much")
+    private boolean plain;
+
     private final List<KafkaLoad> loads = new ArrayList<>();
 
     @Override
     public Integer call() throws Exception {
+        if (!PARTS.containsAll(parts)) {
+            throw new ParameterException(spec.commandLine(), "--only is " + parts + ": choose among " + PARTS);
+        }
         Medians medians = new Medians("256 B, acks=all, 6 partitions");
-        try (KafkaBroker kafka = new KafkaBroker(jars, options);
-                Server server = Server.start(options, List.of("--kafka-port=0"));
-                KafkaLibrary library = new KafkaLibrary(kafka);
+        try (KafkaBroker kafka = onlySluice ? null : new KafkaBroker(jars, options);
+                Server server = start("data", "");
+                Server other = before.isEmpty() ? null : start("before", before);
+                KafkaLibrary library = new KafkaLibrary(jars, "");
                 KafkaPerfTools tools = new KafkaPerfTools(jars, options.folder())) {
-            loads.add(new KafkaLoad(tools, library, sluice(server)));
-            if (!onlySluice) {
-                loads.add(new KafkaLoad(tools, library, kafka("forcing Kafka", kafka, Map.of("flush.messages", "1"))));
-                loads.add(new KafkaLoad(tools, library, kafka("default Kafka", kafka, Map.of())));
-            }
-            Warmup.rounds(warmupRuns, () -> run(new Medians("warm-up")));
+            sides(server, other, kafka).forEach(side -> loads.add(new KafkaLoad(tools, library, side)));
+            Warmup.rounds(warmupRuns, () -> run(new Medians("warm-up"), Math.min(options.seconds(), WARMUP_SECONDS)));
             for (int run = 1; run <= options.runs(); run++) {
                 medians.beginRun();
                 Report.progress("run " + run);
-                run(medians);
+                run(medians, options.seconds());
+                if (plain && parts.contains("floods")) {
+                    double rate = medians.last(FLOODS_BYTES + ": Sluice");
+                    double p99Ns = PlainDisk.p99Ns(options.folder(), rate, options.seconds());
+                    medians.add("p99 of a plain program at Sluice's rate", p99Ns, Medians::millis);
+                }
             }
         }
-        Report.print(medians, "each consumer read as many records as were written; no side has rate limits or quotas");
+        Report.print(
+                medians,
+                "each consumer read as many records as were written; Sluice's plan is " + plan
+                        + ", and Kafka has no quotas");
         return 0;
     }
 
-    static Side sluice(Server server) throws IOException {
+    private Server start(String name, String classPath) throws IOException {
+        LocalNodeSpec node = Cluster.node(options, name, classPath);
+        return Server.start(node.withFlags(LocalNodeSpec.freePorts()).withFlags(List.of("--kafka-port=0")));
+    }
+
+    private List<Side> sides(Server server, @Nullable Server other, @Nullable KafkaBroker kafka) throws IOException {
+        List<Side> sides = new ArrayList<>(List.of(sluice("Sluice", server, plan)));
+        if (other != null) {
+            sides.add(sluice("before", other, plan));
+        }
+        if (kafka != null && !noForcing) {
+            sides.add(kafka("forcing Kafka", kafka, Map.of("flush.messages", "1")));
+        }
+        if (kafka != null) {
+            sides.add(kafka("default Kafka", kafka, Map.of()));
+        }
+        return sides;
+    }
+
+    static Side sluice(String name, Server server, String plan) throws IOException {
         List<Map<String, String>> logins = new ArrayList<>();
         for (int i = 0; i <= KafkaLoad.FLOODS; i++) {
             String tenant = "t" + i;
             String login = "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + tenant
-                    + "\" password=\"" + RabbitBench.unlimitedTenant(server, tenant) + "\";";
+                    + "\" password=\"" + RabbitBench.tenant(server, tenant, plan) + "\";";
             logins.add(Map.of(
                     "bootstrap.servers",
                     server.node().address("kafka"),
@@ -79,32 +135,59 @@ final class KafkaBench implements Callable<Integer> {
                     "sasl.jaas.config",
                     login));
         }
-        return new Side("Sluice", ProcessHandle.of(server.node().pid()).orElseThrow(), logins, Map.of());
+        return new Side(
+                name, ProcessHandle.of(server.node().pid()).orElseThrow(), logins, Map.of(), server::loggedBytes);
     }
 
     private static Side kafka(String name, KafkaBroker broker, Map<String, String> configs) {
         Map<String, String> login = Map.of("bootstrap.servers", broker.address());
-        return new Side(name, broker.processes().get(0), Collections.nCopies(1 + KafkaLoad.FLOODS, login), configs);
+        return new Side(
+                name,
+                broker.processes().get(0),
+                Collections.nCopies(1 + KafkaLoad.FLOODS, login),
+                configs,
+                () -> broker.logBytes(KafkaLoad.TOPICS));
     }
 
-    private void run(Medians medians) throws Exception {
+    private void run(Medians medians, int seconds) throws Exception {
         StolenTime stolen = StolenTime.now();
+        if (parts.contains("alone")) {
+            alone(medians, seconds, false);
+        }
+        if (parts.contains("zstd")) {
+            alone(medians, seconds, true);
+        }
+        if (parts.contains("floods")) {
+            besideFloods(medians, seconds);
+        }
+        medians.add("stolen by the host", stolen.partSince(), StolenTime::percent);
+    }
+
+    private void alone(Medians medians, int seconds, boolean zstd) throws Exception {
         List<Alone> alone = new ArrayList<>();
         for (KafkaLoad load : loads) {
-            alone.add(load.alone(options.seconds()));
+            alone.add(load.alone(seconds, zstd));
         }
-        compare(medians, "produced", alone, Alone::producedPerSecond, Medians::rate);
-        compare(medians, "server CPU a produced record", alone, Alone::produceCpuNs, Medians::micros);
-        compare(medians, "consumed", alone, Alone::consumedPerSecond, Medians::rate);
-        compare(medians, "server CPU a consumed record", alone, Alone::consumeCpuNs, Medians::micros);
+        String of = zstd ? "JSON with zstd, " : "";
+        compare(medians, of + "produced", alone, Alone::producedPerSecond, Medians::rate);
+        compare(medians, of + "server CPU a produced record", alone, Alone::produceCpuNs, Medians::micros);
+        compare(medians, of + "consumed", alone, Alone::consumedPerSecond, Medians::rate);
+        compare(medians, of + "server CPU a consumed record", alone, Alone::consumeCpuNs, Medians::micros);
+        compare(medians, of + "bytes stored a record", alone, Alone::storedBytes, Medians::plain);
+        compare(medians, of + "bytes sent a consumed record", alone, Alone::sentBytes, Medians::plain);
+    }
+
+    private void besideFloods(Medians medians, int seconds) throws Exception {
         List<Flooded> flooded = new ArrayList<>();
         for (KafkaLoad load : loads) {
-            flooded.add(load.besideFloods(options.seconds()));
+            flooded.add(load.besideFloods(seconds));
         }
+        compare(medians, "p99 alone", flooded, Flooded::aloneP99Ns, Medians::millis);
         compare(medians, "p50 beside four floods", flooded, Flooded::p50Ns, Medians::millis);
         compare(medians, "p99 beside four floods", flooded, Flooded::p99Ns, Medians::millis);
+        compare(medians, "that ÷ alone", flooded, each -> each.p99Ns() / each.aloneP99Ns(), Medians::plain);
         compare(medians, "four floods together", flooded, Flooded::floodsPerSecond, Medians::rate);
-        medians.add("stolen by the host", stolen.partSince(), StolenTime::percent);
+        compare(medians, FLOODS_BYTES, flooded, Flooded::bytesPerSecond, Medians::megabytes);
     }
 
     /** @param results in the order of the loads, of which Sluice's is the first */

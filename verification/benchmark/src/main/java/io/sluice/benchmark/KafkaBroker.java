@@ -2,12 +2,14 @@ package io.sluice.benchmark;
 
 import io.sluice.local.FreePorts;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Nodes of Kafka, each broker and controller, in JVMs of their own on loopback. All hold every topic. */
 final class KafkaBroker implements AutoCloseable {
@@ -96,6 +98,21 @@ final class KafkaBroker implements AutoCloseable {
 
     List<ProcessHandle> processes() {
         return processes.stream().map(Process::toHandle).toList();
+    }
+
+    /** Of the first node's log files, for the topics that begin so and are not deleted. */
+    long logBytes(String prefix) throws IOException {
+        long bytes = 0;
+        try (DirectoryStream<Path> partitions = Files.newDirectoryStream(folder.resolve("data-0"), prefix + "*-?")) {
+            for (Path partition : partitions) {
+                try (Stream<Path> files = Files.list(partition)) {
+                    bytes += files.filter(file -> file.toString().endsWith(".log"))
+                            .mapToLong(file -> file.toFile().length())
+                            .sum();
+                }
+            }
+        }
+        return bytes;
     }
 
     Path jars() {

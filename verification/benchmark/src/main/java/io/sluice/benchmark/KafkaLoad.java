@@ -1,13 +1,21 @@
 package io.sluice.benchmark;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /** The loads of {@link KafkaBench} on one broker. Each has new topics, and is sized by the rate of the one before. */
 final class KafkaLoad {
     static final int FLOODS = 4;
+
+    /** The names of all topics begin so. */
+    static final String TOPICS = "bench-";
 
     private static final int PARTITIONS = 6;
     private static final int FIRST_PER_SECOND = 40_000;
@@ -15,19 +23,38 @@ final class KafkaLoad {
     /** For new topics to open, and for the files of deleted ones to go. */
     private static final int SETTLE_MS = 700;
 
+    private static final long START_NS = TimeUnit.SECONDS.toNanos(2);
+
     private final KafkaPerfTools tools;
     private final KafkaLibrary library;
     private final Side side;
-    private double alonePerSecond = FIRST_PER_SECOND;
+    private final Map<Boolean, Double> alonePerSecond = new HashMap<>();
     private double floodsPerSecond = FIRST_PER_SECOND;
 
     /** @param logins the client properties of the light client, and of each flood @param configs of all topics */
-    record Side(String name, ProcessHandle server, List<Map<String, String>> logins, Map<String, String> configs) {}
+    record Side(
+            String name,
+            ProcessHandle server,
+            List<Map<String, String>> logins,
+            Map<String, String> configs,
+            Disk disk) {}
 
-    /** CPU times are the server's, for one record. */
-    record Alone(double producedPerSecond, double produceCpuNs, double consumedPerSecond, double consumeCpuNs) {}
+    interface Disk {
+        /** A count that grows by what the broker stores. */
+        long bytes() throws IOException;
+    }
 
-    record Flooded(double p50Ns, double p99Ns, double floodsPerSecond) {}
+    /** Times and bytes are the server's, for one record. */
+    record Alone(
+            double producedPerSecond,
+            double produceCpuNs,
+            double consumedPerSecond,
+            double consumeCpuNs,
+            double storedBytes,
+            double sentBytes) {}
+
+    /** @param bytesPerSecond what the broker stored of the floods */
+    record Flooded(double p50Ns, double p99Ns, double floodsPerSecond, double bytesPerSecond, double aloneP99Ns) {}
 
     KafkaLoad(KafkaPerfTools tools, KafkaLibrary library, Side side) {
         this.tools = tools;
@@ -40,36 +67,54 @@ final class KafkaLoad {
     }
 
     /** One producer writes for about so long, and then one consumer reads it all. */
-    Alone alone(int seconds) throws Exception {
+    Alone alone(int seconds, boolean zstd) throws Exception {
         Map<String, String> login = side.logins.get(1);
         String topic = newTopic(login, PARTITIONS);
-        long records = (long) (alonePerSecond * seconds);
+        long records = (long) (alonePerSecond.getOrDefault(zstd, (double) FIRST_PER_SECOND) * seconds);
+        long storedBefore = side.disk.bytes();
         Thread.sleep(SETTLE_MS);
         CpuWatch cpu = CpuWatch.start(side.server);
-        tools.startProducer(login, topic, records);
-        alonePerSecond = tools.awaitRate(records);
+        tools.startProducer(login, topic, records, zstd);
+        double producedPerSecond = tools.awaitRate(records);
         double produceCpuNs = cpu.spent().workNs() / records;
+        alonePerSecond.put(zstd, producedPerSecond);
+        double storedBytes = (side.disk.bytes() - storedBefore) / (double) records;
+        double sentBefore = loopbackBytes();
         cpu = CpuWatch.start(side.server);
         tools.startConsumer(login, topic, records);
         double consumedPerSecond = tools.awaitRate(records);
         double consumeCpuNs = cpu.spent().workNs() / records;
+        double sentBytes = (loopbackBytes() - sentBefore) / records;
         library.deleteTopic(login, topic);
-        return new Alone(alonePerSecond, produceCpuNs, consumedPerSecond, consumeCpuNs);
+        return new Alone(producedPerSecond, produceCpuNs, consumedPerSecond, consumeCpuNs, storedBytes, sentBytes);
     }
 
-    /** Latencies count until the first flood ends, without the first fifth of that time, in which the tools start. */
+    /** NaN outside Linux. */
+    private static double loopbackBytes() throws IOException {
+        Path count = Path.of("/sys/class/net/lo/statistics/tx_bytes");
+        return Files.exists(count) ? Double.parseDouble(Files.readString(count).strip()) : Double.NaN;
+    }
+
+    /**
+     * The light client first runs alone, for a quarter of the time. Its latencies then count until the first flood
+     * ends, without the first fifth of that time or 2 s, in which the tools start.
+     */
     Flooded besideFloods(int seconds) throws Exception {
         List<String> topics = new ArrayList<>();
         for (Map<String, String> login : side.logins) {
             topics.add(newTopic(login, topics.isEmpty() ? 1 : PARTITIONS));
         }
         long records = (long) (floodsPerSecond * seconds / FLOODS);
+        long storedBefore = side.disk.bytes();
+        long[] aloneNs;
         long[] tookNs;
         try (LightKafkaClient light = new LightKafkaClient(library, side.logins.get(0), topics.get(0))) {
-            Thread.sleep(SETTLE_MS);
+            Thread.sleep(2 * SETTLE_MS);
+            long settledNs = System.nanoTime();
+            Thread.sleep(TimeUnit.SECONDS.toMillis(seconds) / 4);
             long startNs = System.nanoTime();
             for (int i = 1; i <= FLOODS; i++) {
-                tools.startProducer(side.logins.get(i), topics.get(i), records);
+                tools.startProducer(side.logins.get(i), topics.get(i), records, false);
                 tools.startConsumer(side.logins.get(i), topics.get(i), records);
             }
             double slowest = tools.awaitRate(records);
@@ -78,17 +123,27 @@ final class KafkaLoad {
                 slowest = Math.min(slowest, tools.awaitRate(records));
             }
             floodsPerSecond = FLOODS * slowest;
-            tookNs = light.finish(startNs + (untilNs - startNs) / 5, untilNs);
+            tookNs = light.finish(startNs + Math.min(START_NS, (untilNs - startNs) / 5), untilNs);
+            aloneNs = light.finish(settledNs, startNs);
         }
+        double bytesEach = (side.disk.bytes() - storedBefore) / (double) (FLOODS * records);
         for (int i = 0; i <= FLOODS; i++) {
             library.deleteTopic(side.logins.get(i), topics.get(i));
         }
         return new Flooded(
-                (double) tookNs[tookNs.length / 2], (double) tookNs[tookNs.length * 99 / 100], floodsPerSecond);
+                percentile(tookNs, 50),
+                percentile(tookNs, 99),
+                floodsPerSecond,
+                floodsPerSecond * bytesEach,
+                percentile(aloneNs, 99));
+    }
+
+    private static double percentile(long[] sorted, int percent) {
+        return sorted.length == 0 ? Double.NaN : (double) sorted[sorted.length * percent / 100];
     }
 
     private String newTopic(Map<String, String> login, int partitions) throws Exception {
-        String topic = "bench-" + UUID.randomUUID();
+        String topic = TOPICS + UUID.randomUUID();
         library.createTopic(login, topic, partitions, side.configs);
         return topic;
     }

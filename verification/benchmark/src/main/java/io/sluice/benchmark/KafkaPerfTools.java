@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -55,24 +57,33 @@ final class KafkaPerfTools implements AutoCloseable {
         input = process.outputWriter(StandardCharsets.UTF_8);
     }
 
-    void startProducer(Map<String, String> login, String topic, long records) throws IOException {
-        start(
-                "ProducerPerformance --throughput -1 --command-property acks=all --record-size " + RECORD_BYTES,
-                login,
-                topic,
-                records);
+    /** @param zstd {@link JsonRecords} compressed with zstd, in place of random letters */
+    void startProducer(Map<String, String> login, String topic, long records, boolean zstd) throws IOException {
+        List<String> tool = new ArrayList<>(words("ProducerPerformance --throughput -1 --command-property acks=all"));
+        if (zstd) {
+            Path file = folder.resolve("records.json");
+            tool.addAll(words("compression.type=zstd --payload-file"));
+            tool.add((Files.exists(file) ? file : JsonRecords.write(file)).toString());
+        } else {
+            tool.addAll(words("--record-size " + RECORD_BYTES));
+        }
+        start(tool, login, topic, records);
+    }
+
+    private static List<String> words(String line) {
+        return List.of(line.split(" ", -1));
     }
 
     void startConsumer(Map<String, String> login, String topic, long records) throws IOException {
         start(
-                "ConsumerPerformance --timeout 60000 --group " + topic + " --bootstrap-server "
-                        + login.get("bootstrap.servers"),
+                words("ConsumerPerformance --timeout 60000 --group " + topic + " --bootstrap-server "
+                        + login.get("bootstrap.servers")),
                 login,
                 topic,
                 records);
     }
 
-    private void start(String tool, Map<String, String> login, String topic, long records) throws IOException {
+    private void start(List<String> tool, Map<String, String> login, String topic, long records) throws IOException {
         Path file = Files.createTempFile(folder, topic, ".properties");
         Properties properties = new Properties();
         login.forEach(properties::setProperty);
@@ -80,8 +91,9 @@ final class KafkaPerfTools implements AutoCloseable {
         try (Writer writer = Files.newBufferedWriter(file)) {
             properties.store(writer, null);
         }
-        String words = tool + " --topic " + topic + " --num-records " + records + " --command-config ";
-        input.write(words.replace(" ", KafkaToolHost.SEPARATOR) + file + "\n");
+        List<String> all = new ArrayList<>(tool);
+        all.addAll(List.of("--topic", topic, "--num-records", "" + records, "--command-config", file.toString()));
+        input.write(String.join(KafkaToolHost.SEPARATOR, all) + "\n");
         input.flush();
     }
 

@@ -89,14 +89,17 @@ final class RabbitBench implements Callable<Integer> {
 
     /** Makes it, and returns a key with all permissions. */
     static String unlimitedTenant(Server server, String tenant) throws IOException {
+        return tenant(server, tenant, "unlimited");
+    }
+
+    static String tenant(Server server, String tenant, String plan) throws IOException {
         JsonObject key =
                 JsonObject.of("name", "bench", "permissions", JsonArray.of("publish:*/*", "consume:*/*", "manage:*/*"));
         String answer = server.node()
                 .admin(
                         "PUT",
                         "/v1/tenants/" + tenant,
-                        JsonObject.of("plan", "unlimited", "keys", JsonArray.of(key))
-                                .encode());
+                        JsonObject.of("plan", plan, "keys", JsonArray.of(key)).encode());
         return new JsonObject(answer).getJsonArray("keys").getJsonObject(0).getString("key");
     }
 

@@ -13,6 +13,10 @@ enum Scenario {
             "beside-floods",
             "a tenant at 500 msg/s beside 4 floods: in their first 5 s on a young node, and after the warm-up",
             BesideFloods.USUAL),
+    BESIDE_CONSUMED(
+            "beside-consumed",
+            "the same, and the floods have consumers, so their backlog is steady",
+            BesideFloods.CONSUMED),
     SMALL_TENANTS(
             "small-tenants",
             "200 tenants at 10 msg/s, 400 connections in one client runtime",

@@ -179,6 +179,20 @@ final class Server implements Bed {
         return Long.parseLong(used.group(1)) / 1024;
     }
 
+    /** The sum of all series of a metric; 0 if the node has none. */
+    double metric(String name) throws IOException {
+        return node.admin("GET", "/metrics", "")
+                .lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
+
+    /** All that the node has written to the logs of its shards. */
+    long loggedBytes() throws IOException {
+        return (long) metric("sluice_shard_entry_bytes_total");
+    }
+
     /** Makes or changes a queue of the group {@code bench}. */
     void define(String tenant, String queue, JsonObject options) throws IOException {
         node.admin("PUT", "/v1/tenants/" + tenant + "/groups/bench/queues/" + queue, options.encode());

@@ -1,5 +1,6 @@
 package io.sluice.benchmark;
 
+import io.sluice.client.ConsumerOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,16 @@ final class TenantFloods {
             RateLimitedTenant target = new RateLimitedTenant(server, server.sharedVertx(), "flood" + i, key);
             targets.add(target);
             floods.add(new ClientFlood(target, 0, underWay, bodyBytes));
+        }
+    }
+
+    /** Each gets a consumer that acks all, so its backlog is steady. */
+    void consume(Server server) {
+        ConsumerOptions options =
+                ConsumerOptions.DEFAULT.withPrefetch(10_000, 8 << 20).withCallbacksOnEventLoop(true);
+        for (RateLimitedTenant target : targets) {
+            server.sharedClient(target.tenant(), target.key())
+                    .batchConsumer("bench/q", options, batch -> batch.ackAll());
         }
     }
 
