@@ -12,7 +12,11 @@ public record LogSettings(
         @Setting(value = "32MB", min = "1MB", max = "1GB", doc = "size of a preallocated segment file")
         int segmentBytes,
 
-        @Setting(value = "2", min = "0", max = "64", doc = "recycled segment files kept for reuse, per shard")
+        @Setting(
+                value = "2",
+                min = "0",
+                max = "64",
+                doc = "spare segment files that a log keeps beyond those that its load needs")
         int spareSegments,
 
         @Setting(

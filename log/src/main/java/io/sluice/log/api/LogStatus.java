@@ -10,7 +10,7 @@ package io.sluice.log.api;
  * @param diskBytes bytes of its segment files, spare ones included
  * @param segmentCount segment files that hold entries
  * @param spareCount recycled files waiting for use
- * @param freeDiskBytes bytes the file system has left
+ * @param freeDiskBytes bytes the file system has left, and those of the spare files of all logs
  */
 public record LogStatus(
         long firstIndex,

@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.commons.io.FileUtils;
 
 /**
  * The hard links of one log for a backup. Safe for any thread.
  *
- * <p>Their folder is beside the snapshots, so the store recycles no segment that it links.
+ * <p>Their folder is beside the snapshots, so the store recycles no segment that it links. A link is deleted
+ * only while nothing reads or repairs through it.
  */
 final class BackupFiles {
     private static final String SEGMENTS = PinnedSegments.FOLDER + "/";
@@ -37,6 +39,8 @@ final class BackupFiles {
     private final Repairs repairs;
     private final SnapshotPace pace;
     private final Map<String, Link> links = new ConcurrentHashMap<>();
+
+    private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
 
     private record Link(Path path, long sizeBytes) {}
 
@@ -101,7 +105,15 @@ final class BackupFiles {
     }
 
     String checksum(String name) throws IOException {
-        Link link = find(name);
+        use.readLock().lock();
+        try {
+            return checksum(name, find(name));
+        } finally {
+            use.readLock().unlock();
+        }
+    }
+
+    private String checksum(String name, Link link) throws IOException {
         if (name.startsWith(SEGMENTS)) {
             repairs.reading(store, () -> {
                 TrimmedSegments.verify(link.path());
@@ -124,8 +136,11 @@ final class BackupFiles {
         Link link = find(name);
         ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Math.min(maxBytes, link.sizeBytes() - offsetBytes)));
         pace.await(bytes.remaining());
+        use.readLock().lock();
         try (FileLayer.LogFile file = FileLayer.disk().open(link.path(), false)) {
             file.read(bytes, offsetBytes);
+        } finally {
+            use.readLock().unlock();
         }
         return bytes.array();
     }
@@ -140,6 +155,11 @@ final class BackupFiles {
 
     synchronized void release() throws IOException {
         links.clear();
-        FileUtils.deleteDirectory(folder.toFile());
+        use.writeLock().lock();
+        try {
+            FileUtils.deleteDirectory(folder.toFile());
+        } finally {
+            use.writeLock().unlock();
+        }
     }
 }

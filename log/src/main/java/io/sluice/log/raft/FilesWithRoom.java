@@ -60,6 +60,16 @@ record FilesWithRoom(FileLayer files, HeldSpace held) implements FileLayer {
     }
 
     @Override
+    public int linkCount(Path file) throws IOException {
+        return files.linkCount(file);
+    }
+
+    @Override
+    public void truncate(Path file, long sizeBytes) throws IOException {
+        files.truncate(file, sizeBytes);
+    }
+
+    @Override
     public void delete(Path file) throws IOException {
         files.delete(file);
     }

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,17 +26,26 @@ final class HeldSpace {
     private final Path file;
     private final long reserveBytes;
     private final LongSupplier freeBytes;
+    private final BooleanSupplier deleteSpare;
     private boolean inUse;
 
-    HeldSpace(Path folder, long reserveBytes, LongSupplier freeBytes) {
+    /** Since the disk last had its reserve. */
+    private volatile boolean madeRoom;
+
+    /** @param deleteSpare deletes a spare segment file, and returns whether there was one */
+    HeldSpace(Path folder, long reserveBytes, LongSupplier freeBytes, BooleanSupplier deleteSpare) {
         this.file = folder.resolve(FILE);
         this.reserveBytes = reserveBytes;
         this.freeBytes = freeBytes;
+        this.deleteSpare = deleteSpare;
     }
 
     /** Grows the file to its full size, as far as that leaves the reserve free. */
     synchronized void refill() {
         long missingBytes = Math.min(MOST_BYTES, reserveBytes) - file.toFile().length();
+        if (madeRoom && hasRoomForPiece()) {
+            madeRoom = false;
+        }
         if (missingBytes <= 0 || !hasRoomForPiece()) {
             return;
         }
@@ -61,10 +71,17 @@ final class HeldSpace {
         return freeBytes.getAsLong() < PIECE_BYTES;
     }
 
-    /** Gives up one piece if the disk is full. Returns whether it did. */
+    /** Gives up a spare segment file, or else one piece, if the disk is full. Returns whether it did. */
     synchronized boolean makeRoom() {
+        if (!isDiskFull()) {
+            return false;
+        }
+        if (deleteSpare.getAsBoolean()) {
+            madeRoom = true;
+            return true;
+        }
         long heldBytes = file.toFile().length();
-        if (heldBytes == 0 || !isDiskFull()) {
+        if (heldBytes == 0) {
             return false;
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -73,6 +90,7 @@ final class HeldSpace {
             LOG.warn("{} could not shrink: {}", file, e.getMessage());
             return false;
         }
+        madeRoom = true;
         if (!inUse) {
             inUse = true;
             LOG.warn("the disk is full: the node now uses the {} bytes of {}; free some space", heldBytes, file);
@@ -89,7 +107,7 @@ final class HeldSpace {
             } catch (IOException e) {
                 if (makeRoom()) {
                     repeatedAsItIs = false;
-                } else if (repeatedAsItIs || !isInUse()) {
+                } else if (repeatedAsItIs || !madeRoom) {
                     throw e;
                 } else {
                     // Another thread may have made room since the failure.
@@ -97,10 +115,6 @@ final class HeldSpace {
                 }
             }
         }
-    }
-
-    private synchronized boolean isInUse() {
-        return inUse;
     }
 
     /** Something that needs disk space. */

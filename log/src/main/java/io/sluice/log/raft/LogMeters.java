@@ -1,9 +1,16 @@
 package io.sluice.log.raft;
 
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.log.segment.PoolOwner;
+import io.sluice.log.segment.PoolOwner.FileEvent;
+import io.sluice.log.segment.SpareFiles;
 import io.sluice.metrics.Meters;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 
-/** The gauges of one log. */
+/** The meters of one log. */
 final class LogMeters {
     private LogMeters() {}
 
@@ -11,8 +18,30 @@ final class LogMeters {
         return meters.timer("sluice.log.append", "write and force of what gathered", "log", log);
     }
 
-    static void register(Meters meters, ReplicatedLog log) {
+    /** Counts what happens to a log's segment files. */
+    static PoolOwner poolOwner(Meters meters, String log, SnapshotReads reads) {
+        Map<FileEvent, Meters.Counter> counters = new EnumMap<>(FileEvent.class);
+        for (FileEvent event : FileEvent.values()) {
+            String tag = event.name().toLowerCase(Locale.ROOT);
+            String description = "segment files made, recycled and deleted";
+            counters.put(event, meters.counter("sluice.log.segment.files", description, "log", log, "event", tag));
+        }
+        return new PoolOwner() {
+            @Override
+            public void count(FileEvent event) {
+                Objects.requireNonNull(counters.get(event)).add(1);
+            }
+
+            @Override
+            public void awaitSnapshotReads() {
+                reads.await();
+            }
+        };
+    }
+
+    static void register(Meters meters, ReplicatedLog log, SpareFiles spares) {
         String name = log.name();
+        meters.gauge("sluice.log.spare.bytes", "spare segment files", spares::bytes, "log", name);
         meters.gauge(
                 "sluice.log.last.index",
                 "last entry written",

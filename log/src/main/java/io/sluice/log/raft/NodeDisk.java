@@ -14,15 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's data folder: locks it, tries its file system, holds space back, and has every log free its dead segments
- * while less than the reserve is free. Safe for any thread.
+ * A node's data folder: locks it, tries its file system, holds space back, gives spare space up, and has every log
+ * free its dead segments while less than the reserve is free. Safe for any thread.
  */
 final class NodeDisk implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDisk.class);
     private static final int CLOSE_TIMEOUT_S = 30;
 
     private final Path folder;
-    private final long reserveBytes;
+    private final SpareSpace spare;
     private final HeldSpace held;
     private final FileLayer files;
     private final Closeable lock;
@@ -33,10 +33,13 @@ final class NodeDisk implements Closeable {
         return created;
     });
 
+    /** Whether a step of {@link #shrink} is scheduled. Confined to the thread. */
+    private boolean shrinking;
+
     NodeDisk(FileLayer plain, Path folder, long reserveBytes) throws IOException {
         this.folder = folder;
-        this.reserveBytes = reserveBytes;
-        this.held = new HeldSpace(folder, reserveBytes, () -> freeBytes(plain, folder));
+        this.spare = new SpareSpace(reserveBytes, () -> freeBytes(plain, folder));
+        this.held = new HeldSpace(folder, reserveBytes, () -> freeBytes(plain, folder), () -> spare.deleteOne(true));
         this.files = new FilesWithRoom(plain, held);
         plain.createDirectories(folder);
         this.lock = plain.lock(folder);
@@ -84,17 +87,34 @@ final class NodeDisk implements Closeable {
     }
 
     void watch(RaftLog log, SegmentStore store) {
+        spare.add(store.spares());
         logs.add(new Reclaimer(log, store));
+    }
+
+    /** The size of all logs' spare files, which are deleted as soon as their space is needed. */
+    long spareBytes() {
+        return spare.bytes();
     }
 
     private void look() {
         try {
-            held.refill();
-            boolean isShort = freeBytes(files, folder) < reserveBytes;
             logs.removeIf(Reclaimer::isClosed);
+            boolean isShort = spare.look();
+            held.refill();
             logs.forEach(log -> log.step(isShort));
+            if (!shrinking) {
+                shrink();
+            }
         } catch (RuntimeException e) {
             LOG.warn("the disk space of {} could not be looked after", folder, e);
+        }
+    }
+
+    private void shrink() {
+        shrinking = false;
+        if (!thread.isShutdown() && spare.shrink()) {
+            var unused = thread.schedule(this::shrink, SpareSpace.STEP_PAUSE_MS, TimeUnit.MILLISECONDS);
+            shrinking = true;
         }
     }
 

@@ -21,6 +21,7 @@ import io.sluice.log.rpc.PeerCalls;
 import io.sluice.log.rpc.RpcRefusals;
 import io.sluice.log.rpc.RpcTransport;
 import io.sluice.log.rpc.VertxRpcServer;
+import io.sluice.log.segment.PoolOwner;
 import io.sluice.log.segment.SegmentOptions;
 import io.sluice.log.segment.SegmentStore;
 import io.sluice.log.segment.SmallFile;
@@ -81,6 +82,7 @@ public final class RaftLogNode implements LogNode {
     private final VertxRpcServer server;
     private final ExecutorService installThreads;
     private final RemoteEntries remote;
+    private final SnapshotReads snapshotReads;
     private final SnapshotPace sending;
     private final SnapshotPace receiving;
     private final SnapshotPace writing;
@@ -111,6 +113,7 @@ public final class RaftLogNode implements LogNode {
                 options.settings().maxEntryBytes() + FRAME_OVERHEAD_BYTES,
                 new RpcRefusals(meters));
         this.rpcThreads = threads("log-rpc", RPC_THREADS);
+        this.snapshotReads = new SnapshotReads(rpcThreads);
         this.installThreads = threads("log-install", INSTALL_THREADS);
         long pace = options.settings().snapshotBytesPerSecond();
         this.sending = new SnapshotPace(pace, System::nanoTime);
@@ -138,6 +141,7 @@ public final class RaftLogNode implements LogNode {
         RaftLogNode node = new RaftLogNode(options, meters, fatal);
         try {
             RaftRpcServerFactory.addRaftRequestProcessors(node.server, node.rpcThreads, node.rpcThreads);
+            node.server.registerProcessor(node.snapshotReads);
             node.server.registerProcessor(node.calls);
             node.server.init(null);
             return node;
@@ -241,8 +245,7 @@ public final class RaftLogNode implements LogNode {
         Path folder = options.dataFolder().resolve(name);
         FatalOnce failure = new FatalOnce(name, fatal);
         Repairs repairs = new Repairs(name, disk.files(), remote);
-        SegmentStore store = repairs.reading(() ->
-                SegmentStore.open(disk.files(), folder.resolve("segments"), segmentOptions(settings), failure::report));
+        SegmentStore store = openStore(name, repairs, failure);
         remote.serve(name, store);
         RaftNodeOptions raft = new RaftNodeOptions(transport, machine::mayLead);
         SnapshotRule rule = new SnapshotRule(settings, () -> raft.lowestMissing(Long.MAX_VALUE));
@@ -270,8 +273,15 @@ public final class RaftLogNode implements LogNode {
         disk.watch(log, store);
         desk.opened(name, new ReplicaAdmission(log.membership(), () -> whereIs(log.leader())));
         failure.opened();
-        LogMeters.register(meters, log);
+        LogMeters.register(meters, log, store.spares());
         return log;
+    }
+
+    private SegmentStore openStore(String name, Repairs repairs, FatalOnce failure) throws IOException {
+        Path folder = options.dataFolder().resolve(name).resolve("segments");
+        SegmentOptions bounds = segmentOptions(options.settings());
+        PoolOwner owner = LogMeters.poolOwner(meters, name, snapshotReads);
+        return repairs.reading(() -> SegmentStore.open(disk.files(), folder, bounds, failure::report, owner));
     }
 
     private String whereIs(String node) {
@@ -314,9 +324,12 @@ public final class RaftLogNode implements LogNode {
         return ("g-" + options.clusterName() + "-" + name).replaceAll("[^A-Za-z0-9_-]", "_");
     }
 
+    /** Spare files count as free. They are read first, so that one that is deleted meanwhile is not missed. */
     private long freeBytes() {
         try {
-            return options.files().freeBytes(options.dataFolder());
+            long spareBytes = disk.spareBytes();
+            return spareBytes
+                    + Math.min(Long.MAX_VALUE - spareBytes, options.files().freeBytes(options.dataFolder()));
         } catch (IOException e) {
             return 0;
         }

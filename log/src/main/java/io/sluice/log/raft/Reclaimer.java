@@ -35,7 +35,6 @@ final class Reclaimer {
     }
 
     void step(boolean isShort) {
-        store.recycle(!isShort);
         long beganNs = System.nanoTime();
         if (!isShort || working || beganNs - dueNs < 0) {
             return;

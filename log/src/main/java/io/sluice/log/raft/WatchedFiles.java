@@ -50,6 +50,16 @@ record WatchedFiles(FileLayer files, RunningCalls calls) implements FileLayer {
     }
 
     @Override
+    public int linkCount(Path file) throws IOException {
+        return calls.call(() -> files.linkCount(file));
+    }
+
+    @Override
+    public void truncate(Path file, long sizeBytes) throws IOException {
+        calls.run(() -> files.truncate(file, sizeBytes));
+    }
+
+    @Override
     public void delete(Path file) throws IOException {
         calls.run(() -> files.delete(file));
     }

@@ -15,6 +15,7 @@ import io.sluice.log.segment.RecordType;
 import io.sluice.log.segment.SegmentInfo;
 import io.sluice.log.segment.SegmentOptions;
 import io.sluice.log.segment.SegmentStore;
+import io.sluice.log.segment.SpareFiles;
 import io.sluice.log.segment.TrimmedSegments;
 import io.sluice.log.spi.FileLayer;
 import java.io.IOException;
@@ -59,7 +60,9 @@ public final class WorkingLog implements OfflineLog {
     public static OfflineLog ofReplica(Path replica, Path scratch) throws IOException {
         Path segments = replica.resolve(PinnedSegments.FOLDER);
         FileUtils.copyDirectory(
-                segments.toFile(), scratch.resolve(PinnedSegments.FOLDER).toFile());
+                segments.toFile(),
+                scratch.resolve(PinnedSegments.FOLDER).toFile(),
+                file -> !SpareFiles.holdsNoEntries(file.getName()));
         SegmentStore store = openStore(scratch);
         try {
             long index = SnapshotFiles.newestIndex(replica);

@@ -52,6 +52,10 @@ final class SegmentList {
         return fileBytes;
     }
 
+    synchronized boolean holds(long generation) {
+        return countByGeneration.containsKey(generation);
+    }
+
     synchronized @Nullable Segment named(String name) {
         return byName.get(name);
     }

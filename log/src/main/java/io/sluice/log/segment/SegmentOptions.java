@@ -4,7 +4,7 @@ package io.sluice.log.segment;
  * Bounds of a {@link SegmentStore}.
  *
  * @param segmentBytes size of a segment file
- * @param spareSegments most recycled files kept
+ * @param spareSegments recycled files that are kept although the load does not need them
  * @param tailCacheBytes bytes of recent entries kept in memory
  */
 public record SegmentOptions(int segmentBytes, int spareSegments, long tailCacheBytes) {

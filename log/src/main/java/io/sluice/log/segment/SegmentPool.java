@@ -1,5 +1,6 @@
 package io.sluice.log.segment;
 
+import io.sluice.log.segment.PoolOwner.FileEvent;
 import io.sluice.log.spi.FileLayer;
 import io.sluice.log.spi.FileLayer.LogFile;
 import java.io.IOException;
@@ -7,57 +8,72 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files for segments to come: recycled ones first, new ones of set length (sparse) made ahead of need.
+ * Spare files for segments to come: those of released segments, and one new sparse file ahead of need (ADR 0221).
  *
- * <p>New files are not filled with zeros: forcing 32 MB of them made the log's own force wait for up to 29 ms, which
- * everybody who published meanwhile felt (docs/adr/0008).
+ * <p>The newest spare is used first, so those that the load does not need grow old. A spare is <em>surplus</em> when
+ * another one arrives {@link #UNUSED_S} after it, or when no segment was started for that long. The first condition
+ * keeps the spares of a slow log, which releases many files at once and then needs long to use them up.
  *
- * <p>*Confined to:* any thread (synchronized around the list of spares; work on files is outside).
+ * <p>*Invariants:* no file here has a second name or a reader. *Confined to:* any thread (synchronized around the
+ * lists; work on files is outside).
  */
 final class SegmentPool {
     static final String SPARE_SUFFIX = ".spare";
     static final String TEMPORARY_SUFFIX = ".tmp";
-
+    static final int UNUSED_S = 120;
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPool.class);
 
     private final FileLayer files;
     private final Path directory;
     private final int segmentBytes;
-    private final int maxSpares;
-    private final ArrayDeque<Path> spares = new ArrayDeque<>();
+    private final int keptCount;
+    private final PoolOwner owner;
+
+    /** Oldest first. */
+    private final ArrayDeque<Spare> spares = new ArrayDeque<>();
+
+    /** Files that are partly given back already, or were made for another size of segments. */
+    private final ArrayDeque<Spare> unusable = new ArrayDeque<>();
+
+    /** Includes a file while it is being deleted, so that its space always counts either here or as free. */
+    private final AtomicLong bytes = new AtomicLong();
+
     private long nextName = 1;
+    private long nowS;
+    private long lastTakenS;
+    private long lastAddedS;
     private volatile boolean recycles = true;
 
-    SegmentPool(FileLayer files, Path directory, SegmentOptions options) {
+    private record Spare(Path path, long sizeBytes, long sinceS) {}
+
+    SegmentPool(FileLayer files, Path directory, SegmentOptions options, PoolOwner owner) {
         this.files = files;
         this.directory = directory;
         this.segmentBytes = options.segmentBytes();
-        this.maxSpares = Math.max(1, options.spareSegments());
+        this.keptCount = Math.max(1, options.spareSegments());
+        this.owner = owner;
     }
 
-    /** Takes over the spare files found at start; those of another size are deleted. */
-    synchronized void adopt(List<String> names) throws IOException {
+    /** Takes over the spare files found at start, and deletes temporary ones. */
+    void adopt(List<String> names) throws IOException {
         for (String name : names) {
             Path file = directory.resolve(name);
-            if (name.endsWith(TEMPORARY_SUFFIX)) {
+            if (name.endsWith(TEMPORARY_SUFFIX) && !ReleasedFiles.isName(name)) {
                 files.delete(file);
             } else if (name.endsWith(SPARE_SUFFIX)) {
-                nextName = Math.max(nextName, numberOf(name) + 1);
-                keepOrDelete(file);
+                skipName(numberOf(name));
+                if (files.linkCount(file) > 1) {
+                    files.delete(file);
+                } else {
+                    add(file, files.sizeBytes(file));
+                }
             }
-        }
-    }
-
-    private void keepOrDelete(Path file) throws IOException {
-        if (spares.size() < maxSpares && files.sizeBytes(file) == segmentBytes) {
-            spares.add(file);
-        } else {
-            files.delete(file);
         }
     }
 
@@ -71,21 +87,26 @@ final class SegmentPool {
 
     /** A file of the right size whose content means nothing; now the caller's. */
     Path take() throws IOException {
-        Path spare = poll();
-        return spare != null ? spare : makeFile();
+        Spare spare = pollNewest();
+        if (spare == null) {
+            return makeFile();
+        }
+        bytes.addAndGet(-spare.sizeBytes());
+        return spare.path();
     }
 
     /** Has one spare ready. If that fails, the append that needs one will say so. */
     void prepare() {
         try {
             if (recycles && count() == 0) {
-                add(makeFile());
+                add(makeFile(), segmentBytes);
             }
         } catch (IOException e) {
             LOG.warn("{}", e.getMessage(), e);
         }
     }
 
+    /** Not filled with zeros: forcing them delays the forces of every log on the disk (ADR 0008). */
     private Path makeFile() throws IOException {
         Path spare = nextSpare();
         Path temporary = directory.resolve(spare.getFileName() + TEMPORARY_SUFFIX);
@@ -99,44 +120,115 @@ final class SegmentPool {
                     e);
         }
         files.rename(temporary, spare);
+        owner.count(FileEvent.MADE);
         return spare;
     }
 
-    /** Takes back the file of a segment that nothing needs any more. */
-    void give(Path segment) throws IOException {
-        if (recycles && count() < maxSpares && files.sizeBytes(segment) == segmentBytes) {
-            Path spare = nextSpare();
-            files.rename(segment, spare);
-            // Before it is written again: after a crash it must not be found under its old name with a new header.
-            files.forceDirectory(directory);
-            add(spare);
-        } else {
-            files.delete(segment);
-            files.forceDirectory(directory);
+    /** Takes a file that has no other name and no reader, and that no crash can give a segment's name again. */
+    void give(Path file) throws IOException {
+        if (!recycles) {
+            delete(file);
+            return;
+        }
+        long sizeBytes = files.sizeBytes(file);
+        Path spare = nextSpare();
+        files.rename(file, spare);
+        add(spare, sizeBytes);
+        if (sizeBytes == segmentBytes) {
+            owner.count(FileEvent.RECYCLED);
         }
     }
 
-    /** Without recycling, the spare files are deleted: a recycled one keeps its blocks. */
-    void recycle(boolean wanted) throws IOException {
+    void delete(Path file) throws IOException {
+        files.delete(file);
+        owner.count(FileEvent.DELETED);
+    }
+
+    /** Without recycling, released files are deleted, and none is made ahead of need. */
+    void recycle(boolean wanted) {
         recycles = wanted;
-        for (Path spare = wanted ? null : poll(); spare != null; spare = poll()) {
-            files.delete(spare);
-        }
     }
 
-    private synchronized @Nullable Path poll() {
-        return spares.poll();
+    synchronized void secondPassed() {
+        nowS++;
+    }
+
+    /** Frees at most so many bytes of one surplus file; returns whether there was one. */
+    boolean shrink(long mostBytes) throws IOException {
+        return free(pollSurplus(), mostBytes);
+    }
+
+    /** Deletes one file, surplus or not; returns whether there was one. */
+    boolean deleteOne(boolean evenTheLast) throws IOException {
+        return free(pollOldest(evenTheLast ? 0 : keptCount), Long.MAX_VALUE);
+    }
+
+    private boolean free(@Nullable Spare spare, long mostBytes) throws IOException {
+        if (spare == null) {
+            return false;
+        }
+        try {
+            // Somebody may have linked the data folder meanwhile. Deleting our name does not alter that copy.
+            if (spare.sizeBytes() <= mostBytes || files.linkCount(spare.path()) > 1) {
+                delete(spare.path());
+            } else {
+                files.truncate(spare.path(), spare.sizeBytes() - mostBytes);
+                addUnusable(spare.path(), spare.sizeBytes() - mostBytes);
+            }
+        } finally {
+            bytes.addAndGet(-spare.sizeBytes());
+        }
+        return true;
+    }
+
+    private synchronized @Nullable Spare pollNewest() {
+        lastTakenS = nowS;
+        return spares.pollLast();
+    }
+
+    private synchronized @Nullable Spare pollOldest(int leftCount) {
+        return !unusable.isEmpty() ? unusable.poll() : spares.size() > leftCount ? spares.poll() : null;
+    }
+
+    /** {@link #keptCount} unused files stay, as a margin for a load that varies a little. */
+    private synchronized @Nullable Spare pollSurplus() {
+        long judgedAtS = nowS - lastTakenS >= UNUSED_S ? nowS : lastAddedS;
+        boolean surplus = spares.stream()
+                .skip(keptCount)
+                .findFirst()
+                .filter(spare -> judgedAtS - spare.sinceS() >= UNUSED_S)
+                .isPresent();
+        return surplus ? pollOldest(keptCount) : unusable.poll();
+    }
+
+    private synchronized void skipName(long number) {
+        nextName = Math.max(nextName, number + 1);
     }
 
     private synchronized Path nextSpare() {
         return directory.resolve(nextName++ + SPARE_SUFFIX);
     }
 
-    private synchronized void add(Path spare) {
-        spares.add(spare);
+    private synchronized void add(Path file, long sizeBytes) {
+        if (sizeBytes != segmentBytes) {
+            addUnusable(file, sizeBytes);
+            return;
+        }
+        bytes.addAndGet(sizeBytes);
+        spares.add(new Spare(file, sizeBytes, nowS));
+        lastAddedS = nowS;
+    }
+
+    private synchronized void addUnusable(Path file, long sizeBytes) {
+        bytes.addAndGet(sizeBytes);
+        unusable.addFirst(new Spare(file, sizeBytes, nowS));
     }
 
     synchronized int count() {
         return spares.size();
+    }
+
+    long bytes() {
+        return bytes.get();
     }
 }

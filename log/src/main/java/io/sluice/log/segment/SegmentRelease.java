@@ -1,100 +1,55 @@
 package io.sluice.log.segment;
 
-import io.sluice.log.spi.FileLayer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Releases segments that nothing needs: sealed, dead, and below the range's start as it is on disk.
  *
- * <p>A file goes back to the pool when nothing else has a name for it, else only its name goes
- * ({@link SnapshotSegments} says why). *Confined to:* {@link #releaseOne} on the maintenance thread, the rest on any.
+ * <p>Their files go to {@link ReleasedFiles}. *Confined to:* {@link #releaseSome} on the maintenance thread, the rest
+ * on any.
  */
 final class SegmentRelease {
-    private final FileLayer files;
-    private final Path directory;
+    /** Segments that share the forces of their folder. Each such force delays the appends of all logs. */
+    private static final int BATCH_COUNT = 64;
+
     private final SegmentList segments;
     private final IndexRange range;
-    private final SegmentPool pool;
+    private final ReleasedFiles released;
     private final SnapshotSegments shared;
-    /** Sizes of files, by generation, that only a snapshot has left. */
-    private final Map<Long, Integer> leftToSnapshots = new HashMap<>();
 
-    private volatile long leftBytes;
-
-    SegmentRelease(
-            FileLayer files,
-            Path directory,
-            SegmentList segments,
-            IndexRange range,
-            SegmentPool pool,
-            SnapshotSegments shared) {
-        this.files = files;
-        this.directory = directory;
+    SegmentRelease(SegmentList segments, IndexRange range, ReleasedFiles released, SnapshotSegments shared) {
         this.segments = segments;
         this.range = range;
-        this.pool = pool;
+        this.released = released;
         this.shared = shared;
     }
 
-    /**
-     * Releases the oldest segment that nothing needs, and returns whether there was one. Deleting
-     * a file takes milliseconds, so the pool gets it outside the lock.
-     */
-    boolean releaseOne() throws IOException {
+    /** Releases the oldest segments that nothing needs, and returns whether there were any. */
+    boolean releaseSome() throws IOException {
         range.save();
-        Segment segment;
-        boolean recyclable;
-        synchronized (this) {
-            segment = firstUnused(range.savedFirst());
-            if (segment == null) {
-                countLeft();
-                return false;
-            }
-            recyclable = retire(segment);
-        }
-        if (recyclable) {
-            pool.give(segment.path);
-        }
-        return true;
+        boolean any = retireSome();
+        released.passOn();
+        return any;
     }
 
-    /** Returns whether its file may be written again. Otherwise only its name is deleted. */
-    private boolean retire(Segment segment) throws IOException {
+    private synchronized boolean retireSome() throws IOException {
+        List<Segment> batch = unused(range.savedFirst());
+        if (batch.isEmpty()) {
+            return false;
+        }
         shared.forceSnapshotNames();
-        segment.retire();
-        boolean linked = shared.areLinked(segment.header.generation());
-        boolean shares = linked || segment.isInstalled() || shared.isInstalledToo(segment);
-        segments.remove(segment);
-        if (shares) {
-            files.delete(segment.path);
-            files.forceDirectory(directory);
+        for (Segment segment : batch) {
+            segment.retire();
+            segments.remove(segment);
         }
-        if (linked) {
-            leftToSnapshots.put(segment.header.generation(), segment.header.sizeBytes());
-        }
-        return !shares;
-    }
-
-    private void countLeft() throws IOException {
-        long bytes = 0;
-        for (Iterator<Map.Entry<Long, Integer>> left =
-                        leftToSnapshots.entrySet().iterator();
-                left.hasNext(); ) {
-            Map.Entry<Long, Integer> file = left.next();
-            if (shared.areLinked(file.getKey())) {
-                bytes += file.getValue();
-            } else {
-                left.remove();
-            }
-        }
-        leftBytes = bytes;
+        released.add(batch);
+        return true;
     }
 
     /** Takes over a snapshot's segments, with nothing released meanwhile. */
@@ -129,30 +84,24 @@ final class SegmentRelease {
         }
     }
 
-    /** Bytes of files that only snapshots have left, as of the last release. */
-    long leftBytes() {
-        return leftBytes;
-    }
-
     /**
      * An empty segment may still say that something in an earlier one was cut off: it goes only when there is no
-     * earlier one.
+     * earlier one, not even after a crash in the same batch.
      */
-    private @Nullable Segment firstUnused(long firstNeeded) {
-        boolean earlierKept = false;
+    private List<Segment> unused(long firstNeeded) {
+        List<Segment> unused = new ArrayList<>();
+        boolean earlierOwn = false;
         for (Segment segment : segments.all()) {
             boolean empty = segment.offsets().isEmpty();
             boolean past = segment.isDead() && segment.offsets().last() < firstNeeded;
-            if (segment.isInstalled()) {
-                if (past) {
-                    return segment;
-                }
-            } else if (segment.isSealed() && (empty ? !earlierKept : past)) {
-                return segment;
-            } else {
-                earlierKept = true;
+            if (segment.isInstalled() ? past : segment.isSealed() && (empty ? !earlierOwn : past)) {
+                unused.add(segment);
             }
+            if (unused.size() == BATCH_COUNT) {
+                break;
+            }
+            earlierOwn |= !segment.isInstalled();
         }
-        return null;
+        return unused;
     }
 }

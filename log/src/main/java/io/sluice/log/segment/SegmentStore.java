@@ -34,6 +34,8 @@ public final class SegmentStore implements AutoCloseable {
     private final Path directory;
     private final SegmentOptions options;
     private final SegmentPool pool;
+    private final ReleasedFiles released;
+    private final SpareFiles spares;
     private final SegmentList segments;
     private final IndexRange range;
     private final TailCache cache;
@@ -48,17 +50,20 @@ public final class SegmentStore implements AutoCloseable {
     private long nextSequence;
     private volatile long appendedBytes;
 
-    private SegmentStore(FileLayer files, Path directory, SegmentOptions options, Maintenance maintenance) {
+    private SegmentStore(
+            FileLayer files, Path directory, SegmentOptions options, Maintenance maintenance, PoolOwner owner) {
         this.files = files;
         this.directory = directory;
         this.options = options;
-        this.pool = new SegmentPool(files, directory, options);
+        this.pool = new SegmentPool(files, directory, options, owner);
         this.segments = new SegmentList();
         this.range = new IndexRange(new SmallFile(files, directory.resolve("range")));
         this.cache = new TailCache(options.tailCacheBytes());
         this.maintenance = maintenance;
         this.shared = new SnapshotSegments(files, directory, segments);
-        this.release = new SegmentRelease(files, directory, segments, range, pool, shared);
+        this.released = new ReleasedFiles(files, directory, pool, shared, owner);
+        this.spares = new SpareFiles(pool, released);
+        this.release = new SegmentRelease(segments, range, released, shared);
         this.staging = ByteBuffer.allocateDirect(Math.min(STAGING_BYTES, options.segmentBytes()));
     }
 
@@ -70,14 +75,24 @@ public final class SegmentStore implements AutoCloseable {
      */
     public static SegmentStore open(
             FileLayer files, Path directory, SegmentOptions options, Consumer<Throwable> onFailure) throws IOException {
+        return open(files, directory, options, onFailure, PoolOwner.NONE);
+    }
+
+    /** The same for a running node, which also looks after the {@link #spares}. */
+    public static SegmentStore open(
+            FileLayer files, Path directory, SegmentOptions options, Consumer<Throwable> onFailure, PoolOwner owner)
+            throws IOException {
         Maintenance maintenance = new Maintenance(directory, onFailure, Maintenance.newThread(directory));
-        return open(files, directory, options, maintenance);
+        return recovered(new SegmentStore(files, directory, options, maintenance, owner));
     }
 
     /** With background work run as the caller says: a test wants the same order each time. */
     static SegmentStore open(FileLayer files, Path directory, SegmentOptions options, Maintenance maintenance)
             throws IOException {
-        SegmentStore store = new SegmentStore(files, directory, options, maintenance);
+        return recovered(new SegmentStore(files, directory, options, maintenance, PoolOwner.NONE));
+    }
+
+    private static SegmentStore recovered(SegmentStore store) throws IOException {
         try {
             store.recover();
         } catch (IOException | RuntimeException e) {
@@ -98,7 +113,9 @@ public final class SegmentStore implements AutoCloseable {
 
     private void recover() throws IOException {
         files.createDirectories(directory);
-        pool.adopt(files.list(directory));
+        List<String> names = files.list(directory);
+        pool.adopt(names);
+        released.adopt(names);
         shared.recover();
         SegmentRecovery recovery = new SegmentRecovery(files, directory, segments, staging);
         writer = recovery.run();
@@ -197,7 +214,7 @@ public final class SegmentStore implements AutoCloseable {
         } else {
             range.setFirst(firstKept);
         }
-        maintenance.repeat(release::releaseOne);
+        maintenance.repeat(release::releaseSome);
     }
 
     /**
@@ -322,18 +339,17 @@ public final class SegmentStore implements AutoCloseable {
     /** No durable state refers to these segments, now or ever again. They are released once the range is past them. */
     public void markDead(Collection<String> names) {
         release.markDead(Set.copyOf(names));
-        maintenance.repeat(release::releaseOne);
+        maintenance.repeat(release::releaseSome);
     }
 
     /** Of the sealed segments up to this index only these, a durable snapshot's, are valid; others may differ. */
     public void keepOnly(List<LinkedSegment> linked, long index) {
         release.keepOnly(linked, index);
-        maintenance.repeat(release::releaseOne);
+        maintenance.repeat(release::releaseSome);
     }
 
-    /** Says whether the files of released segments are kept for reuse, or deleted to make room. */
-    public void recycle(boolean wanted) {
-        maintenance.run(() -> pool.recycle(wanted));
+    public SpareFiles spares() {
+        return spares;
     }
 
     /** Starts a new segment, so that the active one can be released, unless that would free next to nothing. */
@@ -366,15 +382,16 @@ public final class SegmentStore implements AutoCloseable {
         return pool.count();
     }
 
-    /** Each file once, however many names it has; files that only a snapshot has left as of the last release. */
+    /** Each file once, however many names it has. */
     public long diskBytes() {
-        return segments.fileBytes() + (long) spareCount() * options.segmentBytes() + release.leftBytes();
+        return segments.fileBytes() + released.bytes() + pool.bytes();
     }
 
     /** Writes a witness that the last batch was forced, and closes. */
     @Override
     public synchronized void close() throws IOException {
         maintenance.close();
+        spares.close();
         try {
             if (writer != null && failure == null && !writer.segment().offsets().isEmpty()) {
                 mark(RecordType.TRUNCATE, range.last(), 0);

@@ -5,6 +5,7 @@ import io.sluice.log.spi.FileLayer;
 import io.sluice.log.spi.FileLayer.LogFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -15,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Why a linked file is never altered.</b> A link shares the bytes, so nothing may be written to a file that a
  * snapshot links. A segment is linked only after it is sealed: nothing is appended to it any more. The one other writer
- * is the pool, which hands a released file on to be written again. A released segment goes there only when no folder
- * below {@code snapshots} has its link, else its name is deleted and the bytes live on for the snapshot alone. That is
- * asked after the segment was retired, and {@link Segment#linkTo} refuses a retired one: so no link can appear later.
- * The folders themselves are the record of what is linked, so a restart has nothing to rebuild; a link is named by the
- * generation of its file, which is never used twice. A link whose deletion a crash undoes belongs to a snapshot older
- * than the newest one, whose name was durable before anything was released; consensus deletes such a snapshot when it
- * starts, unread.
+ * is the pool, which hands a released file on to be written again. A released file goes there only when no folder below
+ * {@code snapshots} has its link, the file system knows no other name of it, and the reads through former links have
+ * ended ({@link ReleasedFiles}). That is asked after the segment was retired, and {@link Segment#linkTo} refuses a
+ * retired one: so no link can appear later. The folders themselves are the record of what is linked, so a restart has
+ * nothing to rebuild; a link is named by the generation of its file, which is never used twice. A link whose deletion
+ * a crash undoes belongs to a backup, or to a snapshot older than the newest one, whose name was durable before
+ * anything was released. A start deletes both, unread.
  *
  * <p><b>Installed segments</b> are those of a snapshot that this store does not hold already. They are linked into the
- * store's folder, valid within the bounds of their name, and never recycled.
+ * store's folder, and are valid within the bounds of their name.
  */
 final class SnapshotSegments {
     static final String FOLDER = "segments";
@@ -40,14 +41,23 @@ final class SnapshotSegments {
         this.segments = segments;
     }
 
-    /** Whether a snapshot, finished or not, links the file. */
-    boolean areLinked(long generation) throws IOException {
-        for (String snapshot : files.list(snapshots)) {
-            if (files.exists(snapshots.resolve(snapshot).resolve(FOLDER).resolve(LinkedSegment.fileName(generation)))) {
-                return true;
-            }
+    /** Those of the files that neither a snapshot, finished or not, nor a backup, nor a segment has a name for. */
+    List<Long> unlinked(Collection<Long> generations) throws IOException {
+        if (generations.isEmpty()) {
+            return List.of();
         }
-        return false;
+        List<String> folders = files.list(snapshots);
+        // The folders first: a file that is being installed gets its segment's name before it loses its link.
+        List<Long> unlinked = generations.stream()
+                .filter(generation -> folders.stream().noneMatch(folder -> links(folder, generation)))
+                .filter(generation -> !segments.holds(generation))
+                .toList();
+        // A snapshot that was finished meanwhile has its links under another name.
+        return folders.containsAll(files.list(snapshots)) ? unlinked : List.of();
+    }
+
+    private boolean links(String folder, long generation) {
+        return files.exists(snapshots.resolve(folder).resolve(FOLDER).resolve(LinkedSegment.fileName(generation)));
     }
 
     /** The newest snapshot's name is durable when this returns: what a crash may bring back is older. */
@@ -55,14 +65,6 @@ final class SnapshotSegments {
         if (files.exists(snapshots)) {
             files.forceDirectory(snapshots);
         }
-    }
-
-    /** Whether the same file also has the name of an installed segment. */
-    boolean isInstalledToo(Segment segment) {
-        return segments.all().stream()
-                .anyMatch(other -> other != segment
-                        && other.isInstalled()
-                        && other.header.generation() == segment.header.generation());
     }
 
     /** Loads what earlier snapshots brought. */

@@ -78,6 +78,19 @@ final class DiskFileLayer implements FileLayer {
     }
 
     @Override
+    public int linkCount(Path file) throws IOException {
+        boolean tells = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+        return tells ? (Integer) Files.getAttribute(file, "unix:nlink") : 1;
+    }
+
+    @Override
+    public void truncate(Path file, long sizeBytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(sizeBytes);
+        }
+    }
+
+    @Override
     public void delete(Path file) throws IOException {
         Files.deleteIfExists(file);
     }

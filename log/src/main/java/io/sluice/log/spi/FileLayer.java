@@ -42,6 +42,12 @@ public interface FileLayer {
     /** Gives a file a second name. */
     void link(Path existing, Path link) throws IOException;
 
+    /** How many names a file has; 1 where the file system does not tell. */
+    int linkCount(Path file) throws IOException;
+
+    /** Cuts a file that is not open down to a size. After a crash it may have either size. */
+    void truncate(Path file, long sizeBytes) throws IOException;
+
     void delete(Path file) throws IOException;
 
     void forceDirectory(Path directory) throws IOException;

@@ -49,7 +49,7 @@ final class InstalledOverOwnLogTest {
             throws IOException {
         Repairs repairs = new Repairs("shard-0", FileLayer.disk(), null);
         SnapshotRule rule = new SnapshotRule(ReplicaGroup.settings(1 << 20, 1 << 20, 1 << 20), () -> 0);
-        HeldSpace held = new HeldSpace(Path.of("unused"), 0, () -> Long.MAX_VALUE);
+        HeldSpace held = new HeldSpace(Path.of("unused"), 0, () -> Long.MAX_VALUE, () -> false);
         try (Snapshots snapshots =
                 new Snapshots("shard-0", store, repairs, rule, 50, new Snapshots.Disk(bytes -> {}, held))) {
             snapshots.restore(machine, snapshot, index);

@@ -40,7 +40,7 @@ final class NodeDiskTest {
     @Test
     void givesUpHeldSpaceOnlyOnAFullDiskAndTakesItBackOnlyAboveTheReserve() {
         AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
-        HeldSpace held = new HeldSpace(dir, RESERVE_BYTES, freeBytes::get);
+        HeldSpace held = new HeldSpace(dir, RESERVE_BYTES, freeBytes::get, () -> false);
         HeldSpace.Work<Void> failing = () -> {
             throw new IOException("no space");
         };

@@ -152,7 +152,8 @@ final class SingleNodeTest {
         append("more");
         log.snapshot().toCompletableFuture().get(60, SECONDS);
         assertThat(log.status().segmentCount()).isLessThan(before).isGreaterThan(1);
-        assertThat(log.status().spareCount()).isBetween(1, 2);
+        assertThat(log.status().spareCount())
+                .isGreaterThanOrEqualTo(before - log.status().segmentCount());
         assertThat(log.status().firstIndex()).isGreaterThan(pin);
         assertThat(log.sparseSegments()).singleElement().satisfies(sparse -> {
             assertThat(sparse.liveBytes()).isEqualTo(1000);
@@ -170,18 +171,18 @@ final class SingleNodeTest {
     }
 
     @Test
-    void appendsGoOnWhileSegmentsAreDeleted() throws Exception {
+    void appendsGoOnWhileSegmentsAreReleased() throws Exception {
         open();
         fillSegments();
         log.snapshot().toCompletableFuture().get(60, SECONDS);
         node.close();
-        CompletableFuture<Boolean> deleting = new CompletableFuture<>();
+        CompletableFuture<Boolean> releasing = new CompletableFuture<>();
         CompletableFuture<Boolean> appended = new CompletableFuture<>();
-        open(SlowDisk.deletingAfter(() -> deleting.complete(true) && appended.get()));
+        open(SlowDisk.releasingAfter(() -> releasing.complete(true) && appended.get()));
         append("more");
         CompletableFuture<Void> snapshot = log.snapshot().toCompletableFuture();
         try {
-            deleting.get(60, SECONDS);
+            releasing.get(60, SECONDS);
             fillSegments();
             assertThat(log.status().segmentCount()).isGreaterThan(10);
             assertThat(snapshot).isNotDone();

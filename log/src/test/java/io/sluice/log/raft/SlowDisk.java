@@ -20,11 +20,11 @@ final class SlowDisk {
         });
     }
 
-    /** The real disk, on which a segment is deleted only after a task has run. */
-    static FileLayer deletingAfter(Callable<?> task) {
+    /** The real disk, on which a segment is released only after a task has run. */
+    static FileLayer releasingAfter(Callable<?> task) {
         FileLayer disk = FileLayer.disk();
         return wrap(FileLayer.class, (proxy, method, args) -> {
-            if (method.getName().equals("delete") && args[0].toString().endsWith(".seg")) {
+            if (method.getName().equals("rename") && args[0].toString().endsWith(".seg")) {
                 task.call();
             }
             return invoke(method, disk, args);

@@ -151,7 +151,7 @@ final class SegmentStoreTest {
         store.truncatePrefix(store.lastIndex());
         store.markDead(store.sealed().stream().map(SegmentInfo::name).toList());
         int used = store.segmentCount();
-        assertThat(store.spareCount()).isEqualTo(2);
+        assertThat(store.spareCount()).isEqualTo(3);
         append(15, 1000);
         assertThat(store.segmentCount()).isGreaterThan(used);
         long last = store.lastIndex();

@@ -154,6 +154,10 @@ final class SnapshotLinksRun {
             delete(onDisk.first());
             onDisk.remove(onDisk.first());
         }
+        for (int seconds = random.nextInt(SegmentPool.UNUSED_S + 10); seconds > 0; seconds--) {
+            store.spares().secondPassed();
+            store.spares().shrink(OPTIONS.segmentBytes() / 3);
+        }
     }
 
     private void delete(long index) throws IOException {

@@ -86,7 +86,7 @@ final class SnapshotLinksTest {
     }
 
     @Test
-    void countsAFileOnceAndDeletesItsNameInsteadOfRecyclingIt() throws IOException {
+    void countsAFileOnceAndRecyclesItOnlyAfterItsLastLink() throws IOException {
         SegmentStore store = open(LOG);
         append(store, 5);
         SegmentInfo segment = store.upTo(5).get(0);
@@ -106,7 +106,8 @@ final class SnapshotLinksTest {
 
         files.delete(folder.resolve(LinkedSegment.fileName(segment.generation())));
         store.markDead(List.of());
-        assertThat(store.diskBytes()).isEqualTo(before - OPTIONS.segmentBytes());
+        assertThat(store.spareCount()).isEqualTo(spares + 1);
+        assertThat(store.diskBytes()).isEqualTo(before);
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +157,19 @@ public final class CrashFiles implements FileLayer {
     @Override
     public synchronized void link(Path existing, Path link) throws IOException {
         name(link, content(existing));
+    }
+
+    @Override
+    public synchronized int linkCount(Path file) throws IOException {
+        return Collections.frequency(names.values(), content(file));
+    }
+
+    @Override
+    public synchronized void truncate(Path file, long sizeBytes) throws IOException {
+        change();
+        Content content = content(file);
+        content.size = (int) sizeBytes;
+        content.durableSize = Math.min(content.durableSize, content.size);
     }
 
     @Override

@@ -69,6 +69,16 @@ public final class MortalDisk implements FileLayer {
     }
 
     @Override
+    public int linkCount(Path file) throws IOException {
+        return disk.linkCount(file);
+    }
+
+    @Override
+    public void truncate(Path file, long sizeBytes) throws IOException {
+        living(disk).truncate(file, sizeBytes);
+    }
+
+    @Override
     public void delete(Path file) throws IOException {
         living(disk).delete(file);
     }

@@ -227,6 +227,16 @@ public final class FaultyFiles implements FileLayer {
     }
 
     @Override
+    public int linkCount(Path file) throws IOException {
+        return disk.linkCount(file);
+    }
+
+    @Override
+    public void truncate(Path file, long sizeBytes) throws IOException {
+        disk.truncate(file, sizeBytes);
+    }
+
+    @Override
     public void delete(Path file) throws IOException {
         disk.delete(file);
     }

@@ -1,0 +1,125 @@
+package io.sluice.log.segment;
+
+import io.sluice.log.spi.FileLayer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The files of released segments, until their last link and reader are gone and the pool can have them.
+ *
+ * <p>Each keeps a name here, {@code <generation>.released.tmp}, so deleting a snapshot or a backup's links frees no
+ * blocks. Earlier releases delete names with that ending when they start. {@link SnapshotSegments} says why no linked
+ * file is ever written. *Confined to:* any thread (synchronized).
+ */
+final class ReleasedFiles {
+    private static final String SUFFIX = ".released" + SegmentPool.TEMPORARY_SUFFIX;
+    private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})" + Pattern.quote(SUFFIX));
+
+    private final FileLayer files;
+    private final Path directory;
+    private final SegmentPool pool;
+    private final SnapshotSegments shared;
+    private final PoolOwner owner;
+    private final Map<Long, Long> bytesByGeneration = new LinkedHashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+
+    ReleasedFiles(FileLayer files, Path directory, SegmentPool pool, SnapshotSegments shared, PoolOwner owner) {
+        this.files = files;
+        this.directory = directory;
+        this.pool = pool;
+        this.shared = shared;
+        this.owner = owner;
+    }
+
+    static boolean isName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    private Path path(long generation) {
+        return directory.resolve(String.format("%016x%s", generation, SUFFIX));
+    }
+
+    /** Takes over the files found at start. */
+    synchronized void adopt(List<String> names) throws IOException {
+        for (String name : names) {
+            Matcher released = NAME.matcher(name);
+            if (released.matches()) {
+                note(Long.parseUnsignedLong(released.group(1), 16));
+            }
+        }
+        if (!bytesByGeneration.isEmpty()) {
+            // The process may have been killed between a rename and its force.
+            files.forceDirectory(directory);
+        }
+    }
+
+    /** Takes the files of retired segments. When this returns, no crash gives them their old names back. */
+    synchronized void add(List<Segment> retired) throws IOException {
+        List<Long> renamed = new ArrayList<>();
+        for (Segment segment : retired) {
+            long generation = segment.header.generation();
+            if (files.exists(path(generation))) {
+                // One file was both an own and an installed segment.
+                files.delete(segment.path);
+            } else if (segment.isInstalled() && !countsLinks(segment.path)) {
+                // The replicas that one restore wrote share their files, and here nothing would show that.
+                pool.delete(segment.path);
+            } else {
+                files.rename(segment.path, path(generation));
+                renamed.add(generation);
+            }
+        }
+        files.forceDirectory(directory);
+        for (long generation : renamed) {
+            note(generation);
+        }
+    }
+
+    private boolean countsLinks(Path file) throws IOException {
+        Path second = file.resolveSibling(file.getFileName() + SegmentPool.TEMPORARY_SUFFIX);
+        files.link(file, second);
+        try {
+            return files.linkCount(file) > 1;
+        } finally {
+            files.delete(second);
+        }
+    }
+
+    private void note(long generation) throws IOException {
+        long sizeBytes = files.sizeBytes(path(generation));
+        bytesByGeneration.put(generation, sizeBytes);
+        bytes.addAndGet(sizeBytes);
+    }
+
+    /** Gives the pool each file that the log no longer links. One that is linked from elsewhere loses its name here. */
+    synchronized void passOn() throws IOException {
+        List<Long> unlinked = shared.unlinked(bytesByGeneration.keySet());
+        if (unlinked.isEmpty()) {
+            return;
+        }
+        owner.awaitSnapshotReads();
+        shared.forceSnapshotNames();
+        for (long generation : unlinked) {
+            Path file = path(generation);
+            // Forgotten first: a file that fails must not hold up the others for ever.
+            bytes.addAndGet(-bytesByGeneration.getOrDefault(generation, 0L));
+            bytesByGeneration.remove(generation);
+            if (files.linkCount(file) > 1) {
+                pool.delete(file);
+            } else {
+                pool.give(file);
+            }
+        }
+    }
+
+    long bytes() {
+        return bytes.get();
+    }
+}
