@@ -98,6 +98,19 @@ final class ThreeNodesTest {
         }
     }
 
+    /** Under load another member may come to lead, and would send entries if it still had them. */
+    private void snapshotEverywhere(List<String> expected) throws Exception {
+        awaitEverywhere(expected);
+        for (Member member : members.values()) {
+            member.log().snapshot().toCompletableFuture().get(60, SECONDS);
+        }
+    }
+
+    private void awaitEveryLogCutAfter(long index) throws InterruptedException {
+        await(() -> members.values().stream()
+                .allMatch(member -> member.log().status().firstIndex() > index));
+    }
+
     @Test
     void losesNothingConfirmedWhenTheLeaderStops() throws Exception {
         List<String> confirmed = new ArrayList<>();
@@ -175,10 +188,10 @@ final class ThreeNodesTest {
             append("while away " + i, 0);
             expected.add("while away " + i);
             if (i % 4 == 3) {
-                leader().log().snapshot().toCompletableFuture().get(60, SECONDS);
+                snapshotEverywhere(expected);
             }
         }
-        assertThat(leader().log().status().firstIndex()).isGreaterThan(3);
+        awaitEveryLogCutAfter(3);
         startMember(away);
         awaitEverywhere(expected);
         assertThat(members.get(away).machine().restored).isTrue();
@@ -201,10 +214,10 @@ final class ThreeNodesTest {
             append(text, 40_000);
             expected.add(text);
             if (i % 8 == 7) {
-                leader().log().snapshot().toCompletableFuture().get(60, SECONDS);
+                snapshotEverywhere(expected);
             }
         }
-        assertThat(leader().log().status().firstIndex()).isGreaterThan(12);
+        awaitEveryLogCutAfter(12);
         for (int round = 0; round < 2; round++) {
             startMember(away);
             awaitEverywhere(expected);
