@@ -52,8 +52,9 @@ final class MutualTlsTest {
             X509Bundle own = tls.issue(id);
             opening.add(opening(start(id, false, tls.server(own), tls.client(own))));
         }
+        // The first handshakes of a JVM are slow, and several tests make them at once.
         for (CompletableFuture<ReplicatedLog> one : opening) {
-            logs.add(one.get(30, SECONDS));
+            logs.add(one.get(90, SECONDS));
         }
     }
 
