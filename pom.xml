@@ -48,8 +48,9 @@
     <module>verification/nodes</module>
     <module>verification/benchmark</module>
     <module>verification/simulation</module>
-    <module>verification/sqs</module>
+    <!-- First of those with nodes: it takes longest, and should end before the system tests that run alone. -->
     <module>verification/protocols</module>
+    <module>verification/sqs</module>
     <module>verification/mixed</module>
     <module>build/architecture</module>
     <module>verification/browser</module>

@@ -1,5 +1,7 @@
 package io.sluice.protocols;
 
+import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNode;
 import io.sluice.testkit.SluiceExtension;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +16,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * Gives each test a new {@link Account}, on nodes that all test classes of the JVM share.
  *
  * <p>A test gets the one node, or with {@link InCluster} the three. Killed nodes start again before the next test.
- * A test class fails if the one node has leaked a buffer meanwhile.
+ * A test class fails if the one node has leaked a buffer meanwhile. The cluster ends with the first class that does
+ * not need it ({@link ClusterClassesFirst}).
  */
 public final class SharedNodes implements ParameterResolver, AfterAllCallback {
     public static final SpanCollector SPANS = new SpanCollector();
@@ -32,18 +35,49 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
                     .withFlags(List.of("--kafka-tls-port=0", "--gateway-tls-client-certificates=tcp"))
                     .withFlags(NodeTls.flags())
                     .withJvmFlags(BufferLeaks.JVM_FLAGS));
-    private static final SluiceExtension CLUSTER = SluiceExtension.nodes(
-            3,
-            spec -> spec.withFlags(PLAIN)
-                    .withFlags(SPANS.flags())
-                    .withFlags(List.of("--kafka-tls-port=0", "--kafka-tls-advertised-address=" + BALANCER.address()))
-                    .withFlags(List.of("--gateway-tls-ports=dedicated"))
-                    .withFlags(NodeTls.flags()));
     private static final AtomicInteger TENANT_COUNT = new AtomicInteger();
     private static final BufferLeaks LEAKS = new BufferLeaks();
 
+    /** Null while no cluster runs. */
+    private static SluiceExtension cluster;
+
+    private static SluiceExtension newCluster() {
+        return SluiceExtension.nodes(
+                3,
+                spec -> spec.withFlags(PLAIN)
+                        .withFlags(SPANS.flags())
+                        .withFlags(
+                                List.of("--kafka-tls-port=0", "--kafka-tls-advertised-address=" + BALANCER.address()))
+                        .withFlags(List.of("--gateway-tls-ports=dedicated"))
+                        .withFlags(NodeTls.flags()));
+    }
+
+    private static LocalCluster nodesFor(ExtensionContext context) {
+        if (!context.getTags().contains(InCluster.TAG)) {
+            NODE.beforeAll(context.getRoot());
+            return NODE.cluster();
+        }
+        if (cluster == null) {
+            SluiceExtension started = newCluster();
+            started.beforeAll(context.getRoot());
+            cluster = started;
+        }
+        return cluster.cluster();
+    }
+
+    /** Three idle nodes take a fifth of a core. */
+    private static void endCluster() {
+        if (cluster != null) {
+            cluster.cluster().nodes().forEach(LocalNode::kill);
+            cluster = null;
+        }
+    }
+
     @Override
     public void afterAll(ExtensionContext context) throws Exception {
+        if (!ClusterClassesFirst.needsCluster(context.getRequiredTestClass())) {
+            endCluster();
+        }
         NODE.beforeAll(context.getRoot());
         LEAKS.assertNone(NODE.cluster().node(0));
     }
@@ -55,10 +89,8 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
 
     @Override
     public Account resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        SluiceExtension nodes = context.getTags().contains(InCluster.TAG) ? CLUSTER : NODE;
-        nodes.beforeAll(context.getRoot());
         try {
-            Account account = new Account(nodes.cluster(), "t" + TENANT_COUNT.incrementAndGet());
+            Account account = new Account(nodesFor(context), "t" + TENANT_COUNT.incrementAndGet());
             context.getStore(ExtensionContext.Namespace.GLOBAL).put(account, account);
             return account;
         } catch (IOException e) {

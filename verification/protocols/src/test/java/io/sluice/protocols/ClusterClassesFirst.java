@@ -1,0 +1,19 @@
+package io.sluice.protocols;
+
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.ClassOrdererContext;
+
+/** Runs the classes with a test {@link InCluster} first, so that {@link SharedNodes} can end the cluster early. */
+public final class ClusterClassesFirst implements ClassOrderer {
+    @Override
+    public void orderClasses(ClassOrdererContext context) {
+        context.getClassDescriptors().sort(Comparator.comparing(each -> !needsCluster(each.getTestClass())));
+    }
+
+    static boolean needsCluster(Class<?> tests) {
+        return tests.isAnnotationPresent(InCluster.class)
+                || Stream.of(tests.getDeclaredMethods()).anyMatch(test -> test.isAnnotationPresent(InCluster.class));
+    }
+}
