@@ -49,12 +49,16 @@ from_maven() {
   cp "$pom" "$into/installed"
 }
 
-from_npm sqs verification/sqs/src/test/clients
-from_npm protocols verification/protocols/src/test/clients
-from_npm lint build/lint
+{
+  from_npm sqs verification/sqs/src/test/clients
+  from_npm protocols verification/protocols/src/test/clients
+  from_npm lint build/lint
+} &
+npm=$!
 from_conda_forge conda "${CONDA_PACKAGES[@]}"
 from_conda_forge rabbitmq rabbitmq-server=4.2.5
 from_conda_forge seaweedfs seaweedfs=4.18
 from_maven artemis
 from_maven kafka
 from_maven vertx-bridges
+wait "$npm"
