@@ -21,6 +21,10 @@ public final class PacedInput implements FrameInput {
 
     private static final int PATIENT_LINGERS = 6;
 
+    /** Bounds what a few bytes make the node allocate. The buffer of a larger frame grows as it arrives. */
+    private static final int MOST_AHEAD_BYTES = 256 * 1024;
+
+    private final SpareArray spare = new SpareArray();
     private final Wire wire;
     private final ClientConnection connection;
     private final LinkMeters meters;
@@ -64,6 +68,15 @@ public final class PacedInput implements FrameInput {
     public void read(ByteBuf bytes) {
         meters.bytesIn().add(bytes.readableBytes());
         connection.received(bytes.readableBytes());
+        // Only the end of a frame joins its start. The frames behind it are served where they are.
+        int missingBytes = partialFrameBytes - rest.readableBytes();
+        if (postponedBytes == 0 && missingBytes > 0 && missingBytes < bytes.readableBytes()) {
+            take(bytes.readSlice(missingBytes));
+        }
+        take(bytes);
+    }
+
+    private void take(ByteBuf bytes) {
         if (stopped) {
             return;
         }
@@ -71,7 +84,7 @@ public final class PacedInput implements FrameInput {
         ByteBuf input = kept ? rest.writeBytes(bytes) : bytes;
         boolean served = postponedBytes == 0 && admits(input) && serve(input);
         if (!kept && !stopped && input.isReadable()) {
-            rest = Unpooled.buffer(input.readableBytes()).writeBytes(input);
+            rest = copyOf(input);
         }
         keepRest(served);
     }
@@ -121,6 +134,12 @@ public final class PacedInput implements FrameInput {
         if (!(completed ? wire.inflow().readFrames(part, whole) : wire.inflow().readMore(part, whole))) {
             overloaded();
         }
+    }
+
+    /** With room for all of a frame that is charged already, so that it is copied once. */
+    private ByteBuf copyOf(ByteBuf input) {
+        int grantedBytes = wire.inflow().isWhole() ? Math.min(partialFrameBytes, MOST_AHEAD_BYTES) : 0;
+        return spare.buffer(Math.max(input.readableBytes(), grantedBytes)).writeBytes(input);
     }
 
     private void keepRest(boolean served) {

@@ -79,7 +79,7 @@ final class PendingBatch {
 
     private final int sentBytes;
 
-    /** @param records only their beginning if the batch is refused unseen */
+    /** @param records a view of the request until {@link #keep}; only their beginning if the batch is refused unseen */
     PendingBatch(ProduceCall call, ProduceLane.Key key, ByteBuffer records, int sentBytes) {
         this.sentBytes = sentBytes;
         this.call = call;
@@ -87,6 +87,15 @@ final class PendingBatch {
         this.content = records;
         this.identity = BatchIdentity.of(records);
         this.stamp = identity.stamp();
+    }
+
+    /** The request's bytes are about to become invalid. Copies the records if they are still needed. */
+    void keep() {
+        if (!isDecoded() && content.hasRemaining()) {
+            content = ByteBuffer.allocate(bytes()).put(content).flip();
+        } else if (!isDecoded()) {
+            content = NOTHING;
+        }
     }
 
     boolean isIdempotent() {

@@ -171,11 +171,10 @@ final class ProduceBody implements BodyPieces {
             skipBytes = leftBytes - (bytes.readerIndex() - from);
             return;
         }
-        byte[] records = new byte[keptBytes(head)];
-        bytes.readBytes(records);
-        skipBytes = head.batchBytes - records.length;
+        ByteBuffer records = bytes.readSlice(keptBytes(head)).nioBuffer().slice();
+        skipBytes = head.batchBytes - records.remaining();
         ProduceLane.Key key = new ProduceLane.Key(head.topic, head.topicId, head.partition);
-        owner.take(new PendingBatch(call, key, ByteBuffer.wrap(records), head.batchBytes));
+        owner.take(new PendingBatch(call, key, records, head.batchBytes));
     }
 
     @Override

@@ -108,7 +108,7 @@ final class ProduceLane {
             refuse(batch, BatchRefusal.BEHIND);
         } else {
             waiting.add(batch);
-            owner.hold(batch.bytes());
+            owner.holdRecords(batch.bytes());
         }
     }
 
@@ -170,7 +170,7 @@ final class ProduceLane {
             send(batch, to);
         } else {
             waiting.addFirst(batch);
-            owner.hold(batch.bytes());
+            owner.holdRecords(batch.bytes());
         }
         return true;
     }
@@ -206,7 +206,7 @@ final class ProduceLane {
     }
 
     private PendingBatch take() {
-        owner.hold(-next().bytes());
+        owner.holdRecords(-next().bytes());
         return waiting.remove();
     }
 
@@ -290,7 +290,7 @@ final class ProduceLane {
             boolean mayPass = code.retryable() || code == ErrorCode.INTERNAL || code == ErrorCode.NOT_FOUND;
             if (mayPass || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
                 returned.add(batch);
-                owner.hold(batch.bytes());
+                owner.holdRecords(batch.bytes());
                 if (mayPass) {
                     backOff(refusal.reason);
                 }

@@ -79,6 +79,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private int hashCount;
 
     private long waitingBytes;
+    private long waitingRecordBytes;
     private long underWayBytes;
     private int inflatedBytes;
     private long refuseUntilNs;
@@ -141,10 +142,26 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         if (lane != null) {
             busy.add(lane);
             lane.add(batch);
+            sendAtOnce(lane, batch);
         } else if (problem != null) {
             batch.refuse(problem);
         }
+        batch.keep();
         sendSoon();
+    }
+
+    /** A batch that overtakes no other is decoded out of its request, without a copy of its records. */
+    private void sendAtOnce(ProduceLane lane, PendingBatch batch) {
+        if (waitingRecordBytes == batch.bytes()
+                && lane.wantsToSend()
+                && hasRoom()
+                && !client.gateway().hasEnded()
+                && share.admits()) {
+            lane.advance(client.topics());
+            // The time counts as that of reading the request.
+            client.worked(inflatedBytes);
+            inflatedBytes = 0;
+        }
     }
 
     /** A piece of a request has been taken. */
@@ -388,8 +405,13 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         busy.forEach(lane -> lane.notOpened(group, refusal.reason));
     }
 
-    /** Charges what waits. Less than 0 gives back. */
-    void hold(long bytes) {
+    /** Charges the records of a batch that waits. Less than 0 gives back. */
+    void holdRecords(long bytes) {
+        waitingRecordBytes += bytes;
+        hold(bytes);
+    }
+
+    private void hold(long bytes) {
         if (!client.gateway().hasEnded()) {
             waitingBytes += bytes;
             client.peer().inflow().hold(bytes);
