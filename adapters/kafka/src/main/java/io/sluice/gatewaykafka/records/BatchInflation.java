@@ -1,8 +1,11 @@
 package io.sluice.gatewaykafka.records;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 import io.sluice.protocol.MessageValidator;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -10,10 +13,13 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decompresses the records of a batch. No codec has a window beside the output, so the output's limit bounds the
- * memory. The codecs' own checksums are not needed, since the batch has one. Stateless.
+ * memory. The codecs' own checksums are not needed, since the batch has one.
+ *
+ * <p><em>Confined to:</em> one thread.
  */
 final class BatchInflation {
     private static final int STEP_BYTES = 64 << 10;
@@ -36,10 +42,11 @@ final class BatchInflation {
 
     private static final int ZSTD_MAGIC = 0xFD2FB528;
 
-    private BatchInflation() {}
+    /** Making one takes as long as decompressing 10 kB. It has a fixed size below 200 kB, outside the heap. */
+    private @Nullable ZstdDecompressCtx zstdContext;
 
     /** @param in has an array, and is used up */
-    static void inflate(int codec, ByteBuffer in, ScratchBytes out) throws BadBatch {
+    void inflate(int codec, ByteBuffer in, ScratchBytes out) throws BadBatch {
         in.order(ByteOrder.LITTLE_ENDIAN);
         try {
             switch (codec) {
@@ -122,11 +129,11 @@ final class BatchInflation {
         skip(in, (flags & LZ4_CONTENT_CHECKSUM) == 0 ? 0 : Integer.BYTES);
     }
 
-    private static void zstd(ByteBuffer in, ScratchBytes out) throws BadBatch, DataFormatException {
+    private void zstd(ByteBuffer in, ScratchBytes out) throws BadBatch, DataFormatException {
         try {
             checkZstdFrames(in.duplicate().order(ByteOrder.LITTLE_ENDIAN));
             // Java's frames do not state their size. A stream would allocate whatever window the frame asks for.
-            long guessBytes = Math.max(STEP_BYTES, 8L * in.remaining());
+            long guessBytes = Math.max(STEP_BYTES, (long) RecordDecoder.LIKELY_RATIO * in.remaining());
             while (!zstdFits(in, out, (int) Math.min(guessBytes, out.roomBytes()))) {
                 out.checkRoom(guessBytes + 1);
                 guessBytes *= 4;
@@ -147,9 +154,9 @@ final class BatchInflation {
         }
     }
 
-    private static boolean zstdFits(ByteBuffer in, ScratchBytes out, int bytes) throws BadBatch {
+    private boolean zstdFits(ByteBuffer in, ScratchBytes out, int bytes) throws BadBatch {
         try {
-            out.advance((int) Zstd.decompressByteArray(
+            out.advance(zstdContext().decompressByteArray(
                     out.reserve(bytes).array(),
                     0,
                     bytes,
@@ -162,7 +169,18 @@ final class BatchInflation {
                 throw e;
             }
             return false;
+        } finally {
+            Reference.reachabilityFence(this);
         }
+    }
+
+    private ZstdDecompressCtx zstdContext() {
+        if (zstdContext == null) {
+            zstdContext = new ZstdDecompressCtx();
+            // Protocols are not told when their loop ends. The cleaner's thread ends with its task.
+            Cleaner.create().register(this, zstdContext::close);
+        }
+        return zstdContext;
     }
 
     /** Returns the position of the skipped bytes. */

@@ -14,11 +14,12 @@ public final class RecordDecoder {
     /** In place of an append time: the records keep their producer's timestamps. */
     public static final long CREATE_TIME = -1;
 
-    private static final int LIKELY_RATIO = 16;
+    static final int LIKELY_RATIO = 16;
     private static final int LIKELY_RECORD_BYTES = 64;
 
     private final CRC32C crc = new CRC32C();
     private final ArrivedRecord record = new ArrivedRecord();
+    private final BatchInflation inflation = new BatchInflation();
     private final ScratchBytes arrived = new ScratchBytes();
     private final ScratchBytes inflated = new ScratchBytes();
     private final ScratchBytes messages = new ScratchBytes();
@@ -133,7 +134,7 @@ public final class RecordDecoder {
         if (codec(batch) == BatchLayout.PLAIN) {
             return in;
         }
-        BatchInflation.inflate(codec(batch), in, inflated);
+        inflation.inflate(codec(batch), in, inflated);
         return inflated.written();
     }
 
