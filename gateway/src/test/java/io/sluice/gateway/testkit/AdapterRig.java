@@ -251,7 +251,11 @@ public final class AdapterRig {
 
         /** Returns when the node has done all that needs no long timer. */
         public void send(ByteBuf bytes) {
-            wire.receiver.read(bytes);
+            // A socket's buffer is used again after each read.
+            ByteBuf read = bytes.copy();
+            bytes.skipBytes(bytes.readableBytes());
+            wire.receiver.read(read);
+            read.setZero(0, read.capacity());
             settle();
         }
 

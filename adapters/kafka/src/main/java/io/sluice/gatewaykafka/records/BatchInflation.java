@@ -156,13 +156,14 @@ final class BatchInflation {
 
     private boolean zstdFits(ByteBuffer in, ScratchBytes out, int bytes) throws BadBatch {
         try {
-            out.advance(zstdContext().decompressByteArray(
-                    out.reserve(bytes).array(),
-                    0,
-                    bytes,
-                    in.array(),
-                    in.arrayOffset() + in.position(),
-                    in.remaining()));
+            out.advance(zstdContext()
+                    .decompressByteArray(
+                            out.reserve(bytes).array(),
+                            0,
+                            bytes,
+                            in.array(),
+                            in.arrayOffset() + in.position(),
+                            in.remaining()));
             return true;
         } catch (ZstdException e) {
             if (e.getErrorCode() != Zstd.errDstSizeTooSmall()) {

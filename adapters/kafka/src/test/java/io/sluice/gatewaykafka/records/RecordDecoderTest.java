@@ -154,6 +154,20 @@ class RecordDecoderTest {
                 .containsExactly(SMALL);
     }
 
+    @Test
+    void aRefusedZstdBatchLeavesNothingForTheNext() throws BadBatch {
+        SimpleRecord dense = new SimpleRecord(5, bytes("value ".repeat(100_000)));
+        for (int back = 1; back < 12; back++) {
+            ByteBuffer damaged = batch(CompressionType.ZSTD, dense);
+            sealed(damaged.limit(damaged.limit() - back));
+            assertRefused(damaged, KafkaError.INVALID_RECORD);
+            assertThatThrownBy(() -> decoder.decode(batch(CompressionType.ZSTD, dense), 200_000, 0))
+                    .isInstanceOf(BadBatch.class);
+            assertThat(fetched(messages(decoder, batch(CompressionType.ZSTD, dense))))
+                    .containsExactly(dense);
+        }
+    }
+
     private static ByteBuffer changed(int at, int value) {
         return sealed(batch(CompressionType.NONE, SMALL).put(at, (byte) value));
     }
