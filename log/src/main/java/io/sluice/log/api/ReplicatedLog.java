@@ -59,6 +59,11 @@ public interface ReplicatedLog extends AutoCloseable {
         return false;
     }
 
+    /** The time that this replica has taken so far to write entries and force them; 0 without a disk. Any thread. */
+    default long writingNs() {
+        return 0;
+    }
+
     LogMembership membership();
 
     @Override

@@ -35,6 +35,7 @@ final class RaftLog implements ReplicatedLog {
     private final MachineAdapter machine;
     private final Snapshots snapshots;
     private final LongSupplier freeBytes;
+    private final LongSupplier writingNs;
     private final int maxEntryBytes;
     private final LogReader reader;
     /** Consensus, once shut down, takes no append: none may reach it then. */
@@ -43,7 +44,8 @@ final class RaftLog implements ReplicatedLog {
     private final RaftMembership membership;
     private boolean closed;
 
-    RaftLog(Parts parts, ConsensusNode node) {
+    RaftLog(Parts parts, ConsensusNode node, LongSupplier writingNs) {
+        this.writingNs = writingNs;
         this.name = parts.name();
         this.node = node;
         this.store = parts.store();
@@ -97,6 +99,11 @@ final class RaftLog implements ReplicatedLog {
     /** An entry that no machine sees: with it, consensus looks again where its replicas are. */
     private void appendNothing() {
         var unused = append(NOTHING).exceptionally(noLongerLeading -> 0L);
+    }
+
+    @Override
+    public long writingNs() {
+        return writingNs.getAsLong();
     }
 
     @Override

@@ -253,15 +253,17 @@ public final class RaftLogNode implements LogNode {
                 name, store, repairs, rule, settings.relocateBelowPercent(), new Snapshots.Disk(writing, disk.held()));
         MachineAdapter adapter = new MachineAdapter(
                 options.nodeId(), machine, snapshots, new OwnDisk(store::lastIndex), failure, health.applying());
+        SegmentLogStorage storage = new SegmentLogStorage(
+                store, repairs, failure, owner(file, adapter, snapshots), LogMeters.appends(meters, name));
         RaftServices services = new RaftServices(
-                new SegmentLogStorage(
-                        store, repairs, failure, owner(file, adapter, snapshots), LogMeters.appends(meters, name)),
+                storage,
                 new RaftMetaFile(new SmallFile(disk.files(), folder.resolve("vote")), failure),
                 receiving.waiting());
         ConsensusNode node = new ConsensusNode(groupId(name), self);
         RaftLog log = new RaftLog(
                 new RaftLog.Parts(name, store, repairs, adapter, snapshots, this::freeBytes, settings.maxEntryBytes()),
-                node);
+                node,
+                storage::writingNs);
         snapshots.start(node::snapshot);
         if (!node.init(RaftSettings.of(raft, folder, initial, adapter, services, sending))) {
             log.close();

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ final class SegmentLogStorage implements LogStorage {
     private final FatalOnce fatal;
     private final Owner owner;
     private final Meters.Timer appends;
+    private final AtomicLong writingNs = new AtomicLong();
 
     /** Whose log this is. */
     interface Owner {
@@ -158,8 +160,14 @@ final class SegmentLogStorage implements LogStorage {
             store.append(records);
             owner.appended();
         });
-        appends.record(System.nanoTime() - startNs);
+        long tookNs = System.nanoTime() - startNs;
+        appends.record(tookNs);
+        writingNs.addAndGet(tookNs);
         return appended ? records.size() : 0;
+    }
+
+    long writingNs() {
+        return writingNs.get();
     }
 
     private static LogRecord record(LogEntry entry) {

@@ -6,11 +6,13 @@ import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
 
 /**
- * How much the light tenants of this node wait for its cores. {@link HeavyTenants} are paced accordingly.
+ * How much the light tenants of this node wait for its cores and for its disk. {@link HeavyTenants} are paced
+ * accordingly.
  *
- * <p>The level follows the time that went into slow steps of the message path in about the last half second. It is 0
- * unless a light tenant has sent a command within the last second. Time spent on disks and networks is no part of a
- * step: pacing would not shorten it.
+ * <p>The level of the cores follows the time that went into slow steps of the message path in about the last half
+ * second. That of the disk follows the waits of about the last ten seconds, since a disk stalls long after the writes
+ * that cause it. Both are 0 unless a light tenant has sent a command within the last second. Time spent on networks
+ * does not count: pacing would not shorten it.
  *
  * <p>Safe for any thread.
  */
@@ -24,14 +26,19 @@ public final class Contention {
     /** For so long a light tenant is considered after its command, and a heavy one does not count as light. */
     public static final long RECENT_NS = 1_000_000_000;
 
-    private static final double FADING_NS = 500_000_000;
+    /** A disk can stall for other reasons, so heavy tenants keep a ninth of its time. */
+    private static final int HIGHEST_DISK_LEVEL = 8;
+
+    private static final long FADING_NS = 500_000_000;
+    private static final long DISK_FADING_NS = 10_000_000_000L;
 
     /** All event loops write when tenants were seen, so these times are kept coarse. */
     private static final long PRECISION_NS = 10_000_000;
 
     private final LongSupplier nowNs;
     private final LongToIntFunction weights;
-    private volatile Reading last;
+    private final FadingLevel cores;
+    private final FadingLevel disk;
     private volatile Seen light;
 
     /** The last one before it of another tenant. */
@@ -42,12 +49,6 @@ public final class Contention {
 
     private record Seen(long tenantId, long atNs) {}
 
-    private record Reading(double level, long atNs) {
-        double levelAt(long nowNs) {
-            return level * Math.exp(Math.min(0, atNs - nowNs) / FADING_NS);
-        }
-    }
-
     /** For tenants of equal weight. */
     public Contention(LongSupplier nowNs) {
         this(nowNs, tenantId -> 1);
@@ -57,7 +58,8 @@ public final class Contention {
     public Contention(LongSupplier nowNs, LongToIntFunction weights) {
         this.weights = weights;
         this.nowNs = nowNs;
-        this.last = new Reading(0, nowNs.getAsLong());
+        this.cores = new FadingLevel(FADING_NS, HIGHEST_LEVEL, nowNs.getAsLong());
+        this.disk = new FadingLevel(DISK_FADING_NS, HIGHEST_DISK_LEVEL, nowNs.getAsLong());
         this.light = new Seen(0, nowNs.getAsLong() - RECENT_NS);
         this.lightBefore = light;
     }
@@ -72,31 +74,45 @@ public final class Contention {
 
     /** From 0 to {@link #HIGHEST_LEVEL}. A slow step adds 1 for each {@link #SLOW_STEP_NS} that it took. */
     public double level() {
+        return whileLight(cores);
+    }
+
+    /** From 0 to 8. Waits settle it where slow steps of the same share of the time settle the {@link #level}. */
+    public double diskLevel() {
+        return whileLight(disk);
+    }
+
+    private double whileLight(FadingLevel level) {
         long now = nowNs();
-        return now - light.atNs < RECENT_NS ? last.levelAt(now) : 0;
+        return now - light.atNs < RECENT_NS ? level.at(now) : 0;
     }
 
     /** Whether work should be done in smaller parts, so that light tenants wait for less. */
     public boolean isHigh() {
-        return level() >= 1;
+        return level() >= 1 || diskLevel() >= 1;
     }
 
     /** A turn of an event loop, or the work for a log entry, took so long. */
     public void stepTook(long durationNs) {
         if (durationNs >= SLOW_STEP_NS) {
-            raise((double) durationNs / SLOW_STEP_NS);
+            cores.raise((double) durationNs / SLOW_STEP_NS, nowNs());
         }
     }
 
-    private synchronized void raise(double more) {
-        long now = nowNs();
-        last = new Reading(Math.min(HIGHEST_LEVEL, last.levelAt(now) + more), now);
+    /** A light tenant waited so long for other writes to the disk. */
+    public void waitedForDisk(long durationNs) {
+        disk.raise((double) durationNs / SLOW_STEP_NS * FADING_NS / DISK_FADING_NS, nowNs());
+    }
+
+    /** Whether no stage has found it heavy within the last second. The node's own commands are of nobody. */
+    public boolean isLight(long tenantId) {
+        return tenantId != 0 && !wasHeavy(tenantId, nowNs(), RECENT_NS);
     }
 
     /** A command of this tenant is on its way. Heartbeats do not count, since no one waits for them. */
     public void requested(long tenantId) {
         long now = nowNs();
-        if (tenantId != 0 && now - light.atNs >= PRECISION_NS && !wasHeavy(tenantId, now, RECENT_NS)) {
+        if (now - light.atNs >= PRECISION_NS && isLight(tenantId)) {
             if (light.tenantId != tenantId) {
                 lightBefore = light;
             }

@@ -11,7 +11,8 @@ import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
  * although each gets little.
  *
  * <p>Under contention, work for heavy tenants is followed by a pause for all of them, of its duration times the
- * {@linkplain Contention#level level}. So cheap work is hardly slowed down.
+ * {@linkplain Contention#level level}. So cheap work is hardly slowed down. The same holds for writes to the disk, with
+ * the {@linkplain Contention#diskLevel disk's level}.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
@@ -148,7 +149,15 @@ public final class HeavyTenants {
 
     /** Work for heavy tenants took so long, and has just ended. */
     public void worked(long durationNs) {
-        long pauseNs = (long) (contention.level() * durationNs);
+        pause((long) (contention.level() * durationNs));
+    }
+
+    /** A write for heavy tenants took the disk so long, and has just ended. */
+    public void wrote(long durationNs) {
+        pause((long) (contention.diskLevel() * durationNs));
+    }
+
+    private void pause(long pauseNs) {
         if (pauseNs > 0) {
             long nowNs = contention.nowNs();
             long leftNs = Math.max(pauseEndNs - nowNs, -SHORTEST_PAUSE_NS);

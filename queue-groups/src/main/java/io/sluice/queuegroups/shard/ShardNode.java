@@ -51,6 +51,11 @@ public final class ShardNode implements QueueGroups {
                         "sluice_contention_level",
                         "Pause of heavy tenants, as a multiple of the time worked for them",
                         contention::level);
+        env.meters()
+                .gauge(
+                        "sluice_disk_contention_level",
+                        "Pause of heavy tenants, as a multiple of the time that the disk took for them",
+                        contention::diskLevel);
         this.threads = ShardThreads.start(env.vertx(), env.groups().bodyReaderThreads(), contention);
         this.figures =
                 new NodeFigures(env.meters(), env.tenants(), env.tenants().heap());

@@ -60,6 +60,9 @@ record BesideFloods(double perSecond, int floodCount, boolean consumed) implemen
             long count = Arrays.stream(floods.confirmed()).sum() - before;
             medians.add("floods, later", count / tookSeconds, Medians::rate);
             cpu.add(medians, "", count);
+            floods.stop();
+            victim.sender().steady(perSecond, 1_000_000_000L);
+            measure(victim, "alone afterwards", Math.max(ALONE_SECONDS, seconds / 4), medians);
             victim.check();
         }
     }

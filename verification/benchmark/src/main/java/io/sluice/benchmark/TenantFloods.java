@@ -37,6 +37,10 @@ final class TenantFloods {
         floods.forEach(ClientFlood::start);
     }
 
+    void stop() {
+        floods.forEach(ClientFlood::close);
+    }
+
     /** Messages of each tenant so far. */
     long[] confirmed() {
         return targets.stream().mapToLong(target -> target.confirmed().sum()).toArray();

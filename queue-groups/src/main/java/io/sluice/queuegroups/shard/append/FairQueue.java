@@ -184,6 +184,12 @@ public final class FairQueue {
         return heavy;
     }
 
+    /** Whether a command of a light tenant waits. */
+    boolean hasLight() {
+        return lanes.values().stream()
+                .anyMatch(lane -> !lane.commands.isEmpty() && heavy.contention().isLight(lane.tenantId));
+    }
+
     boolean isEmpty() {
         return count == 0;
     }

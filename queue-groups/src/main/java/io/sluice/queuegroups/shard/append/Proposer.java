@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While a light tenant is served beside heavy ones, entries are small and one at a time, since the tenant
  * waits for all entries in flight. Under {@link Contention}, the same holds for the commands of {@link HeavyTenants}.
- * The work for an entry counts towards their next pause, by their part of it.
+ * The work for an entry and its time on the disk count towards their next pause, by their part of it.
  *
  * <p><em>Invariants:</em> entries in flight take at most the bytes of {@code inFlightEntries} largest ones; every
  * command offered is told once how it went.
@@ -48,6 +48,7 @@ public final class Proposer {
     private final FairQueue queue;
     private final HeavyTenants heavy;
     private final Contention contention;
+    private final DiskTime disk;
     private final Limits limits;
     private final Listener listener;
     private final LongSupplier clockMs;
@@ -108,6 +109,7 @@ public final class Proposer {
         this.queue = queue;
         this.heavy = queue.heavy();
         this.contention = heavy.contention();
+        this.disk = new DiskTime(log::writingNs);
         this.limits = limits;
         this.clockMs = clockMs;
         this.listener = listener;
@@ -212,6 +214,9 @@ public final class Proposer {
         ByteBuffer entry = pack(commands, entryMs);
         int sizeBytes = entry.remaining();
         long startNs = contention.nowNs();
+        if (inFlightCount == 0) {
+            disk.begin();
+        }
         countInFlight(1, sizeBytes, startNs);
         appended(entry).whenComplete((index, failure) -> {
             long applyBeganNs = contention.nowNs() - listener.lastApplyNs();
@@ -221,6 +226,7 @@ public final class Proposer {
                 countInFlight(-1, -sizeBytes, endNs);
                 outages.endEntry(entryMs, clockMs.getAsLong(), failure == null, inFlightCount > 0);
                 worked(startNs - beganNs + endNs - applyBeganNs, gathered.heavyPart);
+                wrote(disk.committed(endNs), gathered);
                 listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
                 pump();
             });
@@ -231,6 +237,19 @@ public final class Proposer {
     private void worked(long durationNs, double heavyPart) {
         contention.stepTook(durationNs);
         heavy.worked((long) (durationNs * heavyPart));
+    }
+
+    private void wrote(DiskTime.Write write, Gathered gathered) {
+        if (write.waitedNs() >= Contention.SLOW_STEP_NS && heldUpLight(gathered.commands)) {
+            contention.waitedForDisk(write.waitedNs());
+        }
+        heavy.wrote((long) (write.tookNs() * gathered.heavyPart));
+    }
+
+    private boolean heldUpLight(List<Pending> commands) {
+        return commands.stream()
+                        .anyMatch(each -> contention.isLight(each.command().tenantId()))
+                || queue.hasLight();
     }
 
     private void countInFlight(int change, int changeBytes, long nowNs) {

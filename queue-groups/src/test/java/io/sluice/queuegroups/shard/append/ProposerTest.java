@@ -29,6 +29,7 @@ class ProposerTest {
     private final List<Integer> entryBytes = new ArrayList<>();
     private final List<CompletableFuture<Long>> appended = new ArrayList<>();
     private long applyMs;
+    private long writingMs;
     private final HeavyTenants heavy = new HeavyTenants(new Contention(() -> nowMs * 1_000_000));
     private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, heavy);
     private final List<Runnable> timers = new ArrayList<>();
@@ -38,7 +39,9 @@ class ProposerTest {
     private Proposer proposer(int placeBytes) {
         return new Proposer(
                 fake(Context.class, arguments -> arguments == null ? vertx : run(arguments[0])),
-                fake(ReplicatedLog.class, arguments -> append(arguments[0])),
+                fake(
+                        ReplicatedLog.class,
+                        arguments -> arguments == null ? writingMs * 1_000_000 : append(arguments[0])),
                 queue,
                 new Proposer.Limits(256 << 10, 2, placeBytes),
                 () -> nowMs,
@@ -167,10 +170,90 @@ class ProposerTest {
     }
 
     @Test
-    void aSlowDiskCausesNoPause() {
+    void aSlowNetworkCausesNoPause() {
         floodBesideVictim(50, 0);
         assertThat(appended).isNotEmpty();
         assertThat(heavy.pauseMs()).isZero();
+    }
+
+    @Test
+    void aDiskThatIsAlwaysSlowCausesNoPause() {
+        flood();
+        proposer.pump();
+        for (int i = 0; i < 20; i++) {
+            add(VICTIM, 300);
+            write(10 + i % 12);
+        }
+        assertThat(heavy.contention().diskLevel()).isZero();
+        assertThat(appended).isNotEmpty();
+    }
+
+    @Test
+    void aFloodPausesAfterALightTenantWaitedForTheDisk() {
+        stall(true);
+        assertThat(heavy.contention().diskLevel()).isBetween(4.5, 5.0);
+        write(1);
+        assertThat(appended).as("only the light tenant's entry").hasSize(1);
+        assertThat(entryBytes.get(entryBytes.size() - 1)).isLessThan(1_000);
+        write(1);
+        assertThat(appended).isEmpty();
+
+        // The next stall would come in seconds, so the pace lasts.
+        nowMs += 5_000;
+        heavy.served(FLOOD, 1, 2_000_000);
+        heavy.contention().requested(VICTIM);
+        timers.remove(0).run();
+        assertThat(entryBytes.get(entryBytes.size() - 1)).isBetween(60 << 10, 66 << 10);
+        write(2);
+        assertThat(appended).isEmpty();
+        assertThat(heavy.pauseMs()).isBetween(3L, 6L);
+    }
+
+    @Test
+    void aFloodKeepsItsRateThroughAStallThatHeldUpNoLightTenant() {
+        stall(false);
+        assertThat(appended).hasSize(2);
+        assertThat(heavy.pauseMs()).isZero();
+
+        heavy.contention().requested(VICTIM);
+        assertThat(heavy.contention().diskLevel()).isZero();
+    }
+
+    @Test
+    void thePaceEndsWithTheLightTenantsCommands() {
+        stall(true);
+        nowMs += 1_000;
+        assertThat(heavy.contention().diskLevel()).isZero();
+    }
+
+    @Test
+    void writesAsAFollowerAreNoWait() {
+        add(VICTIM, 300);
+        proposer.pump();
+        write(1);
+        writingMs += 5_000;
+        add(VICTIM, 300);
+        proposer.pump();
+        write(1);
+        assertThat(heavy.contention().diskLevel()).isZero();
+    }
+
+    /** Of 200 ms, on a disk that takes 1 ms. */
+    private void stall(boolean withVictim) {
+        heavy.served(FLOOD, 1, 2_000_000);
+        flood();
+        proposer.pump();
+        write(1);
+        if (withVictim) {
+            add(VICTIM, 300);
+        }
+        write(200);
+    }
+
+    private void write(long diskMs) {
+        nowMs += diskMs;
+        writingMs += diskMs;
+        finishOne();
     }
 
     /** Until the flood is heavy, and two more entries that take so long. */
