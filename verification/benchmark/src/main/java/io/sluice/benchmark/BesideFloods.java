@@ -1,7 +1,13 @@
 package io.sluice.benchmark;
 
+import io.sluice.benchmark.chaos.disk.DiskOrder;
+import io.sluice.benchmark.chaos.disk.FaultyDisks;
 import io.sluice.client.PublisherOptions;
+import io.sluice.local.LocalNodeSpec;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
@@ -9,11 +15,11 @@ import java.util.List;
  * A tenant at a steady rate beside floods, on a node that has just started. A new node for each run.
  *
  * @param perSecond messages of that tenant
- * @param consumed whether the floods have consumers; without, their backlog grows
  */
-record BesideFloods(double perSecond, int floodCount, boolean consumed) implements Scenario.Measurement {
-    static final BesideFloods USUAL = new BesideFloods(500, 4, false);
-    static final BesideFloods CONSUMED = new BesideFloods(500, 4, true);
+record BesideFloods(double perSecond, int floodCount, Kind kind) implements Scenario.Measurement {
+    static final BesideFloods USUAL = new BesideFloods(500, 4, Kind.GROWING);
+    static final BesideFloods CONSUMED = new BesideFloods(500, 4, Kind.CONSUMED);
+    static final BesideFloods CAPPED = new BesideFloods(500, 4, Kind.CAPPED);
 
     private static final int SIZE_BYTES = 256;
     private static final int FLOOD_BODY_BYTES = 1_024;
@@ -21,11 +27,21 @@ record BesideFloods(double perSecond, int floodCount, boolean consumed) implemen
     private static final int ALONE_SECONDS = 3;
     private static final int FIRST_SECONDS = 5;
 
+    private static final long CAPPED_BYTES_PER_SECOND = 20_000_000;
+
+    enum Kind {
+        /** The floods have no consumers. */
+        GROWING,
+        CONSUMED,
+        /** Consumed, on a disk that writes less than the cores could. */
+        CAPPED
+    }
+
     @Override
     public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         for (int run = 0; run < options.runs(); run++) {
             medians.beginRun();
-            try (Server server = Server.start(options)) {
+            try (Server server = start(options)) {
                 measure(server, options.seconds(), warmup, medians);
             }
             RawLimits.addSmall(medians, options.folder(), SIZE_BYTES);
@@ -36,9 +52,22 @@ record BesideFloods(double perSecond, int floodCount, boolean consumed) implemen
         }
     }
 
+    private Server start(Options options) throws IOException {
+        if (kind != Kind.CAPPED) {
+            return Server.start(options);
+        }
+        Path order = Files.createDirectories(options.folder()).toAbsolutePath().resolve("disk-order");
+        new DiskOrder(order).give(DiskOrder.RATE + CAPPED_BYTES_PER_SECOND);
+        LocalNodeSpec node =
+                FaultyDisks.under(Cluster.node(options, "capped", "")).withFlags(LocalNodeSpec.freePorts());
+        List<String> prefix = List.of("env", DiskOrder.VARIABLE + "=" + order);
+        return Server.start(
+                new LocalNodeSpec(node.classPath(), node.heap(), node.data(), node.jvmFlags(), node.flags(), prefix));
+    }
+
     private void measure(Server server, int seconds, Warmup warmup, Medians medians) throws Exception {
         TenantFloods floods = new TenantFloods(server, floodCount, FLOOD_BODY_BYTES, FLOOD_UNDER_WAY);
-        if (consumed) {
+        if (kind != Kind.GROWING) {
             floods.consume(server);
         }
         String key = server.onboard("victim", List.of("q"), new JsonObject());

@@ -23,7 +23,7 @@ final class NeighbourBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Medians medians = new Medians("a tenant at " + perSecond + " msg/s beside " + floods + " floods");
-        new BesideFloods(perSecond, floods, false).run(options, warmup, medians);
+        new BesideFloods(perSecond, floods, BesideFloods.Kind.GROWING).run(options, warmup, medians);
         Report.print(medians, "./sluice bench neighbour");
         return 0;
     }

@@ -17,6 +17,7 @@ enum Scenario {
             "beside-consumed",
             "the same, and the floods have consumers, so their backlog is steady",
             BesideFloods.CONSUMED),
+    CAPPED_DISK("capped-disk", "the same on a disk that writes only 20 MB/s", BesideFloods.CAPPED),
     SMALL_TENANTS(
             "small-tenants",
             "200 tenants at 10 msg/s, 400 connections in one client runtime",
