@@ -149,15 +149,13 @@ public final class HeavyTenants {
 
     /** Work for heavy tenants took so long, and has just ended. */
     public void worked(long durationNs) {
-        pause((long) (contention.level() * durationNs));
+        worked(durationNs, 0);
     }
 
-    /** A write for heavy tenants took the disk so long, and has just ended. */
-    public void wrote(long durationNs) {
-        pause((long) (contention.diskLevel() * durationNs));
-    }
-
-    private void pause(long pauseNs) {
+    /** It also took the disk so long. One pause relieves both. */
+    public void worked(long durationNs, long diskNs) {
+        double diskPauseNs = diskNs == 0 ? 0 : contention.diskLevel() * diskNs;
+        long pauseNs = (long) Math.max(contention.level() * durationNs, diskPauseNs);
         if (pauseNs > 0) {
             long nowNs = contention.nowNs();
             long leftNs = Math.max(pauseEndNs - nowNs, -SHORTEST_PAUSE_NS);

@@ -12,6 +12,9 @@ final class DiskTime {
     /** The least time is forgotten so slowly, since a disk can become slower for good. */
     private static final double DOUBLING_NS = 10e9;
 
+    /** On busy cores, the log's thread and the kernel's wait so long for their turn. That is not the disk. */
+    private static final long SLACK_NS = 5_000_000;
+
     private final LongSupplier writingNs;
     private long seenNs;
     private double leastNs = Double.POSITIVE_INFINITY;
@@ -19,7 +22,7 @@ final class DiskTime {
 
     /**
      * @param tookNs to write and force
-     * @param waitedNs what exceeds twice the least time of late
+     * @param waitedNs what exceeds twice the least time of late by more than 5 ms
      */
     record Write(long tookNs, long waitedNs) {}
 
@@ -42,6 +45,6 @@ final class DiskTime {
         }
         leastNs = Math.min((double) tookNs, leastNs * Math.pow(2, Math.max(0, nowNs - leastAtNs) / DOUBLING_NS));
         leastAtNs = nowNs;
-        return new Write(tookNs, Math.max(0, tookNs - (long) (2 * leastNs)));
+        return new Write(tookNs, Math.max(0, tookNs - (long) (2 * leastNs) - SLACK_NS));
     }
 }

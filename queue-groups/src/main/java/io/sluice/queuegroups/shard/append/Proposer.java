@@ -225,8 +225,7 @@ public final class Proposer {
                 long busyNs = busy ? endNs - changedNs : 0;
                 countInFlight(-1, -sizeBytes, endNs);
                 outages.endEntry(entryMs, clockMs.getAsLong(), failure == null, inFlightCount > 0);
-                worked(startNs - beganNs + endNs - applyBeganNs, gathered.heavyPart);
-                wrote(disk.committed(endNs), gathered);
+                worked(startNs - beganNs + endNs - applyBeganNs, disk.committed(endNs), gathered);
                 listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
                 pump();
             });
@@ -234,16 +233,12 @@ public final class Proposer {
     }
 
     /** @param durationNs to pack an entry, to apply it, and for this event loop to learn of that */
-    private void worked(long durationNs, double heavyPart) {
+    private void worked(long durationNs, DiskTime.Write write, Gathered gathered) {
         contention.stepTook(durationNs);
-        heavy.worked((long) (durationNs * heavyPart));
-    }
-
-    private void wrote(DiskTime.Write write, Gathered gathered) {
-        if (write.waitedNs() >= Contention.SLOW_STEP_NS && heldUpLight(gathered.commands)) {
+        if (write.waitedNs() > 0 && heldUpLight(gathered.commands)) {
             contention.waitedForDisk(write.waitedNs());
         }
-        heavy.wrote((long) (write.tookNs() * gathered.heavyPart));
+        heavy.worked((long) (durationNs * gathered.heavyPart), (long) (write.tookNs() * gathered.heavyPart));
     }
 
     private boolean heldUpLight(List<Pending> commands) {
