@@ -91,10 +91,8 @@ final class PendingBatch {
 
     /** The request's bytes are about to become invalid. Copies the records if they are still needed. */
     void keep() {
-        if (!isDecoded() && content.hasRemaining()) {
+        if (!isDecoded()) {
             content = ByteBuffer.allocate(bytes()).put(content).flip();
-        } else if (!isDecoded()) {
-            content = NOTHING;
         }
     }
 

@@ -42,7 +42,7 @@ final class BatchInflation {
 
     private static final int ZSTD_MAGIC = 0xFD2FB528;
 
-    /** Making one takes as long as decompressing 10 kB. It has a fixed size below 200 kB, outside the heap. */
+    /** Making one takes longer than decompressing a small batch. It has a fixed size below 200 kB, outside the heap. */
     private @Nullable ZstdDecompressCtx zstdContext;
 
     /** @param in has an array, and is used up */
