@@ -156,6 +156,8 @@ public enum FormatFeature {
     KEPT_SUBSCRIPTIONS(5),
     /** Shards note when queues, subscriptions, exchanges and bindings were last used, and nodes do so for keys. */
     LAST_USE(5),
+    /** A gateway reads ahead for a reader by offset that is behind. */
+    READS_AHEAD(5),
     /** Control entries and shards check again what a change was allowed to do. */
     GUARDED_CHANGES(5);
 

@@ -110,6 +110,7 @@ final class AnswerLine {
         try {
             bytes = write(place.api.layout, place.version, place.correlationId, answer);
         } catch (RuntimeException e) {
+            answer.dropped();
             listener.failed(place.api, e);
             return;
         }
@@ -136,7 +137,7 @@ final class AnswerLine {
             buffer.writerIndex(start).capacity(start);
             throw e;
         }
-        int bytes = buffer.writerIndex() - start;
+        int bytes = buffer.writerIndex() - start + answer.insertInto(output);
         buffer.setInt(start, bytes - Integer.BYTES);
         output.end(delivery);
         return bytes;

@@ -48,6 +48,11 @@ public final class ReadTurns {
         waiting.remove(ticket);
     }
 
+    /** Whether a read could begin now without passing another. */
+    public boolean isFree() {
+        return waiting.isEmpty() && weight < WINDOW && !pace.paused();
+    }
+
     public void began(int readWeight) {
         weight += readWeight;
     }

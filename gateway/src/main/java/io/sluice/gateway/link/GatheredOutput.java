@@ -1,12 +1,15 @@
 package io.sluice.gateway.link;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Turn;
 import io.sluice.gateway.spi.Wire;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link FrameOutput} of a wire. */
@@ -19,10 +22,14 @@ public final class GatheredOutput implements FrameOutput {
     private final LinkMeters meters;
     private final Outflow outflow;
     private final Runnable flush = this::flush;
+    private final List<Insert> inserts = new ArrayList<>(0);
     private @Nullable ByteBuf gathered;
     private int announcedBytes;
+    private int insertedBytes;
     private int lastBytes = FIRST_BUFFER_BYTES;
     private boolean closed;
+
+    private record Insert(int at, ByteBuf bytes) {}
 
     public GatheredOutput(Wire wire, Turn turn, LinkMeters meters) {
         this.wire = wire;
@@ -42,9 +49,18 @@ public final class GatheredOutput implements FrameOutput {
             buffer = wire.buffer(Math.min(lastBytes, LARGEST_FIRST_BUFFER_BYTES));
             gathered = buffer;
             announcedBytes = 0;
+            insertedBytes = 0;
             turn.atEnd(flush);
         }
         return buffer;
+    }
+
+    @Override
+    public void insert(int at, ByteBuf bytes) {
+        if (gathered != null) {
+            inserts.add(new Insert(at, bytes.retain()));
+            insertedBytes += bytes.readableBytes();
+        }
     }
 
     @Override
@@ -52,7 +68,7 @@ public final class GatheredOutput implements FrameOutput {
         if (gathered == null) {
             return;
         }
-        int bytes = gathered.readableBytes() - announcedBytes;
+        int bytes = gathered.readableBytes() + insertedBytes - announcedBytes;
         announcedBytes += bytes;
         if (delivery) {
             outflow.deliver(bytes);
@@ -69,16 +85,30 @@ public final class GatheredOutput implements FrameOutput {
         }
         gathered = null;
         if (closed) {
-            buffer.release();
+            withInserts(buffer).release();
             return;
         }
         lastBytes = Math.max(FIRST_BUFFER_BYTES, buffer.readableBytes());
-        meters.bytesOut().add(buffer.readableBytes());
+        meters.bytesOut().add(buffer.readableBytes() + insertedBytes);
         if (outflow.isBehind()) {
             // It may wait for long, and spare room is not charged.
             buffer.capacity(buffer.readableBytes());
         }
-        outflow.wrote(wire.write(buffer));
+        outflow.wrote(wire.write(withInserts(buffer)));
+    }
+
+    /** Takes the buffer over. */
+    private ByteBuf withInserts(ByteBuf buffer) {
+        if (inserts.isEmpty()) {
+            return buffer;
+        }
+        CompositeByteBuf all = buffer.alloc().compositeBuffer(2 * inserts.size() + 1);
+        for (Insert insert : inserts) {
+            all.addComponent(true, buffer.readRetainedSlice(insert.at - buffer.readerIndex()));
+            all.addComponent(true, insert.bytes);
+        }
+        inserts.clear();
+        return all.addComponent(true, buffer);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.StreamReader.Place;
 import io.sluice.gateway.spi.StreamReader.Status;
 import io.sluice.queuegroups.api.StreamPage.Part;
+import io.sluice.queuegroups.api.StreamPage.Unread;
 import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.StreamRead.Cursor;
 import io.sluice.tenantmanager.api.RuleGate;
@@ -18,7 +19,6 @@ final class PolledStream {
     /** So long before a rule's pause ends, its readers line up. Else the quickest would always win. */
     private static final int LINE_UP_MS = 25;
 
-    final int number;
     final From from;
     Part part = Part.AWAY;
     List<RuleGate> rules = List.of();
@@ -28,8 +28,7 @@ final class PolledStream {
     private @Nullable QueueRef queue;
     private @Nullable Status refusal;
 
-    PolledStream(int number, From from) {
-        this.number = number;
+    PolledStream(From from) {
         this.from = from;
     }
 
@@ -84,6 +83,20 @@ final class PolledStream {
     Cursor cursor(long maxCount, long maxBytes) {
         return new Cursor(
                 queue().groupId(), from.queueId(), from.offset(), (int) maxCount, (int) maxBytes, StreamRead.NO_TIME);
+    }
+
+    /** The stream as the next poll will probably find it, after that was delivered of it. */
+    PolledStream after(@Nullable ReadPortion served) {
+        if (served == null || served.count == 0) {
+            return this;
+        }
+        PolledStream next =
+                new PolledStream(new From(from.stream(), from.queueId(), served.nextOffset, from.maxBytes()));
+        long count = part.unread().count() - served.count;
+        long bytes = part.unread().bytes() - served.bytes;
+        Unread left = count > 0 && bytes > 0 ? new Unread(count, bytes, bytes / count) : Unread.NONE;
+        next.part = Part.at(part.firstOffset(), part.endOffset(), served.nextOffset, left);
+        return next;
     }
 
     Place place() {

@@ -9,6 +9,7 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The reads by offset of one session. <em>Confined to:</em> the connection's event loop. */
 public final class ReadSession implements StreamReader {
@@ -17,6 +18,7 @@ public final class ReadSession implements StreamReader {
 
     private final ReadScope scope;
     private final StreamRotation rotation;
+    private final ReadAhead ahead;
     private final Set<Promise<?>> open = new LinkedHashSet<>();
 
     private boolean ended;
@@ -24,12 +26,13 @@ public final class ReadSession implements StreamReader {
     public ReadSession(ReadScope scope) {
         this.scope = scope;
         this.rotation = new StreamRotation(scope);
+        this.ahead = new ReadAhead(scope, rotation);
     }
 
     @Override
-    public Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Sink sink) {
-        StreamPoll.Demand demand = new StreamPoll.Demand(minBytes, maxBytes, scope.nowMs() + waitMs);
-        StreamPoll poll = new StreamPoll(scope, rotation, streams, demand, sink);
+    public Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks) {
+        StreamPoll.Demand demand = new StreamPoll.Demand(minBytes, maxBytes, scope.nowMs() + waitMs, sinks);
+        StreamPoll poll = new StreamPoll(scope, rotation, ahead, streams, demand);
         Future<Polled> polled = track(poll.result, streams.size());
         poll.begin();
         return polled;
@@ -58,6 +61,7 @@ public final class ReadSession implements StreamReader {
     /** Fails what is open. */
     public void end() {
         ended = true;
+        ahead.drop();
         List.copyOf(open).forEach(request -> request.tryFail(noSession()));
     }
 
@@ -65,7 +69,8 @@ public final class ReadSession implements StreamReader {
     public static StreamReader ended() {
         return new StreamReader() {
             @Override
-            public Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Sink sink) {
+            public Future<Polled> poll(
+                    List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks) {
                 return Future.failedFuture(noSession());
             }
 

@@ -3,83 +3,69 @@ package io.sluice.gateway.read;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.memory.MemoryWaiters;
-import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.StreamReader.From;
+import io.sluice.gateway.spi.StreamReader.Place;
 import io.sluice.gateway.spi.StreamReader.Polled;
 import io.sluice.gateway.spi.StreamReader.Sink;
 import io.sluice.gateway.spi.session.Reservation;
-import io.sluice.protocol.MessageFormat;
-import io.sluice.queuegroups.api.StreamPage;
-import io.sluice.queuegroups.api.StreamPage.Part;
 import io.sluice.queuegroups.api.StreamRead;
-import io.sluice.queuegroups.api.StreamRead.Cursor;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Promise;
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One poll: watches its streams, waits for its turn and for memory, reads, and hands the messages to the sink.
+ * One poll: watches its streams, waits for its turn and for memory, reads, and counts what it delivers.
  *
  * <p><em>Confined to:</em> one event loop.
  */
-final class StreamPoll {
+final class StreamPoll implements PageRead.Listener {
     /** A poll that has found messages waits at least so long for its turn, or it would never reach the front. */
     private static final int TURN_WAIT_MS = 500;
     /** An empty poll that ends sooner costs an operation. */
     private static final int FREE_AFTER_MS = 50;
 
-    /** How long messages that were read wait for memory to grow in. */
-    private static final int ROOM_WAIT_MS = 2_000;
-
     private static final int MOST_THROTTLE_MS = 1_000;
     private static final int SCARCE_BYTES = 16 << 10;
-    /** The messages, and what the sink makes of them. */
-    private static final int COPIES = 2;
 
     final Promise<Polled> result = Promise.promise();
     private final ReadScope scope;
     private final StreamRotation rotation;
+    private final ReadAhead ahead;
     private final List<PolledStream> streams = new ArrayList<>();
     private final Demand demand;
-    private final Sink sink;
     private final MemoryAccount memory;
-    private final Backlog.Share share;
     private final Runnable turn = this::takeTurn;
-    private final Runnable resume = this::handOver;
     private final MemoryWaiters.Waiter waiter = () -> {
         awaitTurn();
         return false;
     };
-    private final ArrayDeque<PolledStream> toHandOver = new ArrayDeque<>();
     private long beganMs;
     private long turnDeadlineMs;
-    private long heldBytes;
-    private int weight;
-    private int openCount;
-    private int nextPiece;
-    private boolean delivered;
-    private boolean awaitedRoom;
+    private @Nullable PageRead read;
+    /** Whether the read began before this poll, whose look is then the newer. */
+    private boolean wasAhead;
 
-    record Demand(int minBytes, int maxBytes, long deadlineMs) {}
+    record Demand(int minBytes, int maxBytes, long deadlineMs, Supplier<Sink> sinks) {}
 
-    StreamPoll(ReadScope scope, StreamRotation rotation, List<From> wanted, Demand demand, Sink sink) {
+    StreamPoll(ReadScope scope, StreamRotation rotation, ReadAhead ahead, List<From> wanted, Demand demand) {
         this.scope = scope;
         this.rotation = rotation;
+        this.ahead = ahead;
         this.demand = demand;
-        this.sink = sink;
         this.memory = scope.peer().memory().unsent();
-        this.share = scope.loop().backlog().share(scope.peer().memory());
-        wanted.forEach(from -> streams.add(new PolledStream(streams.size(), from)));
+        wanted.forEach(from -> streams.add(new PolledStream(from)));
         result.future().onComplete(ended -> release());
     }
 
     void begin() {
         beganMs = scope.nowMs();
+        ahead.polled(streams, demand);
         watch();
     }
 
@@ -121,135 +107,106 @@ final class StreamPoll {
     }
 
     private void read(List<PolledStream> ready) {
+        Map<From, PolledStream> byFrom = new HashMap<>();
+        ready.forEach(stream -> byFrom.put(stream.from, stream));
+        PageRead early = ahead.take(byFrom, demand);
+        PageRead begun = early == null ? beginRead(ready) : early;
+        if (begun != null) {
+            read = begun;
+            wasAhead = early != null;
+            memory.waitNoMore();
+            scope.peer().memory().waiters().remove(waiter);
+            scope.router().contention().requested(scope.tenantId());
+            begun.claim(this);
+        }
+    }
+
+    /** Null without memory. */
+    private @Nullable PageRead beginRead(List<PolledStream> ready) {
         ReadPlan plan = new ReadPlan(scope, ready, demand.maxBytes);
-        if (memory.isShortOf(COPIES * plan.maxBytes()) || memory.lacksHeapFor(COPIES * plan.maxBytes())) {
+        long bytes = PageRead.COPIES * plan.maxBytes();
+        if (memory.isShortOf(bytes) || memory.lacksHeapFor(bytes)) {
             plan = new ReadPlan(scope, ready, Math.min(demand.maxBytes, SCARCE_BYTES));
         }
         // One copy is enough to be admitted: the budget is sure to hold the largest message only once.
         if (memory.mustDrainFor(plan.maxBytes()) || !memory.take(plan.maxBytes())) {
-            return;
+            return null;
         }
-        heldBytes = COPIES * plan.maxBytes();
-        memory.add(heldBytes - plan.maxBytes());
-        scope.peer().memory().waiters().remove(waiter);
-        weight = plan.weight();
-        scope.flow().reads.began(weight);
-        scope.router().contention().requested(scope.tenantId());
-        send(plan);
+        PageRead begun = new PageRead(scope, plan, demand.maxBytes, demand.sinks.get());
+        begun.begin(StreamRead.Kind.READ, plan.maxBytes());
+        return begun;
     }
 
-    private void send(ReadPlan plan) {
-        toHandOver.addAll(plan.cursors.keySet());
-        Map<Integer, List<PolledStream>> byShard = toHandOver.stream()
-                .collect(Collectors.groupingBy(stream -> stream.queue().shard()));
-        openCount = byShard.size();
-        byShard.forEach((shard, ofShard) -> {
-            List<Cursor> cursors = ofShard.stream().map(plan.cursors::get).toList();
-            StreamRead read = new StreamRead(
-                    StreamRead.Kind.READ, scope.tenantId(), scope.origin(), scope.reader(), 0, 0, cursors);
-            scope.ask(shard, read, parts -> arrived(ofShard, parts));
-        });
-    }
-
-    private void arrived(List<PolledStream> ofShard, List<Part> parts) {
-        for (int i = 0; i < parts.size(); i++) {
-            ofShard.get(i).part = parts.get(i);
-        }
-        if (--openCount > 0) {
-            return;
-        }
-        if (result.future().isComplete()) {
+    @Override
+    public void fed(PageRead done) {
+        Map<From, ReadPortion> served = new HashMap<>();
+        done.portions.forEach(portion -> served.put(portion.from, portion));
+        long bytes = done.portions.stream().mapToLong(portion -> portion.bytes).sum();
+        if (wasAhead && (bytes == 0 || streams.stream().anyMatch(each -> isStale(each, served.get(each.from))))) {
             release();
-        } else {
-            sink.expect(toHandOver.stream()
-                    .flatMap(stream -> stream.part.pieces().stream())
-                    .mapToInt(piece -> piece.messages().remaining())
-                    .sum());
-            handOver();
+            watched();
+            return;
         }
-    }
-
-    private void handOver() {
-        while (!toHandOver.isEmpty()) {
-            PolledStream stream = toHandOver.getFirst();
-            List<StreamPage.Piece> pieces = stream.part.pieces();
-            // Memory comes first: the turn at the node's loan would pass while this waits for the event loop.
-            if (!delivered
-                    && nextPiece < pieces.size()
-                    && !sink.hasRoomFor(pieces.get(nextPiece).messages(), resume)) {
-                awaitRoom();
-                return;
-            }
-            if (!share.admits()) {
-                share.goOnLater(resume);
-                return;
-            }
-            try {
-                if (nextPiece == pieces.size() || !handOver(stream, pieces.get(nextPiece++))) {
-                    stream.part = stream.part.with(List.of());
-                    toHandOver.removeFirst();
-                    nextPiece = 0;
-                }
-            } catch (RuntimeException bug) {
-                result.tryFail(bug);
-                return;
-            }
-        }
-        if (delivered) {
-            finish(0);
-        } else {
+        List<PolledStream> next =
+                streams.stream().map(each -> each.after(served.get(each.from))).toList();
+        Map<From, PolledStream> byFrom = new HashMap<>();
+        streams.forEach(stream -> byFrom.put(stream.from, stream));
+        done.portions.forEach(portion -> count(Objects.requireNonNull(byFrom.get(portion.from)), portion));
+        if (bytes == 0) {
             // Clients ask again at once, also if the messages still cannot be read.
             release();
             scope.loop().timers().after(ReadScope.RETRY_MS, () -> finish(0));
+            return;
+        }
+        Reservation room = done.handOver();
+        ahead.delivered(next, demand, bytes);
+        if (!result.tryComplete(new Polled(places(), 0, done.sink, room))) {
+            done.sink.drop();
+            room.close();
         }
     }
 
-    /**
-     * The tenant's other reads go on meanwhile. Without room in time the answer is empty, and the client asks again.
-     */
-    private void awaitRoom() {
-        endTurn();
-        if (!awaitedRoom) {
-            awaitedRoom = true;
-            scope.loop().timers().after(ROOM_WAIT_MS, () -> {
-                if (!delivered && !toHandOver.isEmpty()) {
-                    release();
-                    finish(0);
-                }
-            });
-        }
+    /** Whether the look of this poll has found another first message than the read before it. */
+    private static boolean isStale(PolledStream stream, @Nullable ReadPortion portion) {
+        return portion != null && portion.count > 0 && portion.part.offset() != stream.part.offset();
     }
 
-    /** Returns whether the sink took all. */
-    private boolean handOver(PolledStream stream, StreamPage.Piece piece) {
-        int count = sink.take(stream.number, piece.offset(), piece.publishedMs(), piece.messages());
-        int bytes = count == piece.count() ? piece.messages().remaining() : bytesOf(piece.messages(), count);
-        share.served(0, bytes);
-        if (count > 0) {
-            delivered = true;
+    private void count(PolledStream stream, ReadPortion portion) {
+        if (!wasAhead || portion.count > 0 && portion.part.endOffset() > stream.part.endOffset()) {
+            stream.part = portion.part;
+        }
+        if (portion.count > 0) {
             rotation.served(stream);
-            SessionRules.take(stream.rules, count, bytes);
-            if (scope.flow().gate.takeDeliver(count, bytes) instanceof Verdict.Paced paced) {
+            SessionRules.take(stream.rules, portion.count, portion.bytes);
+            if (scope.flow().gate.takeDeliver(portion.count, portion.bytes) instanceof Verdict.Paced paced) {
                 scope.flow().deliverPace.pause(paced);
             }
-            scope.delivered().accept(count);
-            scope.usage().add(scope.tenantId(), stream.queue(), count, bytes);
+            scope.delivered().accept(portion.count);
+            scope.usage().add(scope.tenantId(), stream.queue(), portion.count, portion.bytes);
         }
-        return count == piece.count();
     }
 
-    private static int bytesOf(ByteBuffer messages, int count) {
-        int bytes = 0;
-        for (int i = 0; i < count; i++) {
-            bytes += MessageFormat.sizeBytes(messages, bytes);
-        }
-        return bytes;
+    /** The answer is empty, and the client asks again. */
+    @Override
+    public void lackedRoom() {
+        release();
+        finish(0);
     }
 
+    @Override
+    public void failed(RuntimeException bug) {
+        result.tryFail(bug);
+    }
+
+    private List<Place> places() {
+        return streams.stream().map(PolledStream::place).toList();
+    }
+
+    /** Without messages. */
     private void finish(int throttleMs) {
-        Runnable answer = () -> result.tryComplete(
-                new Polled(streams.stream().map(PolledStream::place).toList(), throttleMs));
-        if (!delivered && scope.nowMs() - beganMs < FREE_AFTER_MS) {
+        ahead.drop();
+        Runnable answer = () -> result.tryComplete(new Polled(places(), throttleMs, null, Reservation.NONE));
+        if (scope.nowMs() - beganMs < FREE_AFTER_MS) {
             scope.flow().operations.charge(1);
             if (scope.flow().operations.holds(answer)) {
                 return;
@@ -258,26 +215,14 @@ final class StreamPoll {
         answer.run();
     }
 
-    /** The turn lasts until the shards have answered, so a client gains nothing by hanging up. */
     private void release() {
         scope.flow().reads.forget(rotation.ticket());
         scope.peer().memory().waiters().remove(waiter);
-        toHandOver.clear();
         memory.waitNoMore();
-        memory.give(heldBytes);
-        heldBytes = 0;
-        if (awaitedRoom) {
-            Reservation.cancelOutput(scope.peer(), resume);
-            streams.forEach(stream -> stream.part = stream.part.with(List.of()));
-        }
-        endTurn();
-    }
-
-    private void endTurn() {
-        if (openCount == 0 && weight > 0) {
-            int ended = weight;
-            weight = 0;
-            scope.flow().reads.ended(ended);
+        PageRead open = read;
+        read = null;
+        if (open != null) {
+            open.close();
         }
     }
 }

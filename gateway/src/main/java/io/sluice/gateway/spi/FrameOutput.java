@@ -14,6 +14,13 @@ public interface FrameOutput {
     /** @param delivery whether the frame has messages, and is no answer */
     void end(boolean delivery);
 
+    /**
+     * Before {@link #end}: the frame also has these bytes, which are sent without a copy. The output retains them.
+     *
+     * @param at their index in the buffer of {@link #begin}; not below that of the call before
+     */
+    void insert(int at, ByteBuf bytes);
+
     /** Writes what gathered, then closes the wire. */
     void close();
 

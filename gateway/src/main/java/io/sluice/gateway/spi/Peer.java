@@ -1,5 +1,7 @@
 package io.sluice.gateway.spi;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.sluice.gateway.memory.ConnectionMemory;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -28,6 +30,11 @@ public interface Peer {
 
     /** What is held for the client. */
     ConnectionMemory memory();
+
+    /** An empty buffer for what the client will be sent. The caller charges it, and must release or write it. */
+    default ByteBuf buffer(int bytes) {
+        return Unpooled.buffer(bytes);
+    }
 
     /** The heap that its socket takes; 0 if it has none of its own. */
     default int socketBytes() {

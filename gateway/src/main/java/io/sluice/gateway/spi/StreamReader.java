@@ -1,10 +1,13 @@
 package io.sluice.gateway.spi;
 
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.StreamRead;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads streams by offset, for a protocol whose clients keep their own places. It needs no subscription, and applies
@@ -17,12 +20,14 @@ public interface StreamReader {
     long NO_TIME = StreamRead.NO_TIME;
 
     /**
-     * Waits until the streams have {@code minBytes}, and gives some of their messages to the sink. Streams take turns
+     * Waits until the streams have {@code minBytes}, and gives some of their messages to a sink. Streams take turns
      * from one call to the next. Only one call may be open. Needs the permission {@code consume}.
      *
      * @param maxBytes approximate; the first message may exceed it, and that of its stream
+     * @param sinks a sink may be filled ahead and returned by the next call, if that has the same limits. So it must
+     *     depend on nothing else of this call
      */
-    Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Sink sink);
+    Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks);
 
     /**
      * Finds offsets, as of a moment after the call. The caller checks the permission, since its protocol may show
@@ -36,8 +41,14 @@ public interface StreamReader {
     /** Asks for the first message whose own timestamp, or else its time of publishing, is at least {@code timeMs}. */
     record Search(QueueAddress stream, long timeMs) {}
 
-    /** @param places in the order of the request @param throttleMs how long a rate still holds back an empty poll */
-    record Polled(List<Place> places, int throttleMs) {}
+    /**
+     * @param places in the order of the request
+     * @param throttleMs how long a rate still holds back an empty poll
+     * @param filled has the messages, and is the caller's now; null without any
+     * @param room covers what they have grown to; the caller ends it
+     */
+    record Polled(
+            List<Place> places, int throttleMs, @Nullable Sink filled, Reservation room) {}
 
     /**
      * @param offset of the first message from the wanted offset or time on; the end if there is none
@@ -60,25 +71,28 @@ public interface StreamReader {
         UNAVAILABLE
     }
 
-    /** Gets one stream after the other, each by rising offsets, perhaps in several turns of the event loop. */
+    /**
+     * Turns the messages of one read into what the client is sent. It gets one stream after the other, each by rising
+     * offsets. Only the first message is sure to be covered if it grows.
+     *
+     * <p><em>Confined to:</em> one thread at a time. Large reads call {@link #take} and {@link #end} off the event loop.
+     */
     interface Sink {
         /** About so many bytes follow. */
         void expect(int bytes);
 
         /**
-         * Asked, perhaps more than once, before the first message of a poll, which is at position 0. After false,
-         * {@code retry} runs when the sink has memory for it.
-         */
-        default boolean hasRoomFor(ByteBuffer messages, Runnable retry) {
-            return true;
-        }
-
-        /**
          * Returns how many of the messages it took. After fewer than all, it gets no more of that stream.
          *
-         * @param stream its position in the request
          * @param messages with consecutive offsets, from position 0 to the limit
+         * @param room for what compressed messages grow to
          */
-        int take(int stream, long offset, long publishedMs, ByteBuffer messages);
+        int take(From stream, long offset, long publishedMs, ByteBuffer messages, Reservation room);
+
+        /** No more follow. */
+        void end();
+
+        /** No poll will return it. */
+        void drop();
     }
 }

@@ -41,6 +41,7 @@ public interface Wire extends Peer {
     }
 
     /** An empty buffer that {@link #write} takes over. */
+    @Override
     ByteBuf buffer(int bytes);
 
     /**

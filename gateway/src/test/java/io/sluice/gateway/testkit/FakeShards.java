@@ -17,6 +17,7 @@ import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.StreamPage;
 import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.SubscriptionList;
+import io.sluice.queuegroups.api.TenantWorkers;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * for any thread.
  */
 public final class FakeShards implements ShardRouter {
+    /** Stands for the threads off the event loop. */
+    public Executor worker = Runnable::run;
+
     /** What the commands of {@link #lose} are told. */
     public volatile String whyLost = "no leader";
 
@@ -76,6 +80,13 @@ public final class FakeShards implements ShardRouter {
     @Override
     public int gatewayLostMs() {
         return 10_000;
+    }
+
+    @Override
+    public TenantWorkers workers() {
+        return (tenantId, step) -> worker.execute(() -> {
+            while (step.getAsBoolean()) {}
+        });
     }
 
     @Override

@@ -20,6 +20,9 @@ public interface ShardRouter {
     /** What the gateway loops and the shards of this node share. */
     Contention contention();
 
+    /** The threads that read messages for this node's shards. */
+    TenantWorkers workers();
+
     /** How long the shards count the clients of a silent node as connected. */
     int gatewayLostMs();
 

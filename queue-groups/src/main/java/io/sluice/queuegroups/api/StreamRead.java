@@ -24,7 +24,9 @@ public record StreamRead(
         /** Gets messages, and does not wait for new ones. */
         READ,
         /** One step of the search for a time. It sees all that was confirmed before it was sent. */
-        SEARCH
+        SEARCH,
+        /** As {@link #READ}, but no look has told the size of a first message, so none exceeds its cursor's bytes. */
+        READ_AHEAD
     }
 
     /**

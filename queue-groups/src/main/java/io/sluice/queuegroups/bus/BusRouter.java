@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.ShardQuestion.Retry;
 import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.api.TenantWorkers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -48,7 +49,12 @@ public final class BusRouter implements ShardRouter {
      * @param gatewayLostMs silence after which the shards give a gateway up
      * @param steadyMs a clock that never jumps
      */
-    public record Surroundings(IntSupplier shards, long gatewayLostMs, LongSupplier steadyMs, Contention contention) {
+    public record Surroundings(
+            IntSupplier shards,
+            long gatewayLostMs,
+            LongSupplier steadyMs,
+            Contention contention,
+            TenantWorkers workers) {
         /** So many keep-alives must get lost in a row before a gateway is given up. */
         private static final int KEEP_ALIVES_PER_LOSS = 8;
 
@@ -81,6 +87,11 @@ public final class BusRouter implements ShardRouter {
     @Override
     public int gatewayLostMs() {
         return (int) around.gatewayLostMs();
+    }
+
+    @Override
+    public TenantWorkers workers() {
+        return around.workers();
     }
 
     @Override

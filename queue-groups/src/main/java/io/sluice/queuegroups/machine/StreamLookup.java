@@ -116,6 +116,8 @@ public final class StreamLookup {
         switch (request.kind()) {
             case LOOK -> unread = estimate(line, walk, first);
             case READ -> collect(walk, first, cursor.maxCount(), cursor.maxBytes());
+            case READ_AHEAD ->
+                collect(walk, first, first.bytesOf(1) > cursor.maxBytes() ? 0 : cursor.maxCount(), cursor.maxBytes());
             case SEARCH ->
                 collect(walk, first, foundBytes < SEARCH_BYTES ? Integer.MAX_VALUE : 0, TimeIndex.BLOCK_BYTES);
         }

@@ -67,7 +67,8 @@ public final class ShardNode implements QueueGroups {
                         env.placement()::shardCount,
                         env.groups().gatewayLostMs(),
                         env.clocks().steadyMs(),
-                        contention),
+                        contention,
+                        threads.bodies()),
                 shard -> BusRouter.shardAddress(shard, leaderOf(ShardNumbers.home(shard))));
     }
 

@@ -3,6 +3,7 @@ package io.sluice.simulation;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.StreamReader.Place;
 import io.sluice.gateway.spi.StreamReader.Status;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
@@ -90,7 +91,7 @@ final class OffsetReadWorkload implements Workload {
         }
     }
 
-    private final class Poller implements SimClient.Use, StreamReader.Sink {
+    private final class Poller implements SimClient.Use {
         private final SimClient client;
 
         Poller(SimClient client) {
@@ -105,7 +106,10 @@ final class OffsetReadWorkload implements Workload {
 
         private void poll() {
             List<StreamReader.From> wanted = streams.stream().map(Written::next).toList();
-            client.read(reader -> reader.poll(wanted, 1, 300, 500, this), polled -> {
+            client.read(reader -> reader.poll(wanted, 1, 300, 500, Bodies::new), polled -> {
+                if (polled.filled() instanceof Bodies bodies) {
+                    bodies.taken.forEach(OffsetReadWorkload.this::wasRead);
+                }
                 polled.places().forEach(this::isServed);
                 poll();
             });
@@ -131,18 +135,23 @@ final class OffsetReadWorkload implements Workload {
         }
 
         @Override
-        public int take(int stream, long offset, long publishedMs, ByteBuffer messages) {
-            List<String> read = streams.get(stream).read;
+        public void received(Frame frame) {}
+
+        @Override
+        public void lost() {}
+    }
+
+    private record Taken(QueueAddress stream, long offset, String body) {}
+
+    private static final class Bodies implements StreamReader.Sink {
+        final List<Taken> taken = new ArrayList<>();
+
+        @Override
+        public int take(StreamReader.From from, long offset, long publishedMs, ByteBuffer messages, Reservation room) {
             int count = 0;
             for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
                 String body = new String(MessageReader.body(messages, at), StandardCharsets.UTF_8);
-                int index = (int) offset - 1 + count++;
-                if (index == read.size()) {
-                    read.add(body);
-                }
-                check(
-                        index < read.size() && read.get(index).equals(body),
-                        "a message is skipped or changed at " + offset);
+                taken.add(new Taken(from.stream(), offset + count++, body));
             }
             return count;
         }
@@ -151,10 +160,23 @@ final class OffsetReadWorkload implements Workload {
         public void expect(int bytes) {}
 
         @Override
-        public void received(Frame frame) {}
+        public void end() {}
 
         @Override
-        public void lost() {}
+        public void drop() {
+            taken.clear();
+        }
+    }
+
+    private void wasRead(Taken message) {
+        List<String> read = streams.get(streams.get(0).address().equals(message.stream) ? 0 : 1).read;
+        int index = (int) message.offset - 1;
+        if (index == read.size()) {
+            read.add(message.body);
+        }
+        check(
+                index < read.size() && read.get(index).equals(message.body),
+                "a message is skipped or changed at " + message.offset);
     }
 
     private void check(boolean holds, String violation) {

@@ -1,7 +1,10 @@
 package io.sluice.gatewaykafka.fetch;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
@@ -23,6 +26,9 @@ import java.util.UUID;
  * One Fetch. It opens no fetch session, so each request names all its partitions. <em>Confined to:</em> one event loop.
  */
 public final class FetchCall {
+    /** If partitions have less on average, a copy of their records is cheaper than a write in many pieces. */
+    private static final int UNCOPIED_BYTES = 8 << 10;
+
     private final KafkaClient client;
     private final FetchHistory history;
     /** Each version fills only one of the two. */
@@ -32,7 +38,6 @@ public final class FetchCall {
     private final List<FetchedPartition> polled = new ArrayList<>();
     private final List<StreamReader.From> streams = new ArrayList<>();
     private boolean anyRefused;
-    private int unwrittenBytes;
 
     private FetchCall(KafkaRequest request) {
         this.client = request.client();
@@ -55,13 +60,17 @@ public final class FetchCall {
         byName.forEach((name, partitions) -> resolve(lookup.find(name, TopicAccess.CONSUME), partitions));
         byId.forEach((id, partitions) -> resolve(history.find(lookup, id), partitions));
         int waitMs = minBytes > 1 ? maxWaitMs : history.waitMs(maxWaitMs);
-        FetchedRecords records = new FetchedRecords(client.peer(), polled, maxBytes);
+        Peer peer = client.peer();
         return client.gateway()
                 .core
                 .streams()
-                .poll(streams, Math.min(minBytes, Math.max(1, maxBytes)), maxBytes, anyRefused ? 0 : waitMs, records)
-                .map(result -> answer(result, records))
-                .onFailure(cause -> records.release(false));
+                .poll(
+                        streams,
+                        Math.min(minBytes, Math.max(1, maxBytes)),
+                        maxBytes,
+                        anyRefused ? 0 : waitMs,
+                        () -> new FetchedRecords(peer, maxBytes))
+                .map(result -> answer(result, maxBytes));
     }
 
     /** Of a partition that is named twice, the last mention counts. */
@@ -96,64 +105,107 @@ public final class FetchCall {
         anyRefused |= partition.error != KafkaError.NONE;
     }
 
-    private KafkaAnswer answer(StreamReader.Polled result, FetchedRecords records) {
-        for (int i = 0; i < polled.size(); i++) {
-            FetchedPartition partition = polled.get(i);
-            StreamReader.Place place = result.places().get(i);
-            partition.error = ReadErrors.of(place.status());
-            if (partition.error == KafkaError.NONE) {
-                partition.startOffset = place.firstOffset() - 1;
-                partition.endOffset = place.endOffset() - 1;
-                if (place.offset() == place.endOffset() && partition.offset < partition.endOffset) {
-                    records.skipToEnd(partition);
+    private KafkaAnswer answer(StreamReader.Polled result, int maxBytes) {
+        FetchedRecords records =
+                result.filled() instanceof FetchedRecords filled ? filled : new FetchedRecords(client.peer(), maxBytes);
+        KafkaAnswer answer = new Answer(records, result.room(), result.throttleMs());
+        try {
+            for (int i = 0; i < polled.size(); i++) {
+                place(polled.get(i), streams.get(i), result.places().get(i), records);
+            }
+            for (int i = 0; i < polled.size(); i++) {
+                if (polled.get(i).error == KafkaError.NONE) {
+                    records.fill(streams.get(i), polled.get(i));
+                    history.answered(streams.get(i), polled.get(i));
                 }
-                history.answered(streams.get(i), partition);
             }
+        } catch (RuntimeException bug) {
+            answer.dropped();
+            throw bug;
         }
-        records.end();
-        return new KafkaAnswer() {
-            @Override
-            public void write(AnswerWriter out) {
-                FetchCall.this.write(out, result.throttleMs(), records.buffer);
-            }
-
-            @Override
-            public void written() {
-                records.release(true);
-            }
-
-            @Override
-            public void dropped() {
-                records.release(false);
-            }
-        };
+        return answer;
     }
 
-    private void write(AnswerWriter out, int throttleMs, ByteBuf records) {
-        unwrittenBytes = records.readableBytes();
-        out.put("throttleTimeMs", throttleMs);
-        if (byId.isEmpty()) {
-            out.list(
-                    "responses",
-                    byName.entrySet(),
-                    each -> write(out.put("topic", each.getKey()), each.getValue(), records));
-        } else {
-            out.list(
-                    "responses",
-                    byId.entrySet(),
-                    each -> write(out.put("topicId", each.getKey()), each.getValue(), records));
+    private static void place(
+            FetchedPartition partition, StreamReader.From from, StreamReader.Place place, FetchedRecords records) {
+        partition.error = ReadErrors.of(place.status());
+        if (partition.error == KafkaError.NONE) {
+            partition.startOffset = place.firstOffset() - 1;
+            partition.endOffset = place.endOffset() - 1;
+            if (place.offset() == place.endOffset() && partition.offset < partition.endOffset) {
+                records.skipTo(from, partition.endOffset);
+            }
         }
     }
 
-    private void write(AnswerWriter out, Map<Integer, FetchedPartition> partitions, ByteBuf records) {
-        out.list(
-                "partitions",
-                partitions.values(),
-                partition -> partition.write(out).records("records", buffer -> {
-                    // The buffer grows once for all partitions.
-                    buffer.ensureWritable(unwrittenBytes)
-                            .writeBytes(records, partition.recordsAt, partition.recordsBytes);
-                    unwrittenBytes -= partition.recordsBytes;
-                }));
+    private record Insert(int at, ByteBuf records) {}
+
+    private final class Answer implements KafkaAnswer {
+        private final FetchedRecords records;
+        private final Reservation room;
+        private final int throttleMs;
+        private final List<Insert> inserts = new ArrayList<>();
+
+        Answer(FetchedRecords records, Reservation room, int throttleMs) {
+            this.records = records;
+            this.room = room;
+            this.throttleMs = throttleMs;
+        }
+
+        @Override
+        public void write(AnswerWriter out) {
+            out.put("throttleTimeMs", throttleMs);
+            if (byId.isEmpty()) {
+                out.list(
+                        "responses",
+                        byName.entrySet(),
+                        each -> write(out.put("topic", each.getKey()), each.getValue()));
+            } else {
+                out.list(
+                        "responses",
+                        byId.entrySet(),
+                        each -> write(out.put("topicId", each.getKey()), each.getValue()));
+            }
+        }
+
+        private void write(AnswerWriter out, Map<Integer, FetchedPartition> partitions) {
+            out.list(
+                    "partitions",
+                    partitions.values(),
+                    partition -> partition
+                            .write(out)
+                            .records(
+                                    "records",
+                                    partition.records.readableBytes(),
+                                    buffer -> add(partition.records, buffer)));
+        }
+
+        private void add(ByteBuf batches, ByteBuf buffer) {
+            if (records.sizeBytes() < (long) UNCOPIED_BYTES * records.partitionCount()) {
+                buffer.writeBytes(batches);
+            } else if (batches.isReadable()) {
+                inserts.add(new Insert(buffer.writerIndex(), batches));
+            }
+        }
+
+        @Override
+        public int insertInto(FrameOutput output) {
+            inserts.forEach(each -> output.insert(each.at, each.records));
+            return inserts.stream()
+                    .mapToInt(each -> each.records.readableBytes())
+                    .sum();
+        }
+
+        @Override
+        public void written() {
+            records.drop();
+            room.sent();
+        }
+
+        @Override
+        public void dropped() {
+            records.drop();
+            room.close();
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.sluice.gatewaykafka.fetch;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
@@ -16,10 +18,8 @@ final class FetchedPartition {
     long endOffset = -1;
     /** Where the client goes on. */
     long nextOffset;
-    /** In the buffer of {@link FetchedRecords}. */
-    int recordsAt;
-
-    int recordsBytes;
+    /** A view of the buffer of {@link FetchedRecords}. */
+    ByteBuf records = Unpooled.EMPTY_BUFFER;
 
     /** The epochs of leaders are ignored: any node serves any partition, and no confirmed record is taken back. */
     FetchedPartition(RequestFields in) {

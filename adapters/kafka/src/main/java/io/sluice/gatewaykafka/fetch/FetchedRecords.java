@@ -1,125 +1,137 @@
 package io.sluice.gatewaykafka.fetch;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.buffer.UnpooledHeapByteBuf;
+import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaykafka.records.RecordEncoder;
 import io.sluice.protocol.MessageFormat;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the records of one Fetch within the client's limits. As in Kafka, only the first record of the answer may
- * exceed them. <em>Confined to:</em> one event loop.
+ * Encodes the records of one Fetch within the client's limits, into the buffer that is sent. As in Kafka, only the
+ * first record of the answer may exceed them. {@link #drop} must follow. <em>Confined to:</em> one thread at a time.
  */
 final class FetchedRecords implements StreamReader.Sink {
     /** Bounds what compressed messages of other protocols inflate to. */
     private static final int MOST_BYTES = 2 << 20;
 
-    /** Not pooled, since a Fetch may be abandoned at any step. */
-    final ByteBuf buffer = new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, 0, Integer.MAX_VALUE);
+    /** For the headers of batches. The buffer grows if that is too little. */
+    private static final int SPARE_BYTES = 512;
 
     private final RecordEncoder encoder = new RecordEncoder();
-    private final List<FetchedPartition> partitions;
+    private final Map<From, Span> spans = new HashMap<>();
     private final int maxBytes;
     private final Peer peer;
-    private @Nullable FetchedPartition current;
+    private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
+    private @Nullable Span current;
 
-    /** Covers what the compressed messages in the buffer have grown to. */
-    private Reservation room = Reservation.NONE;
+    /** The batches of one partition. */
+    private static final class Span {
+        final int at;
+        int bytes;
+        /** Kafka's. */
+        long nextOffset;
 
-    /** Whether the next message is covered already. */
-    private boolean reservedAhead;
+        Span(int at, long nextOffset) {
+            this.at = at;
+            this.nextOffset = nextOffset;
+        }
+    }
 
-    /** @param partitions in the order of the poll */
-    FetchedRecords(Peer peer, List<FetchedPartition> partitions, int maxBytes) {
+    FetchedRecords(Peer peer, int maxBytes) {
         this.peer = peer;
-        this.partitions = partitions;
         this.maxBytes = Math.min(maxBytes, MOST_BYTES);
     }
 
     @Override
     public void expect(int bytes) {
-        buffer.capacity(bytes + partitions.size() * RecordEncoder.BATCH_HEADER_BYTES);
+        buffer = peer.buffer(Math.min(bytes, MOST_BYTES) + SPARE_BYTES);
     }
 
     @Override
-    public boolean hasRoomFor(ByteBuffer messages, Runnable retry) {
-        reservedAhead = reservedAhead || reserve(PlainBodies.grownBytes(messages, 0), retry);
-        return reservedAhead;
-    }
-
-    private boolean reserve(int bytes, @Nullable Runnable retry) {
-        if (bytes == 0) {
-            return true;
-        }
-        if (!room.equals(Reservation.NONE)) {
-            return room.extend(bytes);
-        }
-        Reservation first = Reservation.forOutput(peer, bytes, retry);
-        room = first == null ? room : first;
-        return first != null;
-    }
-
-    /** Frees the buffer, which a timer may still refer to. @param written whether the client's output has it now */
-    void release(boolean written) {
-        buffer.clear().capacity(0);
-        if (written) {
-            room.sent();
-        } else {
-            room.close();
-        }
-    }
-
-    @Override
-    public int take(int stream, long offset, long publishedMs, ByteBuffer messages) {
-        FetchedPartition partition = partitions.get(stream);
-        turnTo(partition);
-        long limit =
-                Math.min(maxBytes, (long) partition.recordsAt + partition.maxBytes) - RecordEncoder.BATCH_HEADER_BYTES;
+    public int take(From stream, long offset, long publishedMs, ByteBuffer messages, Reservation room) {
+        Span span = turnTo(stream);
+        long limit = Math.min(maxBytes, (long) span.at + stream.maxBytes()) - RecordEncoder.BATCH_HEADER_BYTES;
         int count = 0;
         for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
-            if (buffer.isReadable() && buffer.writerIndex() + RecordEncoder.maxBytes(messages, at) > limit) {
+            if (buffer.isReadable() && buffer.writerIndex() + RecordEncoder.maxBytes(messages, at) > limit
+                    || !room.covers(PlainBodies.grownBytes(messages, at))) {
                 break;
             }
-            if (!reservedAhead && !reserve(PlainBodies.grownBytes(messages, at), null)) {
-                break;
-            }
-            reservedAhead = false;
             encoder.add(messages, at, offset - 1 + count, publishedMs, room);
-            partition.nextOffset = offset + count++;
+            span.nextOffset = offset + count++;
         }
         return count;
     }
 
-    /** Moves the client over a gap that no record follows. */
-    void skipToEnd(FetchedPartition partition) {
-        if (!buffer.isReadable() || buffer.writerIndex() + RecordEncoder.BATCH_HEADER_BYTES <= maxBytes) {
-            turnTo(partition);
-            encoder.skipTo(partition.endOffset);
-            partition.nextOffset = partition.endOffset;
+    /** The client may leave the buffer unread for long, and spare room is not charged then. */
+    @Override
+    public void end() {
+        endSpan();
+        if (buffer.writableBytes() > buffer.writerIndex() / 4 + SPARE_BYTES) {
+            buffer.capacity(buffer.writerIndex());
         }
     }
 
-    private void turnTo(FetchedPartition partition) {
-        if (!partition.equals(current)) {
-            end();
-            current = partition;
-            partition.recordsAt = buffer.writerIndex();
+    /** Moves the client over a gap that no record follows. Only before {@link #fill}. */
+    void skipTo(From stream, long endOffset) {
+        if (buffer.maxCapacity() == 0) {
+            expect(0);
+        }
+        if (!buffer.isReadable() || buffer.writerIndex() + RecordEncoder.BATCH_HEADER_BYTES <= maxBytes) {
+            turnTo(stream).nextOffset = endOffset;
+            encoder.skipTo(endOffset);
+            endSpan();
+        }
+    }
+
+    private Span turnTo(From stream) {
+        Span span = current;
+        if (span == null || !span.equals(spans.get(stream))) {
+            endSpan();
+            span = new Span(buffer.writerIndex(), stream.offset() - 1);
+            spans.put(stream, span);
+            current = span;
             encoder.begin(buffer);
         }
+        return span;
     }
 
-    void end() {
+    private void endSpan() {
         if (current != null) {
             encoder.end();
-            current.recordsBytes = buffer.writerIndex() - current.recordsAt;
+            current.bytes = buffer.writerIndex() - current.at;
             current = null;
         }
+    }
+
+    /** Gives the partition a view of its batches, if it has any. */
+    void fill(From stream, FetchedPartition partition) {
+        Span span = spans.get(stream);
+        if (span != null) {
+            partition.records = buffer.slice(span.at, span.bytes);
+            partition.nextOffset = span.nextOffset;
+        }
+    }
+
+    int sizeBytes() {
+        return buffer.readableBytes();
+    }
+
+    int partitionCount() {
+        return spans.size();
+    }
+
+    @Override
+    public void drop() {
+        buffer.release();
+        buffer = Unpooled.EMPTY_BUFFER;
     }
 }

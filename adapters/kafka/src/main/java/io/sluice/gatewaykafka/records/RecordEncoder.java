@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes validated messages of any protocol as batches without compression. The calls for one partition are
- * {@link #begin}, {@link #add} for each message, and {@link #end}. <em>Confined to:</em> one thread.
+ * {@link #begin}, {@link #add} for each message, and {@link #end}. <em>Confined to:</em> one thread at a time.
  */
 public final class RecordEncoder {
     public static final int BATCH_HEADER_BYTES = BatchLayout.HEADER_BYTES;
@@ -23,12 +23,16 @@ public final class RecordEncoder {
     private static final int FRAMING_BYTES = 5 + 1 + 10 + 5 + 5 + 5 + 3;
 
     private static final int NONE = -1;
+    private static final ByteBuffer NO_VIEW = ByteBuffer.allocate(0);
 
     /** The header of a body that stays compressed, with the lengths of its fields and a longer count. */
     private static final int MARK_BYTES = PlainBodies.ENCODING_HEADER.length() + PlainBodies.LZ4_ENCODING.length() + 3;
 
     private final CRC32C crc = new CRC32C();
     private ByteBuf out = Unpooled.EMPTY_BUFFER;
+    /** All of that buffer, since each write to a {@link ByteBuf} checks its bounds and its references. */
+    private ByteBuffer view = NO_VIEW;
+
     private int batchAt = NONE;
     private int count;
     private long baseOffset;
@@ -47,9 +51,10 @@ public final class RecordEncoder {
         return (MessageFormat.flags(messages, position) & MessageFormat.COMPRESSED_LZ4) != 0;
     }
 
-    /** The batches are appended to that buffer. */
+    /** The batches are appended to that buffer. Nothing else may change it until {@link #end}. */
     public void begin(ByteBuf target) {
         out = target;
+        view = NO_VIEW;
         batchAt = NONE;
     }
 
@@ -62,7 +67,7 @@ public final class RecordEncoder {
      */
     public void add(ByteBuffer messages, int position, long offset, long publishedMs, Reservation room) {
         int metadata = KafkaOrigin.metadataPosition(messages, position);
-        long timestampMs = KafkaOrigin.timestampMs(messages, position, publishedMs);
+        long timestampMs = metadata < 0 ? publishedMs : messages.getLong(metadata + 1);
         boolean appended = KafkaOrigin.has(messages, metadata, KafkaOrigin.APPEND_TIME);
         // Clients take an append time from the batch, not from the record.
         if (!reaches(offset) || appended != appendTime || (appended && timestampMs != baseMs)) {
@@ -95,13 +100,20 @@ public final class RecordEncoder {
     private void openBatch(long offset, long timestampMs, boolean appended) {
         closeBatch();
         batchAt = out.writerIndex();
-        out.writeZero(BATCH_HEADER_BYTES);
+        makeRoom(BATCH_HEADER_BYTES);
+        out.writerIndex(batchAt + BATCH_HEADER_BYTES);
         count = 0;
         baseOffset = offset;
         lastOffset = offset;
         baseMs = timestampMs;
         maxMs = timestampMs;
         appendTime = appended;
+    }
+
+    private void makeRoom(int bytes) {
+        if (out.writerIndex() + bytes > view.limit()) {
+            view = out.ensureWritable(bytes).nioBuffer(0, out.capacity());
+        }
     }
 
     private void closeBatch() {
@@ -147,17 +159,13 @@ public final class RecordEncoder {
                 + RecordFields.fieldBytes(keyBytes)
                 + RecordFields.fieldBytes(valueBytes)
                 + (exact == null ? headersBytes(messages, position) : exact.limit());
-        RecordFields.writeNumber(bytes, out);
-        out.writeByte(0);
-        RecordFields.writeNumber(deltaMs, out);
-        RecordFields.writeNumber(lastOffset - baseOffset, out);
-        writeField(messages, KafkaOrigin.keyPosition(messages, position, metadata), keyBytes);
-        writeField(value, valueAt, valueBytes);
-        if (exact == null) {
-            writeHeaders(messages, position);
-        } else {
-            out.writeBytes(exact);
-        }
+        makeRoom(RecordFields.fieldBytes(bytes));
+        int to = writeNumber(bytes, out.writerIndex());
+        view.put(to++, (byte) 0);
+        to = writeNumber(lastOffset - baseOffset, writeNumber(deltaMs, to));
+        to = writeField(messages, KafkaOrigin.keyPosition(messages, position, metadata), keyBytes, to);
+        to = writeField(value, valueAt, valueBytes, to);
+        out.writerIndex(exact == null ? writeHeaders(messages, position, to) : copy(exact, 0, exact.limit(), to));
     }
 
     private static ByteBuffer encoded(Map<String, String> headers) {
@@ -188,7 +196,7 @@ public final class RecordEncoder {
     private static int headersBytes(ByteBuffer messages, int position) {
         int left = MessageFormat.headerCount(messages, position);
         int bytes = RecordFields.numberBytes(left);
-        for (int at = firstHeader(messages, position); left > 0; left--) {
+        for (int at = left == 0 ? 0 : firstHeader(messages, position); left > 0; left--) {
             int nameBytes = messages.getChar(at);
             int valueBytes = messages.getInt(at + Short.BYTES + nameBytes);
             bytes += RecordFields.fieldBytes(nameBytes) + RecordFields.fieldBytes(valueBytes);
@@ -197,27 +205,40 @@ public final class RecordEncoder {
         return bytes;
     }
 
-    private void writeHeaders(ByteBuffer messages, int position) {
+    /** Here and below, {@code to} is where it writes, and the result is where that ends. */
+    private int writeHeaders(ByteBuffer messages, int position, int to) {
         int left = MessageFormat.headerCount(messages, position);
-        RecordFields.writeNumber(left, out);
-        for (int at = firstHeader(messages, position); left > 0; left--) {
+        int end = writeNumber(left, to);
+        for (int at = left == 0 ? 0 : firstHeader(messages, position); left > 0; left--) {
             int value = at + Short.BYTES + messages.getChar(at);
-            writeField(messages, at + Short.BYTES, messages.getChar(at));
-            writeField(messages, value + Integer.BYTES, messages.getInt(value));
+            end = writeField(messages, at + Short.BYTES, messages.getChar(at), end);
+            end = writeField(messages, value + Integer.BYTES, messages.getInt(value), end);
             at = value + Integer.BYTES + messages.getInt(value);
         }
+        return end;
     }
 
     private static int firstHeader(ByteBuffer messages, int position) {
         return MessageFormat.headersPosition(messages, position) + Integer.BYTES + Short.BYTES;
     }
 
-    private void writeField(ByteBuffer from, int at, int length) {
-        RecordFields.writeNumber(length, out);
-        if (length > 0 && from.hasArray()) {
-            out.writeBytes(from.array(), from.arrayOffset() + at, length);
-        } else if (length > 0) {
-            out.writeBytes(from.slice(at, length));
+    private int writeField(ByteBuffer from, int at, int length, int to) {
+        int end = writeNumber(length, to);
+        return length > 0 ? copy(from, at, length, end) : end;
+    }
+
+    private int copy(ByteBuffer from, int at, int length, int to) {
+        view.put(to, from, at, length);
+        return to + length;
+    }
+
+    private int writeNumber(long value, int to) {
+        int end = to;
+        long zigzag = (value << 1) ^ (value >> 63);
+        for (; (zigzag & ~0x7FL) != 0; zigzag >>>= 7) {
+            view.put(end++, (byte) (zigzag | 0x80));
         }
+        view.put(end, (byte) zigzag);
+        return end + 1;
     }
 }

@@ -103,10 +103,11 @@ public final class AnswerWriter {
         return this;
     }
 
-    /** @param content appends the batches to the buffer, in which earlier answers may stand */
-    public AnswerWriter records(String name, Consumer<ByteBuf> content) {
+    /** @param content appends so many bytes to the buffer, or notes where they belong; earlier answers may stand there */
+    public AnswerWriter records(String name, int bytes, Consumer<ByteBuf> content) {
         if (cursor.exists(cursor.seek(name))) {
-            out.sized(content);
+            out.count(bytes);
+            content.accept(target);
         }
         return this;
     }

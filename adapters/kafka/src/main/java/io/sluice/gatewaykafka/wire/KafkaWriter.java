@@ -2,7 +2,6 @@ package io.sluice.gatewaykafka.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Appends the fields of one answer to a buffer. Throws {@link MalformedRequest} if the answer cannot be written. */
@@ -52,23 +51,6 @@ final class KafkaWriter {
             case Long.BYTES -> int64(value);
             default -> throw new IllegalStateException("the field is no number");
         };
-    }
-
-    /** Bytes whose length is known only afterwards. A compact length is padded to four bytes, so nothing is moved. */
-    void sized(Consumer<ByteBuf> content) {
-        int start = out.writeInt(0).writerIndex();
-        content.accept(out);
-        int length = out.writerIndex() - start;
-        if (length == 0) {
-            out.writerIndex(start - Integer.BYTES);
-            count(0);
-        } else if (flexible) {
-            for (int i = 0; i < Integer.BYTES; i++) {
-                out.setByte(start - Integer.BYTES + i, (length + 1) >>> 7 * i & 0x7F | (i < 3 ? 0x80 : 0));
-            }
-        } else {
-            out.setInt(start - Integer.BYTES, length);
-        }
     }
 
     KafkaWriter string(@Nullable String value) {

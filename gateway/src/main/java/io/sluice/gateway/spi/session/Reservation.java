@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * one first, and nothing can be decompressed without one.
  *
  * <p>Its holder ends it with {@link #sent} or {@link #close}. The end of the connection ends it too. <em>Confined
- * to:</em> the connection's event loop.
+ * to:</em> the connection's event loop. It may lend it to a worker, which only asks what it covers and spends that.
  */
 public final class Reservation {
     /** For a message that does not grow. It covers nothing, and every call on it does nothing. */
@@ -153,6 +153,11 @@ public final class Reservation {
         chargedBytes += bytes;
         unspentBytes += bytes;
         return true;
+    }
+
+    /** Whether so many bytes can still be spent. */
+    public boolean covers(long bytes) {
+        return bytes <= unspentBytes;
     }
 
     /** Called before so many bytes are made. @throws IllegalStateException if they were not reserved */

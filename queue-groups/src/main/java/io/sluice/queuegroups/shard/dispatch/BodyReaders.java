@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.queuegroups.api.HeavyTenants;
+import io.sluice.queuegroups.api.TenantWorkers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,17 +12,18 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The node's threads that read log entries from disk, one tenant after the other: a tenant that drains a deep backlog
- * takes turns with all others. Reads for {@link HeavyTenants} wait while these are paused.
+ * takes turns with all others. They also encode large answers. Jobs for {@link HeavyTenants} wait while these are paused.
  *
  * <p>Safe for any thread.
  */
-public final class BodyReaders implements AutoCloseable {
+public final class BodyReaders implements TenantWorkers, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BodyReaders.class);
 
     /** Entries that each thread has read and no event loop has taken yet. */
@@ -70,7 +72,32 @@ public final class BodyReaders implements AutoCloseable {
         }
     }
 
+    @Override
+    public void work(long tenantId, BooleanSupplier step) {
+        submit(stepJob(tenantId, step));
+    }
+
+    private Job stepJob(long tenantId, BooleanSupplier step) {
+        return new Job(tenantId, UNCOUNTED, () -> {
+            long startNs = heavy.contention().nowNs();
+            boolean more = step.getAsBoolean();
+            charge(tenantId, 0, heavy.contention().nowNs() - startNs);
+            if (more) {
+                goOn(stepJob(tenantId, step));
+            }
+        });
+    }
+
     void submit(Job job) {
+        add(job, true);
+    }
+
+    /** As the last act of a job. Its thread is free next, so no other one is woken. */
+    void goOn(Job job) {
+        add(job, false);
+    }
+
+    private void add(Job job, boolean wakes) {
         if (threads.isEmpty()) {
             job.read().run();
             return;
@@ -82,7 +109,9 @@ public final class BodyReaders implements AutoCloseable {
             if (jobs.size() == 1) {
                 turns.addLast(job.tenantId());
             }
-            work.signal();
+            if (wakes) {
+                work.signal();
+            }
         } finally {
             lock.unlock();
         }

@@ -41,6 +41,9 @@ public final class StoredMessageReader {
         /** Returns whether to go on. @param messages a view of the entry, or null if that was released */
         boolean take(int at, @Nullable ByteBuffer messages) throws IOException;
 
+        /** The messages from {@code at} on are in an entry of that size. */
+        default void enters(int at, int entryBytes) {}
+
         /** Whether these need not be read after all. */
         default boolean skips(int at) {
             return false;
@@ -113,7 +116,13 @@ public final class StoredMessageReader {
             request.done.complete();
         } else {
             long bytes = request.mode == Mode.UNCOUNTED ? BodyReaders.UNCOUNTED : 0;
-            inTurn(request.wanted.get(next).tenantId, bytes, unused -> proceed(request, next, true));
+            BodyReaders.Job job =
+                    new BodyReaders.Job(request.wanted.get(next).tenantId, bytes, () -> proceed(request, next, true));
+            if (hasTurn) {
+                readers.goOn(job);
+            } else {
+                readers.submit(job);
+            }
         }
     }
 
@@ -149,6 +158,7 @@ public final class StoredMessageReader {
                 } else if (hasTurn || (entry = log.cached(index)) == null) {
                     break;
                 }
+                request.receiver.enters(at, entry == null ? 0 : entry.sizeBytes());
             }
             ByteBuffer messages = entry == null ? null : entry.slice(next.firstOrdinal, next.count);
             countedBytes += messages == null ? 0 : messages.remaining();

@@ -31,6 +31,9 @@ final class PageLoad implements StoredMessageReader.Receiver {
     /** After this time, only the very first run is read, so that the reply comes before its timeout. */
     private static final int LONGEST_MS = 1_000;
 
+    /** At most this part of an entry may be kept in memory without being wanted. */
+    private static final int SPARE_PART = 8;
+
     private static final int SMALL_RUNS = 8;
     private static final int SMALL_BYTES = 64 << 10;
 
@@ -42,6 +45,7 @@ final class PageLoad implements StoredMessageReader.Receiver {
     private final @Nullable ByteBuffer[] read;
     private final LongSupplier nowMs;
     private final long beganMs;
+    private boolean copies;
 
     PageLoad(StreamLookup lookup, LongSupplier nowMs) {
         this.lookup = lookup;
@@ -79,13 +83,22 @@ final class PageLoad implements StoredMessageReader.Receiver {
                         > (runs.get(i - 1).cursor() == runs.get(i).cursor() ? PATIENCE_MS : LONGEST_MS);
     }
 
+    /** A view keeps the whole entry in memory, and the reader is charged only for its own messages. */
+    @Override
+    public void enters(int at, int entryBytes) {
+        long index = runs.get(order[at]).run().index();
+        long ownBytes = 0;
+        for (int i = at; i < order.length && runs.get(order[i]).run().index() == index; i++) {
+            ownBytes += runs.get(order[i]).run().bytes();
+        }
+        copies = ownBytes < entryBytes - entryBytes / SPARE_PART;
+    }
+
     @Override
     public boolean take(int at, @Nullable ByteBuffer messages) {
-        if (messages != null) {
-            // A view would keep the whole entry in memory, for which nobody is charged.
-            read[order[at]] =
-                    ByteBuffer.allocate(messages.remaining()).put(messages).flip();
-        }
+        read[order[at]] = messages != null && copies
+                ? ByteBuffer.allocate(messages.remaining()).put(messages).flip()
+                : messages;
         return true;
     }
 

@@ -68,7 +68,7 @@ public final class StreamReads {
                 request.waitMs() > 0
                         ? new Wait(reader, request).begin()
                         : lookUp(request).map(found -> new StreamPage(found.parts()));
-            case READ ->
+            case READ, READ_AHEAD ->
                 lookUp(request)
                         .compose(found -> here(new PageLoad(found, host::nowMs).from(messages)))
                         .onSuccess(read -> count(request, read));

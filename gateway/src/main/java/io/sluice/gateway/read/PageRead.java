@@ -1,0 +1,242 @@
+package io.sluice.gateway.read;
+
+import io.sluice.gateway.memory.MemoryAccount;
+import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.StreamReader.Sink;
+import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.queuegroups.api.StreamPage.Part;
+import io.sluice.queuegroups.api.StreamRead;
+import io.sluice.queuegroups.api.StreamRead.Cursor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The second half of a poll: gets messages from the shards, and has them fed to a sink. It holds the memory for both,
+ * and one of the tenant's turns. It may begin before the poll that claims it, but no message grows until then.
+ *
+ * <p><em>Invariants:</em> the turn and the memory last until the shards and the worker are done, so a client gains
+ * nothing by hanging up. <em>Confined to:</em> one event loop.
+ */
+final class PageRead {
+    /** The messages, and what the sink makes of them. */
+    static final int COPIES = 2;
+
+    /** How long messages that were read wait for memory to grow in. */
+    private static final int ROOM_WAIT_MS = 2_000;
+
+    /** In the order in which they are served. */
+    final List<ReadPortion> portions = new ArrayList<>();
+
+    final Sink sink;
+    private final ReadScope scope;
+    private final MemoryAccount memory;
+    private final Backlog.Share share;
+    private final int weight;
+    private final int maxBytes;
+    private final Runnable resume = this::proceed;
+    private @Nullable SinkFeed feed;
+    private @Nullable Listener listener;
+    private Reservation room = Reservation.NONE;
+    private long heldBytes;
+    /** Of shards, or the worker. */
+    private int awaitedCount;
+
+    private boolean hasTurn;
+    private boolean awaitedRoom;
+    private boolean handedOver;
+    private volatile boolean closed;
+
+    /** One method is called once, unless the read is closed before. */
+    interface Listener {
+        /** The sink has all that it takes, which may be nothing. */
+        void fed(PageRead read);
+
+        /** The first message found no memory to grow in. */
+        void lackedRoom();
+
+        void failed(RuntimeException bug);
+    }
+
+    /** @param maxBytes of the poll */
+    PageRead(ReadScope scope, ReadPlan plan, int maxBytes, Sink sink) {
+        this.scope = scope;
+        this.sink = sink;
+        this.memory = scope.peer().memory().unsent();
+        this.share = scope.loop().backlog().share(scope.peer().memory());
+        this.weight = plan.weight();
+        this.maxBytes = maxBytes;
+        this.heldBytes = COPIES * plan.maxBytes();
+        plan.cursors.forEach((stream, cursor) -> portions.add(new ReadPortion(stream, cursor)));
+    }
+
+    /** @param takenBytes of its memory, by the caller */
+    void begin(StreamRead.Kind kind, long takenBytes) {
+        memory.add(heldBytes - takenBytes);
+        beginTurn();
+        Map<Integer, List<ReadPortion>> byShard =
+                portions.stream().collect(Collectors.groupingBy(portion -> portion.queue.shard()));
+        awaitedCount = byShard.size();
+        byShard.forEach((shard, ofShard) -> {
+            List<Cursor> cursors = ofShard.stream().map(each -> each.cursor).toList();
+            StreamRead read = new StreamRead(kind, scope.tenantId(), scope.origin(), scope.reader(), 0, 0, cursors);
+            scope.ask(shard, read, parts -> arrived(ofShard, parts));
+        });
+    }
+
+    /** A poll that has its turn wants the messages. The listener may be called at once. */
+    void claim(Listener claimant) {
+        listener = claimant;
+        beginTurn();
+        proceed();
+    }
+
+    private void arrived(List<ReadPortion> ofShard, List<Part> parts) {
+        for (int i = 0; i < parts.size(); i++) {
+            ofShard.get(i).part = parts.get(i);
+        }
+        if (--awaitedCount == 0 && !closed) {
+            feed = new SinkFeed(portions, sink, maxBytes);
+            sink.expect((int) feed.bytes());
+        }
+        proceed();
+    }
+
+    private void proceed() {
+        SinkFeed open = feed;
+        if (awaitedCount > 0) {
+            return;
+        }
+        if (closed || open == null) {
+            free();
+        } else if (open.awaitsRoom() && (listener == null || !reserve(open))) {
+            // The tenant's other reads go on meanwhile.
+            endTurn();
+        } else if (!open.isDone() && (listener == null || !open.isSmall())) {
+            work(open);
+        } else if (listener == null) {
+            endTurn();
+        } else if (share.admits()) {
+            finishHere(open, listener);
+        } else {
+            share.goOnLater(resume);
+        }
+    }
+
+    private void work(SinkFeed open) {
+        awaitedCount++;
+        scope.router().workers().work(scope.tenantId(), () -> {
+            boolean more = false;
+            try {
+                more = !closed && open.step();
+                return more;
+            } finally {
+                if (!more) {
+                    scope.loop().execute(this::worked);
+                }
+            }
+        });
+    }
+
+    private void worked() {
+        awaitedCount--;
+        proceed();
+    }
+
+    private void finishHere(SinkFeed open, Listener claimant) {
+        if (!open.isDone()) {
+            boolean unused = open.step();
+        }
+        share.served(0, portions.stream().mapToInt(portion -> portion.bytes).sum());
+        RuntimeException failure = open.failure();
+        if (failure != null) {
+            claimant.failed(failure);
+        } else if (open.isDone()) {
+            claimant.fed(this);
+        } else {
+            proceed();
+        }
+    }
+
+    /** Only the first message waits for room. The others get what is free. */
+    private boolean reserve(SinkFeed open) {
+        Reservation first = Reservation.forOutput(scope.peer(), open.firstGrownBytes(), resume);
+        if (first == null) {
+            if (!awaitedRoom) {
+                awaitedRoom = true;
+                scope.loop().timers().after(ROOM_WAIT_MS, this::giveUpRoom);
+            }
+            return false;
+        }
+        room = first;
+        long laterBytes = open.laterGrownBytes();
+        while (laterBytes > 0 && !reserveMore(laterBytes)) {
+            laterBytes /= 2;
+        }
+        open.cover(room);
+        return true;
+    }
+
+    private boolean reserveMore(long bytes) {
+        if (!room.equals(Reservation.NONE)) {
+            return room.extend(bytes);
+        }
+        Reservation taken = Reservation.forOutput(scope.peer(), bytes, null);
+        room = taken == null ? room : taken;
+        return taken != null;
+    }
+
+    private void giveUpRoom() {
+        if (awaitedCount == 0 && listener != null && feed != null && feed.awaitsRoom()) {
+            listener.lackedRoom();
+        }
+    }
+
+    /** Closes the read, but leaves the sink and what covers its growth to the caller. */
+    Reservation handOver() {
+        handedOver = true;
+        Reservation kept = room;
+        room = Reservation.NONE;
+        close();
+        return kept;
+    }
+
+    void close() {
+        closed = true;
+        listener = null;
+        proceed();
+    }
+
+    /** Also drops the messages, since a timer may still refer to this. */
+    private void free() {
+        if (!handedOver) {
+            handedOver = true;
+            sink.drop();
+        }
+        feed = null;
+        portions.forEach(ReadPortion::dropMessages);
+        room.close();
+        if (awaitedRoom) {
+            Reservation.cancelOutput(scope.peer(), resume);
+        }
+        memory.give(heldBytes);
+        heldBytes = 0;
+        endTurn();
+    }
+
+    private void beginTurn() {
+        if (!hasTurn) {
+            hasTurn = true;
+            scope.flow().reads.began(weight);
+        }
+    }
+
+    private void endTurn() {
+        if (hasTurn) {
+            hasTurn = false;
+            scope.flow().reads.ended(weight);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.sluice.gateway.read;
+
+import io.sluice.gateway.memory.MemoryAccount;
+import io.sluice.gateway.read.StreamPoll.Demand;
+import io.sluice.gateway.spi.StreamReader.From;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.StreamRead;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins the next read of a session that is behind, while its client works on the last answer. It does so only after a
+ * poll that came promptly and went on where the one before ended, so few reads are wasted.
+ *
+ * <p><em>Invariants:</em> a session has at most one such read. It waits for no turn and no memory, and counts for
+ * rates and usage only when a poll delivers it. That poll passes every check of a poll without one. <em>Confined
+ * to:</em> one event loop.
+ */
+final class ReadAhead {
+    /** A read that no poll has claimed by then is dropped. */
+    static final int KEEP_MS = 500;
+
+    private static final int PROMPT_MS = KEEP_MS / 2;
+    private static final int MOST_STREAMS = 64;
+
+    private final ReadScope scope;
+    private final StreamRotation rotation;
+    private @Nullable PageRead read;
+    private int readMaxBytes;
+    private long readCount;
+
+    /** Of the poll that would follow the last one. It only decides whether a read is worth trying. */
+    private long expectedHash;
+
+    private long expectedUntilMs = Long.MIN_VALUE;
+    private boolean steady;
+
+    ReadAhead(ReadScope scope, StreamRotation rotation) {
+        this.scope = scope;
+        this.rotation = rotation;
+    }
+
+    /** A poll begins. */
+    void polled(List<PolledStream> streams, Demand demand) {
+        boolean prompt = scope.nowMs() <= expectedUntilMs;
+        boolean expected = (prompt || read != null) && hash(streams, demand) == expectedHash;
+        steady = prompt && expected;
+        expectedUntilMs = Long.MIN_VALUE;
+        if (!expected) {
+            drop();
+        }
+    }
+
+    /** Clients change the order of their streams. */
+    private static long hash(List<PolledStream> streams, Demand demand) {
+        long hash = 31L * demand.minBytes() + demand.maxBytes();
+        for (PolledStream stream : streams) {
+            long mixed = stream.from.hashCode() * 0x9E3779B97F4A7C15L;
+            hash += mixed ^ mixed >>> 32;
+        }
+        return hash;
+    }
+
+    /**
+     * Returns the read that was begun, if it is one that this poll might have sent. Drops any other.
+     *
+     * @param ready the streams that the poll may read now
+     */
+    @Nullable
+    PageRead take(Map<From, PolledStream> ready, Demand demand) {
+        PageRead begun = read;
+        if (begun == null
+                || readMaxBytes != demand.maxBytes()
+                || !begun.portions.stream().allMatch(portion -> fits(portion, ready.get(portion.from)))) {
+            drop();
+            return null;
+        }
+        read = null;
+        return begun;
+    }
+
+    private static boolean fits(ReadPortion portion, @Nullable PolledStream stream) {
+        return stream != null && stream.queue().equals(portion.queue);
+    }
+
+    /** A poll has delivered so many bytes. @param next its streams, as they are left */
+    void delivered(List<PolledStream> next, Demand demand, long bytes) {
+        if (next.stream().mapToLong(stream -> stream.part.unread().bytes()).sum() < bytes) {
+            return;
+        }
+        expectedHash = hash(next, demand);
+        expectedUntilMs = scope.nowMs() + PROMPT_MS;
+        if (steady
+                && scope.flow().reads.isFree()
+                && FormatFeature.READS_AHEAD.isIn(scope.directory().version())) {
+            begin(next, demand);
+        }
+    }
+
+    private void begin(List<PolledStream> next, Demand demand) {
+        List<PolledStream> ready = rotation.order(next).stream()
+                .limit(MOST_STREAMS)
+                .filter(stream -> stream.locate(scope) && stream.pauseMs == 0)
+                .toList();
+        ReadPlan plan = new ReadPlan(scope, ready, demand.maxBytes());
+        // As much again must stay free, for the answer that leaves now and for the tenant's other clients.
+        long spareBytes = 2 * PageRead.COPIES * plan.maxBytes();
+        MemoryAccount memory = scope.peer().memory().unsent();
+        if (ready.isEmpty()
+                || plan.maxBytes() > ReadPlan.MOST_BYTES
+                || memory.isScarce()
+                || memory.isShortOf(spareBytes)
+                || memory.lacksHeapFor(spareBytes)) {
+            return;
+        }
+        read = new PageRead(scope, plan, demand.maxBytes(), demand.sinks().get());
+        readMaxBytes = demand.maxBytes();
+        read.begin(StreamRead.Kind.READ_AHEAD, 0);
+        long number = ++readCount;
+        scope.loop().timers().after(KEEP_MS, () -> {
+            if (number == readCount) {
+                drop();
+            }
+        });
+    }
+
+    void drop() {
+        PageRead begun = read;
+        read = null;
+        if (begun != null) {
+            begun.close();
+        }
+    }
+}

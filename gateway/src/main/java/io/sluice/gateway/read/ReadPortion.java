@@ -1,0 +1,30 @@
+package io.sluice.gateway.read;
+
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.StreamReader.From;
+import io.sluice.queuegroups.api.StreamPage.Part;
+import io.sluice.queuegroups.api.StreamRead.Cursor;
+import java.util.List;
+
+/** One stream of a read: what its shard sent, and what the sink took. <em>Confined to:</em> one thread at a time. */
+final class ReadPortion {
+    final From from;
+    final QueueRef queue;
+    final Cursor cursor;
+    Part part = Part.AWAY;
+    int count;
+    int bytes;
+    /** Where the reader goes on. */
+    long nextOffset;
+
+    ReadPortion(PolledStream stream, Cursor cursor) {
+        this.from = stream.from;
+        this.queue = stream.queue();
+        this.cursor = cursor;
+        this.nextOffset = from.offset();
+    }
+
+    void dropMessages() {
+        part = part.with(List.of());
+    }
+}
