@@ -37,7 +37,7 @@ final class PageRead {
     private final int weight;
     private final int maxBytes;
     private final Runnable resume = this::proceed;
-    private @Nullable SinkFeed feed;
+    private @Nullable PageFeed feed;
     private @Nullable Listener listener;
     private Reservation room = Reservation.NONE;
     private long heldBytes;
@@ -57,7 +57,7 @@ final class PageRead {
         /** The first message found no memory to grow in. */
         void lackedRoom();
 
-        void failed(RuntimeException bug);
+        void failed(Throwable cause);
     }
 
     /** @param maxBytes of the poll */
@@ -98,14 +98,14 @@ final class PageRead {
             ofShard.get(i).part = parts.get(i);
         }
         if (--awaitedCount == 0 && !closed) {
-            feed = new SinkFeed(portions, sink, maxBytes);
-            sink.expect((int) feed.bytes());
+            feed = new PageFeed(portions, sink, maxBytes);
+            feed.begin();
         }
         proceed();
     }
 
     private void proceed() {
-        SinkFeed open = feed;
+        PageFeed open = feed;
         if (awaitedCount > 0) {
             return;
         }
@@ -125,7 +125,7 @@ final class PageRead {
         }
     }
 
-    private void work(SinkFeed open) {
+    private void work(PageFeed open) {
         awaitedCount++;
         scope.router().workers().work(scope.tenantId(), () -> {
             boolean more = false;
@@ -145,12 +145,12 @@ final class PageRead {
         proceed();
     }
 
-    private void finishHere(SinkFeed open, Listener claimant) {
+    private void finishHere(PageFeed open, Listener claimant) {
         if (!open.isDone()) {
             boolean unused = open.step();
         }
         share.served(0, portions.stream().mapToInt(portion -> portion.bytes).sum());
-        RuntimeException failure = open.failure();
+        Throwable failure = open.failure();
         if (failure != null) {
             claimant.failed(failure);
         } else if (open.isDone()) {
@@ -161,7 +161,7 @@ final class PageRead {
     }
 
     /** Only the first message waits for room. The others get what is free. */
-    private boolean reserve(SinkFeed open) {
+    private boolean reserve(PageFeed open) {
         Reservation first = Reservation.forOutput(scope.peer(), open.firstGrownBytes(), resume);
         if (first == null) {
             if (!awaitedRoom) {

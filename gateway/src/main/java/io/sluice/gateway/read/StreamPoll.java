@@ -194,8 +194,8 @@ final class StreamPoll implements PageRead.Listener {
     }
 
     @Override
-    public void failed(RuntimeException bug) {
-        result.tryFail(bug);
+    public void failed(Throwable cause) {
+        result.tryFail(cause);
     }
 
     private List<Place> places() {

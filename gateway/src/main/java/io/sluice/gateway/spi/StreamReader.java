@@ -75,7 +75,7 @@ public interface StreamReader {
      * Turns the messages of one read into what the client is sent. It gets one stream after the other, each by rising
      * offsets. Only the first message is sure to be covered if it grows.
      *
-     * <p><em>Confined to:</em> one thread at a time. Large reads call {@link #take} and {@link #end} off the event loop.
+     * <p><em>Confined to:</em> one thread at a time. A large read calls {@link #take} and {@link #end} on a worker.
      */
     interface Sink {
         /** About so many bytes follow. */

@@ -103,7 +103,7 @@ public final class AnswerWriter {
         return this;
     }
 
-    /** @param content appends so many bytes to the buffer, or notes where they belong; earlier answers may stand there */
+    /** @param content appends so many bytes to the buffer, or notes at which of its indexes they belong */
     public AnswerWriter records(String name, int bytes, Consumer<ByteBuf> content) {
         if (cursor.exists(cursor.seek(name))) {
             out.count(bytes);

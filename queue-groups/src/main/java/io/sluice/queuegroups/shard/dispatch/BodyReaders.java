@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The node's threads that read log entries from disk, one tenant after the other: a tenant that drains a deep backlog
- * takes turns with all others. They also encode large answers. Jobs for {@link HeavyTenants} wait while these are paused.
+ * takes turns with all others. They also encode large answers. Jobs for {@link HeavyTenants} wait while these are
+ * paused.
  *
  * <p>Safe for any thread.
  */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
-final class SinkFeed {
+final class PageFeed {
     /** Up to this, a change of threads takes longer than the work. */
     private static final int SMALL_BYTES = 64 << 10;
 
@@ -29,7 +29,7 @@ final class SinkFeed {
     private final long bytes;
     private final long mostGrownBytes;
     private @Nullable Reservation room;
-    private @Nullable RuntimeException failure;
+    private @Nullable Throwable failure;
     private boolean measured;
     private long firstGrownBytes = -1;
     private long grownBytes;
@@ -38,7 +38,7 @@ final class SinkFeed {
     private boolean done;
 
     /** @param maxBytes of the poll */
-    SinkFeed(List<ReadPortion> portions, Sink sink, int maxBytes) {
+    PageFeed(List<ReadPortion> portions, Sink sink, int maxBytes) {
         this.portions = portions;
         this.sink = sink;
         this.mostGrownBytes = Math.min(maxBytes, MOST_GROWN_BYTES);
@@ -48,8 +48,13 @@ final class SinkFeed {
                 .sum();
     }
 
-    long bytes() {
-        return bytes;
+    /** On the event loop, before the first step. */
+    void begin() {
+        try {
+            sink.expect((int) bytes);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            fail(e);
+        }
     }
 
     boolean isSmall() {
@@ -61,7 +66,7 @@ final class SinkFeed {
     }
 
     @Nullable
-    RuntimeException failure() {
+    Throwable failure() {
         return failure;
     }
 
@@ -94,11 +99,16 @@ final class SinkFeed {
             if (room != null) {
                 feed(room);
             }
-        } catch (RuntimeException bug) {
-            failure = bug;
-            done = true;
+        } catch (RuntimeException | OutOfMemoryError e) {
+            fail(e);
         }
         return room != null && !done;
+    }
+
+    /** A lack of direct memory must end only this poll, and not the worker. */
+    private void fail(Throwable cause) {
+        failure = cause;
+        done = true;
     }
 
     private void measure(ReadPortion portion) {
