@@ -22,14 +22,14 @@ public final class GatheredOutput implements FrameOutput {
     private final LinkMeters meters;
     private final Outflow outflow;
     private final Runnable flush = this::flush;
-    private final List<Insert> inserts = new ArrayList<>(0);
+    private final List<InsertedBytes> inserts = new ArrayList<>(0);
     private @Nullable ByteBuf gathered;
     private int announcedBytes;
     private int insertedBytes;
     private int lastBytes = FIRST_BUFFER_BYTES;
     private boolean closed;
 
-    private record Insert(int at, ByteBuf bytes) {}
+    private record InsertedBytes(int at, ByteBuf bytes) {}
 
     public GatheredOutput(Wire wire, Turn turn, LinkMeters meters) {
         this.wire = wire;
@@ -58,7 +58,7 @@ public final class GatheredOutput implements FrameOutput {
     @Override
     public void insert(int at, ByteBuf bytes) {
         if (gathered != null) {
-            inserts.add(new Insert(at, bytes.retain()));
+            inserts.add(new InsertedBytes(at, bytes.retain()));
             insertedBytes += bytes.readableBytes();
         }
     }
@@ -103,7 +103,7 @@ public final class GatheredOutput implements FrameOutput {
             return buffer;
         }
         CompositeByteBuf all = buffer.alloc().compositeBuffer(2 * inserts.size() + 1);
-        for (Insert insert : inserts) {
+        for (InsertedBytes insert : inserts) {
             all.addComponent(true, buffer.readRetainedSlice(insert.at - buffer.readerIndex()));
             all.addComponent(true, insert.bytes);
         }

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the messages of one read to its sink, in steps. The first step finds what compressed messages will grow to. If
- * there are any, the next step needs a reservation.
+ * Gives the messages of one read to its sink, in steps. At the first compressed message, it finds what the rest
+ * will grow to, and the next step needs a reservation.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
@@ -28,13 +28,13 @@ final class PageFeed {
     private final Sink sink;
     private final long bytes;
     private final long mostGrownBytes;
-    private @Nullable Reservation room;
+    private Reservation room = Reservation.NONE;
     private @Nullable Throwable failure;
     private boolean measured;
-    private long firstGrownBytes = -1;
+    private boolean awaitsRoom;
+    private long firstGrownBytes;
     private long grownBytes;
     private int nextPortion;
-    private int nextPiece;
     private boolean done;
 
     /** @param maxBytes of the poll */
@@ -43,7 +43,7 @@ final class PageFeed {
         this.sink = sink;
         this.mostGrownBytes = Math.min(maxBytes, MOST_GROWN_BYTES);
         this.bytes = portions.stream()
-                .flatMap(portion -> portion.part.pieces().stream())
+                .flatMap(portion -> portion.pieces.stream())
                 .mapToLong(piece -> piece.messages().remaining())
                 .sum();
     }
@@ -71,10 +71,10 @@ final class PageFeed {
     }
 
     boolean awaitsRoom() {
-        return measured && room == null && !done;
+        return awaitsRoom;
     }
 
-    /** Of the first message, without which nothing can be sent. */
+    /** Of the very first message, without which nothing can be sent. */
     long firstGrownBytes() {
         return firstGrownBytes;
     }
@@ -86,23 +86,17 @@ final class PageFeed {
 
     void cover(Reservation reserved) {
         room = reserved;
+        awaitsRoom = false;
     }
 
     /** Returns whether the next step can follow at once. */
     boolean step() {
         try {
-            if (!measured) {
-                measured = true;
-                portions.forEach(this::measure);
-                room = grownBytes == 0 ? Reservation.NONE : null;
-            }
-            if (room != null) {
-                feed(room);
-            }
+            feed();
         } catch (RuntimeException | OutOfMemoryError e) {
             fail(e);
         }
-        return room != null && !done;
+        return !awaitsRoom && !done;
     }
 
     /** A lack of direct memory must end only this poll, and not the worker. */
@@ -111,51 +105,56 @@ final class PageFeed {
         done = true;
     }
 
-    private void measure(ReadPortion portion) {
-        long mostBytes = Math.min(mostGrownBytes, grownBytes + portion.from.maxBytes());
-        for (Piece piece : portion.part.pieces()) {
-            ByteBuffer messages = piece.messages();
-            for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
-                int more = PlainBodies.grownBytes(messages, at);
-                if (firstGrownBytes < 0) {
-                    firstGrownBytes = more;
-                } else if (grownBytes + more > mostBytes) {
-                    return;
-                }
-                grownBytes += more;
-            }
-        }
-    }
-
-    private void feed(Reservation reserved) {
+    private void feed() {
         long fedBytes = 0;
         while (nextPortion < portions.size()) {
-            ReadPortion portion = portions.get(nextPortion);
-            List<Piece> pieces = portion.part.pieces();
-            if (fedBytes >= STEP_BYTES) {
+            if (awaitsRoom || fedBytes >= STEP_BYTES) {
                 return;
             }
-            fedBytes +=
-                    nextPiece < pieces.size() ? pieces.get(nextPiece).messages().remaining() : 0;
-            if (nextPiece == pieces.size() || !feed(portion, pieces.get(nextPiece++), reserved)) {
-                portion.dropMessages();
+            ReadPortion portion = portions.get(nextPortion);
+            Piece piece = portion.pieces.poll();
+            fedBytes += piece == null ? 0 : piece.messages().remaining();
+            if (piece == null || !feed(portion, piece)) {
+                portion.pieces.clear();
                 nextPortion++;
-                nextPiece = 0;
             }
         }
         sink.end();
         done = true;
     }
 
-    /** Returns whether the sink took all. */
-    private boolean feed(ReadPortion portion, Piece piece, Reservation reserved) {
-        int count = sink.take(portion.from, piece.offset(), piece.publishedMs(), piece.messages(), reserved);
-        if (count > 0) {
-            portion.count += count;
-            portion.bytes += count == piece.count() ? piece.messages().remaining() : bytesOf(piece.messages(), count);
-            portion.nextOffset = piece.offset() + count;
+    /** Returns whether the sink may take more of that stream. */
+    private boolean feed(ReadPortion portion, Piece piece) {
+        ByteBuffer messages = piece.messages();
+        int count = sink.take(portion.from, piece.offset(), piece.publishedMs(), messages, room);
+        int takenBytes = count == piece.count() ? messages.limit() : bytesOf(messages, count);
+        portion.count += count;
+        portion.bytes += takenBytes;
+        portion.nextOffset = count == 0 ? portion.nextOffset : piece.offset() + count;
+        if (count < piece.count() && !measured && PlainBodies.grownBytes(messages, takenBytes) > 0) {
+            ByteBuffer rest = messages.slice(takenBytes, messages.limit() - takenBytes);
+            portion.pieces.addFirst(new Piece(piece.offset() + count, piece.count() - count, piece.publishedMs(), rest));
+            boolean isFirst = portions.stream().allMatch(each -> each.count == 0);
+            firstGrownBytes = isFirst ? PlainBodies.grownBytes(rest, 0) : 0;
+            portions.forEach(this::measure);
+            measured = true;
+            awaitsRoom = true;
         }
-        return count == piece.count();
+        return awaitsRoom || count == piece.count();
+    }
+
+    private void measure(ReadPortion portion) {
+        long mostBytes = Math.max(firstGrownBytes, Math.min(mostGrownBytes, grownBytes + portion.from.maxBytes()));
+        for (Piece piece : portion.pieces) {
+            ByteBuffer messages = piece.messages();
+            for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
+                int more = PlainBodies.grownBytes(messages, at);
+                if (grownBytes + more > mostBytes) {
+                    return;
+                }
+                grownBytes += more;
+            }
+        }
     }
 
     private static int bytesOf(ByteBuffer messages, int count) {

@@ -95,7 +95,7 @@ final class PageRead {
 
     private void arrived(List<ReadPortion> ofShard, List<Part> parts) {
         for (int i = 0; i < parts.size(); i++) {
-            ofShard.get(i).part = parts.get(i);
+            ofShard.get(i).arrived(parts.get(i));
         }
         if (--awaitedCount == 0 && !closed) {
             feed = new PageFeed(portions, sink, maxBytes);
@@ -149,7 +149,7 @@ final class PageRead {
         if (!open.isDone()) {
             boolean unused = open.step();
         }
-        share.served(0, portions.stream().mapToInt(portion -> portion.bytes).sum());
+        share.served(0, open.isDone() ? portions.stream().mapToInt(each -> each.bytes).sum() : 0);
         Throwable failure = open.failure();
         if (failure != null) {
             claimant.failed(failure);
@@ -216,7 +216,7 @@ final class PageRead {
             sink.drop();
         }
         feed = null;
-        portions.forEach(ReadPortion::dropMessages);
+        portions.forEach(portion -> portion.pieces.clear());
         room.close();
         if (awaitedRoom) {
             Reservation.cancelOutput(scope.peer(), resume);

@@ -24,6 +24,9 @@ final class ReadAhead {
     private static final int PROMPT_MS = KEEP_MS / 2;
     private static final int MOST_STREAMS = 64;
 
+    /** Nobody waits for this read, and larger answers cost less for each message. */
+    private static final int MOST_BYTES = 2 * ReadPlan.MOST_BYTES;
+
     private final ReadScope scope;
     private final StreamRotation rotation;
     private @Nullable PageRead read;
@@ -103,15 +106,11 @@ final class ReadAhead {
                 .limit(MOST_STREAMS)
                 .filter(stream -> stream.locate(scope) && stream.pauseMs == 0)
                 .toList();
-        ReadPlan plan = new ReadPlan(scope, ready, demand.maxBytes());
-        // As much again must stay free, for the answer that leaves now and for the tenant's other clients.
-        long spareBytes = 2 * PageRead.COPIES * plan.maxBytes();
-        MemoryAccount memory = scope.peer().memory().unsent();
-        if (ready.isEmpty()
-                || plan.maxBytes() > ReadPlan.MOST_BYTES
-                || memory.isScarce()
-                || memory.isShortOf(spareBytes)
-                || memory.lacksHeapFor(spareBytes)) {
+        ReadPlan plan = new ReadPlan(scope, ready, Math.min(demand.maxBytes(), MOST_BYTES));
+        if (!hasRoomFor(plan) || scope.router().contention().isHigh()) {
+            plan = new ReadPlan(scope, ready, Math.min(demand.maxBytes(), ReadPlan.MOST_BYTES));
+        }
+        if (ready.isEmpty() || plan.maxBytes() > MOST_BYTES || !hasRoomFor(plan)) {
             return;
         }
         read = new PageRead(scope, plan, demand.maxBytes(), demand.sinks().get());
@@ -123,6 +122,13 @@ final class ReadAhead {
                 drop();
             }
         });
+    }
+
+    /** As much again must stay free, for the answer that leaves now and for the tenant's other clients. */
+    private boolean hasRoomFor(ReadPlan plan) {
+        long bytes = 2 * PageRead.COPIES * plan.maxBytes();
+        MemoryAccount memory = scope.peer().memory().unsent();
+        return !memory.isScarce() && !memory.isShortOf(bytes) && !memory.lacksHeapFor(bytes);
     }
 
     void drop() {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Divides what one poll may read among its streams. <em>Confined to:</em> one event loop. */
 final class ReadPlan {
+    /** Of a read that a poll waits for, and the size of a full turn. */
     static final int MOST_BYTES = 1 << 20;
     /** A stream gets at least this, so a poll of very many streams serves only some of them. */
     private static final int LEAST_SHARE_BYTES = 32 << 10;
@@ -24,7 +25,7 @@ final class ReadPlan {
     final Map<PolledStream, Cursor> cursors = new LinkedHashMap<>();
 
     private long stepCount = Integer.MAX_VALUE;
-    private long stepBytes = MOST_BYTES;
+    private long stepBytes = Integer.MAX_VALUE;
     private long count;
     private long bytes;
 
@@ -88,6 +89,6 @@ final class ReadPlan {
     int weight() {
         return (int) Math.min(
                 4 * ReadTurns.FULL,
-                1 + Math.max(ReadTurns.FULL * count / stepCount, ReadTurns.FULL * bytes / stepBytes));
+                1 + Math.max(ReadTurns.FULL * count / stepCount, ReadTurns.FULL * bytes / Math.min(stepBytes, MOST_BYTES)));
     }
 }

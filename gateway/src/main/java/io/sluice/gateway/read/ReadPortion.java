@@ -1,5 +1,7 @@
 package io.sluice.gateway.read;
 
+import io.sluice.queuegroups.api.StreamPage.Piece;
+import java.util.ArrayDeque;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.queuegroups.api.StreamPage.Part;
@@ -11,7 +13,11 @@ final class ReadPortion {
     final From from;
     final QueueRef queue;
     final Cursor cursor;
+    /** Those that the sink has not seen yet. */
+    final ArrayDeque<Piece> pieces = new ArrayDeque<>(0);
+    /** Without its pieces. */
     Part part = Part.AWAY;
+
     int count;
     int bytes;
     /** Where the reader goes on. */
@@ -24,7 +30,8 @@ final class ReadPortion {
         this.nextOffset = from.offset();
     }
 
-    void dropMessages() {
-        part = part.with(List.of());
+    void arrived(Part sent) {
+        pieces.addAll(sent.pieces());
+        part = sent.with(List.of());
     }
 }

@@ -123,7 +123,7 @@ final class StreamPoll implements PageRead.Listener {
 
     /** Null without memory. */
     private @Nullable PageRead beginRead(List<PolledStream> ready) {
-        ReadPlan plan = new ReadPlan(scope, ready, demand.maxBytes);
+        ReadPlan plan = new ReadPlan(scope, ready, Math.min(demand.maxBytes, ReadPlan.MOST_BYTES));
         long bytes = PageRead.COPIES * plan.maxBytes();
         if (memory.isShortOf(bytes) || memory.lacksHeapFor(bytes)) {
             plan = new ReadPlan(scope, ready, Math.min(demand.maxBytes, SCARCE_BYTES));

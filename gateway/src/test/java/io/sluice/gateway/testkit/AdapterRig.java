@@ -1,5 +1,7 @@
 package io.sluice.gateway.testkit;
 
+import java.util.function.LongSupplier;
+import java.util.ArrayList;
 import io.github.bucket4j.TimeMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -285,6 +287,13 @@ public final class AdapterRig {
                 wire.unread.remove().complete();
             }
             settle();
+        }
+
+        /** Tells how many of the buffers that are handed out from now on are not released. */
+        public LongSupplier watchBuffers() {
+            List<ByteBuf> buffers = new ArrayList<>();
+            wire.buffers = buffers;
+            return () -> buffers.stream().filter(each -> each.refCnt() > 0).count();
         }
 
         public boolean isReadByNode() {

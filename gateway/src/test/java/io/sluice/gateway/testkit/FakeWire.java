@@ -1,5 +1,6 @@
 package io.sluice.gateway.testkit;
 
+import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.link.ChargedInflow;
@@ -32,6 +33,10 @@ public final class FakeWire implements Wire {
     /** If set, the client reads all that is written into it at once. */
     @Nullable
     ByteBuf inbox;
+
+    /** If set, it gets each buffer that is handed out, and what the client has read is released. */
+    @Nullable
+    List<ByteBuf> buffers;
 
     String uri = "";
 
@@ -105,7 +110,11 @@ public final class FakeWire implements Wire {
 
     @Override
     public ByteBuf buffer(int bytes) {
-        return Unpooled.buffer(bytes);
+        ByteBuf buffer = Unpooled.buffer(bytes);
+        if (buffers != null) {
+            buffers.add(buffer);
+        }
+        return buffer;
     }
 
     @Override
@@ -113,6 +122,9 @@ public final class FakeWire implements Wire {
         written = bytes;
         if (inbox != null) {
             inbox.writeBytes(bytes);
+            if (buffers != null) {
+                bytes.release();
+            }
             return Future.succeededFuture();
         }
         Promise<Void> taken = Promise.promise();

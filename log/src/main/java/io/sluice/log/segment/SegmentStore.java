@@ -44,6 +44,9 @@ public final class SegmentStore implements AutoCloseable {
     private final SegmentRelease release;
     private final SecureRandom generations = new SecureRandom();
     private final ByteBuffer staging;
+    /** A replay finds its next small entries in the window of its thread. */
+    private final ThreadLocal<ReadWindow> windows = ThreadLocal.withInitial(() -> new ReadWindow(RANDOM_READ_BYTES));
+
     private final ReadWindow forward = new ReadWindow(FORWARD_READ_BYTES);
     private @Nullable SegmentWriter writer;
     private @Nullable IOException failure;
@@ -251,7 +254,7 @@ public final class SegmentStore implements AutoCloseable {
     /** An entry that is held, in the range or below it, or null. */
     public @Nullable LogRecord read(long index) throws IOException {
         LogRecord cached = cache.get(index);
-        return cached != null ? cached : read(index, new ReadWindow(RANDOM_READ_BYTES));
+        return cached != null ? cached : read(index, windows.get());
     }
 
     /** Like {@link #read}, reading ahead: for who reads entry after entry. */

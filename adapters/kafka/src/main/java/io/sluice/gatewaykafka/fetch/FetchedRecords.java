@@ -52,7 +52,7 @@ final class FetchedRecords implements StreamReader.Sink {
 
     @Override
     public void expect(int bytes) {
-        buffer = peer.buffer(Math.min(bytes, MOST_BYTES) + SPARE_BYTES);
+        buffer = peer.buffer(Math.min(bytes, MOST_BYTES - SPARE_BYTES) + SPARE_BYTES);
     }
 
     @Override
