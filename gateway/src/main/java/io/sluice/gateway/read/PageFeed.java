@@ -133,7 +133,8 @@ final class PageFeed {
         portion.nextOffset = count == 0 ? portion.nextOffset : piece.offset() + count;
         if (count < piece.count() && !measured && PlainBodies.grownBytes(messages, takenBytes) > 0) {
             ByteBuffer rest = messages.slice(takenBytes, messages.limit() - takenBytes);
-            portion.pieces.addFirst(new Piece(piece.offset() + count, piece.count() - count, piece.publishedMs(), rest));
+            portion.pieces.addFirst(
+                    new Piece(piece.offset() + count, piece.count() - count, piece.publishedMs(), rest));
             boolean isFirst = portions.stream().allMatch(each -> each.count == 0);
             firstGrownBytes = isFirst ? PlainBodies.grownBytes(rest, 0) : 0;
             portions.forEach(this::measure);

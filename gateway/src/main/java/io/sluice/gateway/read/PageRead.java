@@ -149,7 +149,9 @@ final class PageRead {
         if (!open.isDone()) {
             boolean unused = open.step();
         }
-        share.served(0, open.isDone() ? portions.stream().mapToInt(each -> each.bytes).sum() : 0);
+        share.served(
+                0,
+                open.isDone() ? portions.stream().mapToInt(each -> each.bytes).sum() : 0);
         Throwable failure = open.failure();
         if (failure != null) {
             claimant.failed(failure);

@@ -89,6 +89,9 @@ final class ReadPlan {
     int weight() {
         return (int) Math.min(
                 4 * ReadTurns.FULL,
-                1 + Math.max(ReadTurns.FULL * count / stepCount, ReadTurns.FULL * bytes / Math.min(stepBytes, MOST_BYTES)));
+                1
+                        + Math.max(
+                                ReadTurns.FULL * count / stepCount,
+                                ReadTurns.FULL * bytes / Math.min(stepBytes, MOST_BYTES)));
     }
 }

@@ -1,11 +1,11 @@
 package io.sluice.gateway.read;
 
-import io.sluice.queuegroups.api.StreamPage.Piece;
-import java.util.ArrayDeque;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.queuegroups.api.StreamPage.Part;
+import io.sluice.queuegroups.api.StreamPage.Piece;
 import io.sluice.queuegroups.api.StreamRead.Cursor;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /** One stream of a read: what its shard sent, and what the sink took. <em>Confined to:</em> one thread at a time. */

@@ -1,7 +1,5 @@
 package io.sluice.gateway.testkit;
 
-import java.util.function.LongSupplier;
-import java.util.ArrayList;
 import io.github.bucket4j.TimeMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -39,10 +37,12 @@ import io.sluice.tenantmanager.admission.LocalTokenSource;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.GroupView;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.LongSupplier;
 
 /**
  * Runs an adapter without a node: a real event loop of the gateway and a shard's real machine, in the test's thread.

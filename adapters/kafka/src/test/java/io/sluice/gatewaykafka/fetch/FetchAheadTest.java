@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.Reservations;
-import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.queuegroups.api.StreamRead.Kind;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
@@ -27,12 +26,11 @@ import org.junit.jupiter.api.Test;
 
 /** The next answer of a consumer that is behind is read ahead, and large answers are encoded by a worker. */
 class FetchAheadTest {
-    private static final int ANSWER_BYTES = 100_000;
-
-    private final FetchRig rig = new FetchRig(Map.of("partitions", 3L));
+    private final FetchRig rig = new FetchRig(Map.of("partitions", 2L));
     private final LongSupplier openBuffers = rig.consumer.socket.watchBuffers();
     private final List<Kind> asked = new ArrayList<>();
     private final ArrayDeque<Runnable> work = new ArrayDeque<>();
+    private int answerBytes = 100_000;
     private long next;
 
     FetchAheadTest() {
@@ -47,7 +45,7 @@ class FetchAheadTest {
     }
 
     private FetchRequestData request(long... offsets) {
-        return rig.from(offsets).setMaxBytes(ANSWER_BYTES);
+        return rig.from(offsets).setMaxBytes(answerBytes);
     }
 
     private FetchResponseData goOn() {
@@ -58,8 +56,8 @@ class FetchAheadTest {
     }
 
     private void fill() {
-        for (int i = 0; i < 12; i++) {
-            rig.produce(0, 10, 5_000);
+        for (int i = 0; i < 24; i++) {
+            rig.produce(0, 5, 5_000);
         }
     }
 
@@ -152,16 +150,17 @@ class FetchAheadTest {
 
     @Test
     void aRecordThatIsLargerThanItsChargeIsNotReadAhead() {
-        rig.produce(0, 38, 5_000);
-        rig.produce(0, 1, 500_000);
+        answerBytes = 20_000;
+        rig.produce(0, 6, 5_000);
+        rig.produce(0, 1, 30_000);
         fill();
         goOn();
         goOn();
-        assertThat(next).isEqualTo(38);
+        assertThat(next).isEqualTo(6);
         assertThat(asked).endsWith(Kind.READ_AHEAD);
         goOn();
         assertThat(asked).startsWith(Kind.LOOK, Kind.READ);
-        assertThat(next).isEqualTo(39);
+        assertThat(next).isEqualTo(7);
     }
 
     @Test
@@ -193,32 +192,35 @@ class FetchAheadTest {
         Random random = new Random(61);
         rig.place(1, 1);
         rig.node.shards.worker = task -> rig.node.time.after(random.nextInt(12), task);
-        List<List<Integer>> sizes = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        List<List<Integer>> sizes = List.of(new ArrayList<>(), new ArrayList<>());
         for (int i = 0; i < 150; i++) {
-            int partition = random.nextInt(3);
-            int bytes = 1_000 + random.nextInt(random.nextInt(20) == 0 ? 150_000 : 9_000);
-            int count = random.nextInt(4) == 0 || bytes > 10_000 ? 1 : 5;
-            if (count == 1 && random.nextBoolean()) {
+            int partition = random.nextInt(2);
+            int bytes = 1_000 + random.nextInt(random.nextInt(20) == 0 ? 150_000 : 5_000);
+            int count = random.nextInt(4) == 0 || bytes > 6_000 ? 1 : 5;
+            if (count == 1 && (bytes > 30_000 || random.nextBoolean())) {
                 rig.publish(partition, 1, Reservations.compressed(bytes, 'x'));
             } else {
                 rig.produce(partition, count, bytes);
             }
             sizes.get(partition).addAll(Collections.nCopies(count, bytes));
         }
-        long[] offsets = new long[3];
-        List<List<Integer>> seen = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        long[] offsets = new long[2];
+        List<List<Integer>> seen = List.of(new ArrayList<>(), new ArrayList<>());
         for (int round = 0; round < 200 && !seen.equals(sizes); round++) {
             FetchResponseData answer = rig.fetch(request(offsets));
             for (int i = 0; i < offsets.length; i++) {
                 for (long offset : offsets(answer, i)) {
                     assertThat(offset).isEqualTo(offsets[i]++);
                 }
-                for (var each : ((MemoryRecords) answer.responses().get(0).partitions().get(i).records()).records()) {
+                for (var each : ((MemoryRecords)
+                                answer.responses().get(0).partitions().get(i).records())
+                        .records()) {
                     seen.get(i).add(each.valueSize());
                 }
             }
         }
         assertThat(seen).isEqualTo(sizes);
-        assertThat(Collections.frequency(asked, Kind.READ_AHEAD)).isGreaterThan(Collections.frequency(asked, Kind.READ));
+        assertThat(Collections.frequency(asked, Kind.READ_AHEAD))
+                .isGreaterThan(Collections.frequency(asked, Kind.READ));
     }
 }

@@ -127,8 +127,8 @@ public final class StoredMessageReader {
     }
 
     /**
-     * An entry in memory costs only the scan of its messages. If it counted as a read from disk, a tenant with 250 single
-     * messages a second would become heavy once it fell behind.
+     * An entry in memory costs only the scan of its messages. If it counted as a read from disk, a tenant with 250
+     * single messages a second would become heavy once it fell behind.
      */
     private static int overheadBytes(@Nullable EntryMessages cached) {
         return cached == null ? BodyReaders.READ_BYTES : Math.min(BodyReaders.READ_BYTES, cached.count());
