@@ -79,6 +79,7 @@ record BesideFloods(double perSecond, int floodCount, Kind kind) implements Scen
             measure(victim, "first 5 s", FIRST_SECONDS, medians);
             starting.join();
             warmup.run(length -> victim.sender().steady(perSecond, length * 1_000_000_000L));
+            SegmentFigures files = SegmentFigures.start(server);
             CpuFigures cpu = CpuFigures.start(server.node());
             long before = Arrays.stream(floods.confirmed()).sum();
             long startNs = System.nanoTime();
@@ -89,6 +90,7 @@ record BesideFloods(double perSecond, int floodCount, Kind kind) implements Scen
             long count = Arrays.stream(floods.confirmed()).sum() - before;
             medians.add("floods, later", count / tookSeconds, Medians::rate);
             cpu.add(medians, "", count);
+            files.add(medians);
             floods.stop();
             victim.sender().steady(perSecond, 1_000_000_000L);
             measure(victim, "alone afterwards", Math.max(ALONE_SECONDS, seconds / 4), medians);

@@ -181,9 +181,19 @@ final class Server implements Bed {
 
     /** The sum of all series of a metric; 0 if the node has none. */
     double metric(String name) throws IOException {
+        return metric(name, "");
+    }
+
+    /** How many segment files of all logs were {@code made}, {@code recycled} or {@code deleted}. */
+    long segmentFiles(String event) throws IOException {
+        return (long) metric("sluice_log_segment_files_total", "event=\"" + event + "\"");
+    }
+
+    private double metric(String name, String label) throws IOException {
         return node.admin("GET", "/metrics", "")
                 .lines()
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .filter(line -> line.contains(label))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                 .sum();
     }
