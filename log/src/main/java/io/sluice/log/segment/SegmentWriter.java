@@ -9,9 +9,15 @@ import java.nio.ByteBuffer;
  * <p>The copy into the staging buffer is the one that Java makes anyway when it writes a heap buffer; here its memory
  * is small, reused and warm.
  *
+ * <p>The first write into a block fills it up with zeros. Otherwise the system would first read that block of a
+ * recycled file from the disk, unless it still has it in memory.
+ *
  * <p>*Confined to:* the store's writer thread.
  */
 final class SegmentWriter {
+    static final int BLOCK_BYTES = 4096;
+    private static final byte[] ZEROS = new byte[BLOCK_BYTES];
+
     private final Segment segment;
     private final RecordCodec codec;
     private final ByteBuffer staging;
@@ -22,7 +28,8 @@ final class SegmentWriter {
     SegmentWriter(Segment segment, ByteBuffer staging, int endOffset, int previousCrc) {
         this.segment = segment;
         this.codec = new RecordCodec(segment.header.generation());
-        this.staging = staging.clear();
+        this.staging = staging;
+        clearStaging();
         this.stagedAt = endOffset;
         this.forcedOffset = endOffset;
         this.previousCrc = previousCrc;
@@ -87,9 +94,22 @@ final class SegmentWriter {
 
     private void flush() throws IOException {
         int length = staging.position();
+        int blockEnd = Math.min(blockEnd(position()), segment.header.sizeBytes());
+        if (blockEnd > blockEnd(stagedAt)) {
+            staging.limit(staging.capacity()).put(ZEROS, 0, blockEnd - position());
+        }
         segment.file().write(staging.flip(), stagedAt);
-        staging.clear();
+        clearStaging();
         stagedAt += length;
+    }
+
+    private static int blockEnd(int offset) {
+        return (offset + BLOCK_BYTES - 1) & -BLOCK_BYTES;
+    }
+
+    /** Leaves room for the zeros. */
+    private void clearStaging() {
+        staging.clear().limit(staging.capacity() - BLOCK_BYTES);
     }
 
     /** Everything put so far is on disk when this returns. */

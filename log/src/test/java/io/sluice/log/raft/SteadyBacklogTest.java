@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -45,6 +47,7 @@ final class SteadyBacklogTest {
     private final Map<String, Long> metrics = new ConcurrentHashMap<>();
     private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
     private final ArrayDeque<Long> backlog = new ArrayDeque<>();
+    private final CompletableFuture<Boolean> deleted = new CompletableFuture<>();
     private LogNode node;
     private ReplicatedLog log;
 
@@ -81,6 +84,19 @@ final class SteadyBacklogTest {
         assertThat(log.status().spareCount()).isGreaterThan(5);
         assertThat(log.status().freeDiskBytes())
                 .isEqualTo(ROOM_BYTES + (long) log.status().spareCount() * SEGMENT_BYTES);
+    }
+
+    @Test
+    void aRunningNodeCutsSurplusOffStepByStep() throws Exception {
+        Path spare = Files.createDirectories(folder.resolve("shard-0/segments")).resolve("7.spare");
+        try (FileLayer.LogFile file = FileLayer.disk().create(spare)) {
+            file.write(ByteBuffer.allocate(1), 2 * SpareSpace.STEP_BYTES);
+        }
+        open();
+        deleted.get(60, SECONDS);
+        assertThat(calls)
+                .filteredOn(call -> call.endsWith(spare.toString()))
+                .containsExactly("truncate " + spare, "truncate " + spare, "delete " + spare);
     }
 
     private void open() throws Exception {
@@ -146,6 +162,9 @@ final class SteadyBacklogTest {
             String call = method.getName() + " " + args[0];
             if (call.matches("(create|delete|truncate) .*/segments/(?!range).*")) {
                 calls.add(call);
+            }
+            if (call.matches("delete .*spare")) {
+                deleted.complete(true);
             }
             try {
                 return method.getName().equals("freeBytes") ? ROOM_BYTES : method.invoke(FileLayer.disk(), args);
