@@ -88,7 +88,9 @@ final class SteadyBacklogTest {
 
     @Test
     void aRunningNodeCutsSurplusOffStepByStep() throws Exception {
-        Path spare = Files.createDirectories(folder.resolve("shard-0/segments")).resolve("7.spare");
+        open();
+        node.close();
+        Path spare = folder.resolve("shard-0/segments/7.spare");
         try (FileLayer.LogFile file = FileLayer.disk().create(spare)) {
             file.write(ByteBuffer.allocate(1), 2 * SpareSpace.STEP_BYTES);
         }

@@ -36,7 +36,8 @@ final class SegmentWriterTest {
         int count = 0;
         while (writer.fits(0)) {
             int length = random.nextInt(random.nextInt(8) == 0 ? 40_000 : 500);
-            writer.put(new LogRecord(++count, 1, RecordType.DATA, ByteBuffer.allocate(writer.fits(length) ? length : 0)));
+            writer.put(
+                    new LogRecord(++count, 1, RecordType.DATA, ByteBuffer.allocate(writer.fits(length) ? length : 0)));
             writer.force();
         }
         writer.seal();
