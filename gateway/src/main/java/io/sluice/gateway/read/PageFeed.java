@@ -2,7 +2,6 @@ package io.sluice.gateway.read;
 
 import io.sluice.gateway.spi.StreamReader.Sink;
 import io.sluice.gateway.spi.session.PlainBodies;
-import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.StreamPage.Piece;
 import java.nio.ByteBuffer;
@@ -28,7 +27,6 @@ final class PageFeed {
     private final Sink sink;
     private final long bytes;
     private final long mostGrownBytes;
-    private Reservation room = Reservation.NONE;
     private @Nullable Throwable failure;
     private boolean measured;
     private boolean awaitsRoom;
@@ -84,8 +82,7 @@ final class PageFeed {
         return grownBytes - firstGrownBytes;
     }
 
-    void cover(Reservation reserved) {
-        room = reserved;
+    void covered() {
         awaitsRoom = false;
     }
 
@@ -126,7 +123,7 @@ final class PageFeed {
     /** Returns whether the sink may take more of that stream. */
     private boolean feed(ReadPortion portion, Piece piece) {
         ByteBuffer messages = piece.messages();
-        int count = sink.take(portion.from, piece.offset(), piece.publishedMs(), messages, room);
+        int count = sink.take(portion.from, piece.offset(), piece.publishedMs(), messages);
         int takenBytes = count == piece.count() ? messages.limit() : bytesOf(messages, count);
         portion.count += count;
         portion.bytes += takenBytes;

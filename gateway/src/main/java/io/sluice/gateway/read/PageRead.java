@@ -39,7 +39,6 @@ final class PageRead {
     private final Runnable resume = this::proceed;
     private @Nullable PageFeed feed;
     private @Nullable Listener listener;
-    private Reservation room = Reservation.NONE;
     private long heldBytes;
     /** Of shards, or the worker. */
     private int awaitedCount;
@@ -162,32 +161,14 @@ final class PageRead {
         }
     }
 
-    /** Only the first message waits for room. The others get what is free. */
     private boolean reserve(PageFeed open) {
-        Reservation first = Reservation.forOutput(scope.peer(), open.firstGrownBytes(), resume);
-        if (first == null) {
-            if (!awaitedRoom) {
-                awaitedRoom = true;
-                scope.loop().timers().after(ROOM_WAIT_MS, this::giveUpRoom);
-            }
-            return false;
+        if (sink.reserve(open.firstGrownBytes(), open.laterGrownBytes(), resume)) {
+            open.covered();
+        } else if (!awaitedRoom) {
+            awaitedRoom = true;
+            scope.loop().timers().after(ROOM_WAIT_MS, this::giveUpRoom);
         }
-        room = first;
-        long laterBytes = open.laterGrownBytes();
-        while (laterBytes > 0 && !reserveMore(laterBytes)) {
-            laterBytes /= 2;
-        }
-        open.cover(room);
-        return true;
-    }
-
-    private boolean reserveMore(long bytes) {
-        if (!room.equals(Reservation.NONE)) {
-            return room.extend(bytes);
-        }
-        Reservation taken = Reservation.forOutput(scope.peer(), bytes, null);
-        room = taken == null ? room : taken;
-        return taken != null;
+        return !open.awaitsRoom();
     }
 
     private void giveUpRoom() {
@@ -196,13 +177,10 @@ final class PageRead {
         }
     }
 
-    /** Closes the read, but leaves the sink and what covers its growth to the caller. */
-    Reservation handOver() {
+    /** Closes the read, but leaves the sink to the caller. */
+    void handOver() {
         handedOver = true;
-        Reservation kept = room;
-        room = Reservation.NONE;
         close();
-        return kept;
     }
 
     void close() {
@@ -219,7 +197,6 @@ final class PageRead {
         }
         feed = null;
         portions.forEach(portion -> portion.pieces.clear());
-        room.close();
         if (awaitedRoom) {
             Reservation.cancelOutput(scope.peer(), resume);
         }

@@ -7,7 +7,6 @@ import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.StreamReader.Place;
 import io.sluice.gateway.spi.StreamReader.Polled;
 import io.sluice.gateway.spi.StreamReader.Sink;
-import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Promise;
@@ -158,11 +157,10 @@ final class StreamPoll implements PageRead.Listener {
             scope.loop().timers().after(ReadScope.RETRY_MS, () -> finish(0));
             return;
         }
-        Reservation room = done.handOver();
+        done.handOver();
         ahead.delivered(next, demand, bytes);
-        if (!result.tryComplete(new Polled(places(), 0, done.sink, room))) {
+        if (!result.tryComplete(new Polled(places(), 0, done.sink))) {
             done.sink.drop();
-            room.close();
         }
     }
 
@@ -205,7 +203,7 @@ final class StreamPoll implements PageRead.Listener {
     /** Without messages. */
     private void finish(int throttleMs) {
         ahead.drop();
-        Runnable answer = () -> result.tryComplete(new Polled(places(), throttleMs, null, Reservation.NONE));
+        Runnable answer = () -> result.tryComplete(new Polled(places(), throttleMs, null));
         if (scope.nowMs() - beganMs < FREE_AFTER_MS) {
             scope.flow().operations.charge(1);
             if (scope.flow().operations.holds(answer)) {

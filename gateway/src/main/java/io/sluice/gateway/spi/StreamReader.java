@@ -1,6 +1,5 @@
 package io.sluice.gateway.spi;
 
-import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.StreamRead;
 import io.vertx.core.Future;
@@ -45,10 +44,9 @@ public interface StreamReader {
      * @param places in the order of the request
      * @param throttleMs how long a rate still holds back an empty poll
      * @param filled has the messages, and is the caller's now; null without any
-     * @param room covers what they have grown to; the caller ends it
      */
     record Polled(
-            List<Place> places, int throttleMs, @Nullable Sink filled, Reservation room) {}
+            List<Place> places, int throttleMs, @Nullable Sink filled) {}
 
     /**
      * @param offset of the first message from the wanted offset or time on; the end if there is none
@@ -73,7 +71,7 @@ public interface StreamReader {
 
     /**
      * Turns the messages of one read into what the client is sent. It gets one stream after the other, each by rising
-     * offsets. Only the first message is sure to be covered if it grows.
+     * offsets.
      *
      * <p><em>Confined to:</em> one thread at a time. A large read calls {@link #take} and {@link #end} on a worker.
      */
@@ -85,9 +83,19 @@ public interface StreamReader {
          * Returns how many of the messages it took. After fewer than all, it gets no more of that stream.
          *
          * @param messages with consecutive offsets, from position 0 to the limit
-         * @param room for what compressed messages grow to
          */
-        int take(From stream, long offset, long publishedMs, ByteBuffer messages, Reservation room);
+        int take(From stream, long offset, long publishedMs, ByteBuffer messages);
+
+        /**
+         * On the event loop, after it has stopped at a compressed message, which it then gets again. Reserves what the
+         * messages grow to. After false, {@code retry} runs when there is memory.
+         *
+         * @param firstBytes it must have these; 0 unless it has taken nothing yet
+         * @param laterBytes it takes as many of these as are free
+         */
+        default boolean reserve(long firstBytes, long laterBytes, Runnable retry) {
+            return true;
+        }
 
         /** No more follow. */
         void end();

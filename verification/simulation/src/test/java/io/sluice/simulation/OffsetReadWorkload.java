@@ -3,7 +3,6 @@ package io.sluice.simulation;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.StreamReader.Place;
 import io.sluice.gateway.spi.StreamReader.Status;
-import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
@@ -147,7 +146,7 @@ final class OffsetReadWorkload implements Workload {
         final List<Taken> taken = new ArrayList<>();
 
         @Override
-        public int take(StreamReader.From from, long offset, long publishedMs, ByteBuffer messages, Reservation room) {
+        public int take(StreamReader.From from, long offset, long publishedMs, ByteBuffer messages) {
             int count = 0;
             for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
                 String body = new String(MessageReader.body(messages, at), StandardCharsets.UTF_8);

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.StreamReader;
-import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
@@ -108,7 +107,7 @@ public final class FetchCall {
     private KafkaAnswer answer(StreamReader.Polled result, int maxBytes) {
         FetchedRecords records =
                 result.filled() instanceof FetchedRecords filled ? filled : new FetchedRecords(client.peer(), maxBytes);
-        KafkaAnswer answer = new Answer(records, result.room(), result.throttleMs());
+        KafkaAnswer answer = new Answer(records, result.throttleMs());
         try {
             for (int i = 0; i < polled.size(); i++) {
                 place(polled.get(i), streams.get(i), result.places().get(i), records);
@@ -142,13 +141,11 @@ public final class FetchCall {
 
     private final class Answer implements KafkaAnswer {
         private final FetchedRecords records;
-        private final Reservation room;
         private final int throttleMs;
         private final List<Insert> inserts = new ArrayList<>();
 
-        Answer(FetchedRecords records, Reservation room, int throttleMs) {
+        Answer(FetchedRecords records, int throttleMs) {
             this.records = records;
-            this.room = room;
             this.throttleMs = throttleMs;
         }
 
@@ -198,14 +195,12 @@ public final class FetchCall {
 
         @Override
         public void written() {
-            records.drop();
-            room.sent();
+            records.sent();
         }
 
         @Override
         public void dropped() {
             records.drop();
-            room.close();
         }
     }
 }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the records of one Fetch within the client's limits, into the buffer that is sent. As in Kafka, only the
- * first record of the answer may exceed them. {@link #drop} must follow. <em>Confined to:</em> one thread at a time.
+ * first record of the answer may exceed them. {@link #sent} or {@link #drop} must follow. <em>Confined to:</em> one
+ * thread at a time.
  */
 final class FetchedRecords implements StreamReader.Sink {
     /** Bounds what compressed messages of other protocols inflate to. */
@@ -31,6 +32,9 @@ final class FetchedRecords implements StreamReader.Sink {
     private final Peer peer;
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
     private @Nullable Span current;
+
+    /** Covers what the compressed messages in the buffer have grown to. */
+    private Reservation room = Reservation.NONE;
 
     /** The batches of one partition. */
     private static final class Span {
@@ -56,7 +60,7 @@ final class FetchedRecords implements StreamReader.Sink {
     }
 
     @Override
-    public int take(From stream, long offset, long publishedMs, ByteBuffer messages, Reservation room) {
+    public int take(From stream, long offset, long publishedMs, ByteBuffer messages) {
         Span span = turnTo(stream);
         long limit = Math.min(maxBytes, (long) span.at + stream.maxBytes()) - RecordEncoder.BATCH_HEADER_BYTES;
         int count = 0;
@@ -69,6 +73,29 @@ final class FetchedRecords implements StreamReader.Sink {
             span.nextOffset = offset + count++;
         }
         return count;
+    }
+
+    @Override
+    public boolean reserve(long firstBytes, long laterBytes, Runnable retry) {
+        Reservation first = Reservation.forOutput(peer, firstBytes, retry);
+        if (first == null) {
+            return false;
+        }
+        room = first;
+        long bytes = laterBytes;
+        while (bytes > 0 && !reserveMore(bytes)) {
+            bytes /= 2;
+        }
+        return true;
+    }
+
+    private boolean reserveMore(long bytes) {
+        if (!room.equals(Reservation.NONE)) {
+            return room.extend(bytes);
+        }
+        Reservation taken = Reservation.forOutput(peer, bytes, null);
+        room = taken == null ? room : taken;
+        return taken != null;
     }
 
     /** The client may leave the buffer unread for long, and spare room is not charged then. */
@@ -129,8 +156,16 @@ final class FetchedRecords implements StreamReader.Sink {
         return spans.size();
     }
 
+    /** The client's output has the records now, and is charged for them. */
+    void sent() {
+        room.sent();
+        room = Reservation.NONE;
+        drop();
+    }
+
     @Override
     public void drop() {
+        room.close();
         buffer.release();
         buffer = Unpooled.EMPTY_BUFFER;
     }
