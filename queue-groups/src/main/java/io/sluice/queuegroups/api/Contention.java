@@ -89,7 +89,7 @@ public final class Contention {
 
     /** Whether work should be done in smaller parts, so that light tenants wait for less. */
     public boolean isHigh() {
-        return level() >= 1 || diskLevel() >= 1;
+        return level() >= 1;
     }
 
     /** A turn of an event loop, or the work for a log entry, took so long. */

@@ -64,7 +64,7 @@ final class KafkaBench implements Callable<Integer> {
             description = "of Sluice's tenants (default: ${DEFAULT-VALUE})")
     private String plan = "";
 
-    @Option(names = "--plain", description = "after the floods, times a plain program that writes as much")
+    @Option(names = "--plain", description = "after the last run, times a plain program that writes as much")
     private boolean plain;
 
     private final List<KafkaLoad> loads = new ArrayList<>();
@@ -86,11 +86,13 @@ final class KafkaBench implements Callable<Integer> {
                 medians.beginRun();
                 Report.progress("run " + run);
                 run(medians, options.seconds());
-                if (plain && parts.contains("floods")) {
-                    double rate = medians.last(FLOODS_BYTES + ": Sluice");
-                    double p99Ns = PlainDisk.p99Ns(options.folder(), rate, options.seconds());
-                    medians.add("p99 of a plain program at Sluice's rate", p99Ns, Medians::millis);
-                }
+            }
+            if (plain && parts.contains("floods")) {
+                Report.progress("the plain program");
+                Thread.sleep(KafkaLoad.restMs(options.seconds()));
+                double rate = medians.median(FLOODS_BYTES + ": Sluice");
+                double p99Ns = PlainDisk.p99Ns(options.folder(), rate, options.seconds());
+                medians.add("p99 of a plain program at Sluice's rate", p99Ns, Medians::millis);
             }
         }
         Report.print(
@@ -187,6 +189,7 @@ final class KafkaBench implements Callable<Integer> {
         compare(medians, "p99 beside four floods", flooded, Flooded::p99Ns, Medians::millis);
         compare(medians, "that ÷ alone", flooded, each -> each.p99Ns() / each.aloneP99Ns(), Medians::plain);
         compare(medians, "four floods together", flooded, Flooded::floodsPerSecond, Medians::rate);
+        compare(medians, "seconds until the first flood ended", flooded, each -> each.lengthNs() / 1e9, Medians::plain);
         compare(medians, FLOODS_BYTES, flooded, Flooded::bytesPerSecond, Medians::megabytes);
     }
 

@@ -54,7 +54,7 @@ final class KafkaLoad {
             double sentBytes) {}
 
     /** @param bytesPerSecond what the broker stored of the floods */
-    record Flooded(double p50Ns, double p99Ns, double floodsPerSecond, double bytesPerSecond, double aloneP99Ns) {}
+    record Flooded(double p50Ns, double p99Ns, double floodsPerSecond, double bytesPerSecond, double aloneP99Ns, double lengthNs) {}
 
     KafkaLoad(KafkaPerfTools tools, KafkaLibrary library, Side side) {
         this.tools = tools;
@@ -71,8 +71,8 @@ final class KafkaLoad {
         Map<String, String> login = side.logins.get(1);
         String topic = newTopic(login, PARTITIONS);
         long records = (long) (alonePerSecond.getOrDefault(zstd, (double) FIRST_PER_SECOND) * seconds);
-        long storedBefore = side.disk.bytes();
         Thread.sleep(SETTLE_MS);
+        long storedBefore = side.disk.bytes();
         CpuWatch cpu = CpuWatch.start(side.server);
         tools.startProducer(login, topic, records, zstd);
         double producedPerSecond = tools.awaitRate(records);
@@ -105,7 +105,9 @@ final class KafkaLoad {
             topics.add(newTopic(login, topics.isEmpty() ? 1 : PARTITIONS));
         }
         long records = (long) (floodsPerSecond * seconds / FLOODS);
+        Thread.sleep(restMs(seconds));
         long storedBefore = side.disk.bytes();
+        double windowNs;
         long[] aloneNs;
         long[] tookNs;
         try (LightKafkaClient light = new LightKafkaClient(library, side.logins.get(0), topics.get(0))) {
@@ -124,6 +126,7 @@ final class KafkaLoad {
             }
             floodsPerSecond = FLOODS * slowest;
             tookNs = light.finish(startNs + Math.min(START_NS, (untilNs - startNs) / 5), untilNs);
+            windowNs = (double) (untilNs - startNs);
             aloneNs = light.finish(settledNs, startNs);
         }
         double bytesEach = (side.disk.bytes() - storedBefore) / (double) (FLOODS * records);
@@ -135,7 +138,12 @@ final class KafkaLoad {
                 percentile(tookNs, 99),
                 floodsPerSecond,
                 floodsPerSecond * bytesEach,
-                percentile(aloneNs, 99));
+                percentile(aloneNs, 99), windowNs);
+    }
+
+    /** For the disk to get over the deletion of what a run of that length wrote. */
+    static long restMs(int seconds) {
+        return 100L * seconds;
     }
 
     private static double percentile(long[] sorted, int percent) {

@@ -24,6 +24,9 @@ final class PlainDisk {
     private static final long FLOOD_FILE_BYTES = 256L << 20;
     private static final long SMALL_FILE_BYTES = 4L << 20;
 
+    /** For the disk to get over the making of the files. */
+    private static final long REST_MS = 2_000;
+
     private PlainDisk() {}
 
     static double p99Ns(Path folder, double floodBytesPerSecond, int seconds)
@@ -31,6 +34,7 @@ final class PlainDisk {
         Path place = Files.createTempDirectory(Files.createDirectories(folder), "plain-");
         try (FileChannel large = filled(place.resolve("flood"), FLOOD_FILE_BYTES);
                 FileChannel small = filled(place.resolve("small"), SMALL_FILE_BYTES)) {
+            Thread.sleep(REST_MS);
             long intervalNs = (long) (FLOOD_BYTES * 1e9 / Math.max(FLOOD_BYTES, floodBytesPerSecond));
             FutureTask<Histogram> flood = new FutureTask<>(() -> force(large, FLOOD_BYTES, intervalNs, seconds));
             new Thread(flood, "plain flood").start();

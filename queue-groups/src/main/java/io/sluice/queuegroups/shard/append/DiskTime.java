@@ -31,6 +31,10 @@ final class DiskTime {
         this.writingNs = writingNs;
     }
 
+    boolean isUsed() {
+        return seenNs > 0;
+    }
+
     /** An entry is appended while none is in flight. What was written before, as a follower, does not count. */
     void begin() {
         seenNs = writingNs.getAsLong();

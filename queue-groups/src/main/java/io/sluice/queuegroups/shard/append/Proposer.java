@@ -168,7 +168,12 @@ public final class Proposer {
     }
 
     private int inFlightEntries() {
-        return queue.servesLight() || (lastWasHeavy && contention.isHigh()) ? 1 : limits.inFlightEntries();
+        return queue.servesLight() || (lastWasHeavy && isContended()) ? 1 : limits.inFlightEntries();
+    }
+
+    /** A log in memory takes nothing from the disk. */
+    private boolean isContended() {
+        return contention.isHigh() || (disk.isUsed() && contention.diskLevel() >= 1);
     }
 
     private int batchBytes() {
@@ -183,7 +188,7 @@ public final class Proposer {
     private Gathered gather() {
         List<Pending> commands = new ArrayList<>();
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
-        int mostHeavyBytes = contention.isHigh() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
+        int mostHeavyBytes = isContended() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
         int heavyBytes = 0;
         sealer.begin();
         Pending next = queue.poll(Integer.MAX_VALUE);
@@ -235,13 +240,18 @@ public final class Proposer {
     /** @param durationNs to pack an entry, to apply it, and for this event loop to learn of that */
     private void worked(long durationNs, DiskTime.Write write, Gathered gathered) {
         contention.stepTook(durationNs);
-        if (write.waitedNs() > 0 && heldUpLight(gathered.commands)) {
+        if (write.waitedNs() > 0 && heldUpLight(gathered)) {
             contention.waitedForDisk(write.waitedNs());
         }
         heavy.worked((long) (durationNs * gathered.heavyPart), (long) (write.tookNs() * gathered.heavyPart));
     }
 
-    private boolean heldUpLight(List<Pending> commands) {
+    /** A large entry of light tenants takes long by itself, and pacing others would not help. */
+    private boolean heldUpLight(Gathered gathered) {
+        List<Pending> commands = gathered.commands;
+        if (gathered.heavyPart == 0 && commands.stream().mapToLong(each -> each.command().sizeBytes()).sum() > SMALL_BATCH_BYTES) {
+            return false;
+        }
         return commands.stream()
                         .anyMatch(each -> contention.isLight(each.command().tenantId()))
                 || queue.hasLight();

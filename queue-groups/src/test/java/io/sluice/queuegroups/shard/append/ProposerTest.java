@@ -227,6 +227,27 @@ class ProposerTest {
     }
 
     @Test
+    void aLightTenantsOwnLargeMessageIsNoWait() {
+        add(VICTIM, 300);
+        proposer.pump();
+        write(1);
+        add(VICTIM, 400_000);
+        proposer.pump();
+        write(100);
+        assertThat(heavy.contention().diskLevel()).isZero();
+    }
+
+    @Test
+    void aLogInMemoryKeepsItsLargeEntriesAfterAStallOfTheDisk() {
+        heavy.served(FLOOD, 1, 2_000_000);
+        heavy.contention().requested(VICTIM);
+        heavy.contention().waitedForDisk(1_000_000_000);
+        flood();
+        proposer.pump();
+        assertThat(entryBytes).hasSize(2).allMatch(bytes -> bytes > 250 << 10);
+    }
+
+    @Test
     void writesAsAFollowerAreNoWait() {
         add(VICTIM, 300);
         proposer.pump();
