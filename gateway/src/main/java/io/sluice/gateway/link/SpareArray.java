@@ -15,7 +15,7 @@ final class SpareArray {
     private static final int LEAST_BYTES = 8 * 1024;
 
     /** Only the bytes that were asked for are charged, so a buffer is at most so many times as large. */
-    private static final int MOST_GROWTH = 4;
+    private static final int MOST_GROWTH = 2;
 
     private @Nullable WeakReference<ByteBuf> spare;
 

@@ -11,9 +11,10 @@ class SpareArrayTest {
     @Test
     void framesOfSimilarSizeShareABuffer() {
         ByteBuf first = spare.buffer(100_000).writeZero(100_000);
-        ByteBuf second = spare.buffer(40_000);
+        ByteBuf second = spare.buffer(60_000);
         assertThat(second).isSameAs(first);
         assertThat(second.writerIndex()).isZero();
+        assertThat(spare.buffer(40_000)).isNotSameAs(first);
     }
 
     @Test

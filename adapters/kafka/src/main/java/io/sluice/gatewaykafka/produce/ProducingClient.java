@@ -139,6 +139,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         ProduceLane lane = problem == null ? lane(batch.key) : null;
         batch.number = ++lastNumber;
         hold(batch.call.add(batch));
+        try {
         if (lane != null) {
             busy.add(lane);
             lane.add(batch);
@@ -146,7 +147,10 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         } else if (problem != null) {
             batch.refuse(problem);
         }
+        } finally {
+            // The request's buffer is used again after this call.
         batch.keep();
+        }
         sendSoon();
     }
 
