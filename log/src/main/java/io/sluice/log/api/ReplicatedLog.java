@@ -59,7 +59,10 @@ public interface ReplicatedLog extends AutoCloseable {
         return false;
     }
 
-    /** The time that this replica has taken so far to write entries and force them; 0 without a disk. Any thread. */
+    /**
+     * The time that this replica has taken so far to write entries and force them, without the further forces at the
+     * start of a segment. It is 0 without a disk. Any thread.
+     */
     default long writingNs() {
         return 0;
     }

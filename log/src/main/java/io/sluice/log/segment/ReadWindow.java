@@ -49,6 +49,9 @@ final class ReadWindow {
         }
         bytes.clear();
         bytes.limit(Math.min(bytes.capacity(), segment.header.sizeBytes() - offset));
+        if (owner != segment) {
+            nextIndex = -1;
+        }
         owner = null;
         segment.file().read(bytes, offset);
         bytes.flip();

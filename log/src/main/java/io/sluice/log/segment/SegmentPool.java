@@ -87,12 +87,14 @@ final class SegmentPool {
 
     /** A file of the right size whose content means nothing; now the caller's. */
     Path take() throws IOException {
-        Spare spare = pollNewest();
-        if (spare == null) {
-            return makeFile();
+        for (Spare spare = pollNewest(); spare != null; spare = pollNewest()) {
+            bytes.addAndGet(-spare.sizeBytes());
+            if (files.linkCount(spare.path()) <= 1) {
+                return spare.path();
+            }
+            delete(spare.path());
         }
-        bytes.addAndGet(-spare.sizeBytes());
-        return spare.path();
+        return makeFile();
     }
 
     /** Has one spare ready. If that fails, the append that needs one will say so. */

@@ -157,6 +157,11 @@ public final class SegmentStore implements AutoCloseable {
         });
     }
 
+    /** Changes whenever an append starts a segment. */
+    public synchronized long nextSequence() {
+        return nextSequence;
+    }
+
     private SegmentWriter writerFor(int bodyLength) throws IOException {
         if (bodyLength > options.maxBodyBytes()) {
             throw new IllegalArgumentException("entry of " + bodyLength + " bytes; a segment takes at most "

@@ -124,6 +124,18 @@ final class SegmentStoreTest {
     }
 
     @Test
+    void aReadThatIsRepeatedForARepairLooksAtTheSamePlace() throws IOException {
+        open();
+        append(30, 1000);
+        files.rot(segment(2), SegmentHeader.BYTES + 60);
+        long first = store.sealed().get(1).firstIndex();
+        store.read(first - 1);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> store.read(first)).hasMessageContaining("offset " + SegmentHeader.BYTES);
+        }
+    }
+
+    @Test
     void opensSealedSegmentsByTheirFooterAndScansThemWithoutIt() throws IOException {
         open();
         append(30, 1000);

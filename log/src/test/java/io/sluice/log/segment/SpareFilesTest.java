@@ -83,6 +83,24 @@ final class SpareFilesTest {
     }
 
     @Test
+    void aSpareThatSomebodyLinksIsNotWrittenAgain() throws IOException {
+        fill(4);
+        releaseAll();
+        List<Path> links = new ArrayList<>();
+        for (String name : files.list(FOLDER)) {
+            if (name.endsWith(".spare")) {
+                links.add(FOLDER.resolveSibling(name));
+                files.link(FOLDER.resolve(name), FOLDER.resolveSibling(name));
+            }
+        }
+        fill(2);
+        assertThat(links).isNotEmpty();
+        for (Path link : links) {
+            assertThat(files.linkCount(link)).isOne();
+        }
+    }
+
+    @Test
     void aSlowLogKeepsWhatItUsesBetweenTwoReleasesAndNoMore() throws IOException {
         fill(30);
         releaseAll();

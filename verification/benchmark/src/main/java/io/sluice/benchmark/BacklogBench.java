@@ -39,7 +39,10 @@ final class BacklogBench implements Callable<Integer> {
                 server.node().kill();
                 medians.add("ready after kill -9", server.restart(), Medians::millis);
                 drain(server, key, confirmed, medians);
-                medians.add("disk after the drain, with spare files", server.diskBytes(), value -> Medians.plain(value / 1e6) + " MB");
+                medians.add(
+                        "disk after the drain, with spare files",
+                        server.diskBytes(),
+                        value -> Medians.plain(value / 1e6) + " MB");
             }
             Report.progress("run " + (run + 1) + " of " + options.runs() + ": drained at "
                     + Medians.rate(medians.last("drained")));

@@ -54,7 +54,13 @@ final class KafkaLoad {
             double sentBytes) {}
 
     /** @param bytesPerSecond what the broker stored of the floods */
-    record Flooded(double p50Ns, double p99Ns, double floodsPerSecond, double bytesPerSecond, double aloneP99Ns, double lengthNs) {}
+    record Flooded(
+            double p50Ns,
+            double p99Ns,
+            double floodsPerSecond,
+            double bytesPerSecond,
+            double aloneP99Ns,
+            double lengthNs) {}
 
     KafkaLoad(KafkaPerfTools tools, KafkaLibrary library, Side side) {
         this.tools = tools;
@@ -138,7 +144,8 @@ final class KafkaLoad {
                 percentile(tookNs, 99),
                 floodsPerSecond,
                 floodsPerSecond * bytesEach,
-                percentile(aloneNs, 99), windowNs);
+                percentile(aloneNs, 99),
+                windowNs);
     }
 
     /** For the disk to get over the deletion of what a run of that length wrote. */

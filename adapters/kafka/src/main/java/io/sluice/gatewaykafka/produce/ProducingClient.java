@@ -140,16 +140,16 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         batch.number = ++lastNumber;
         hold(batch.call.add(batch));
         try {
-        if (lane != null) {
-            busy.add(lane);
-            lane.add(batch);
-            sendAtOnce(lane, batch);
-        } else if (problem != null) {
-            batch.refuse(problem);
-        }
+            if (lane != null) {
+                busy.add(lane);
+                lane.add(batch);
+                sendAtOnce(lane, batch);
+            } else if (problem != null) {
+                batch.refuse(problem);
+            }
         } finally {
             // The request's buffer is used again after this call.
-        batch.keep();
+            batch.keep();
         }
         sendSoon();
     }

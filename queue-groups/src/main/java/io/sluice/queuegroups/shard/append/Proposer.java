@@ -249,7 +249,11 @@ public final class Proposer {
     /** A large entry of light tenants takes long by itself, and pacing others would not help. */
     private boolean heldUpLight(Gathered gathered) {
         List<Pending> commands = gathered.commands;
-        if (gathered.heavyPart == 0 && commands.stream().mapToLong(each -> each.command().sizeBytes()).sum() > SMALL_BATCH_BYTES) {
+        if (gathered.heavyPart == 0
+                && commands.stream()
+                                .mapToLong(each -> each.command().sizeBytes())
+                                .sum()
+                        > SMALL_BATCH_BYTES) {
             return false;
         }
         return commands.stream()
