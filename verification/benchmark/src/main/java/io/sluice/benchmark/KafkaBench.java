@@ -81,7 +81,9 @@ final class KafkaBench implements Callable<Integer> {
                 KafkaLibrary library = new KafkaLibrary(jars, "");
                 KafkaPerfTools tools = new KafkaPerfTools(jars, options.folder())) {
             sides(server, other, kafka).forEach(side -> loads.add(new KafkaLoad(tools, library, side)));
-            Warmup.rounds(warmupRuns, () -> run(new Medians("warm-up"), Math.min(options.seconds(), WARMUP_SECONDS)));
+            // Its rates size the first run, so it grows with the runs.
+            int warmupSeconds = Math.max(options.seconds() / 6, Math.min(options.seconds(), WARMUP_SECONDS));
+            Warmup.rounds(warmupRuns, () -> run(new Medians("warm-up"), warmupSeconds));
             for (int run = 1; run <= options.runs(); run++) {
                 medians.beginRun();
                 Report.progress("run " + run);
