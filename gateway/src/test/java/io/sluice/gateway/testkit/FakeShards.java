@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.DeliveryCounter;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.Origin;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * for any thread.
  */
 public final class FakeShards implements ShardRouter {
+    /** Messages that the gateway has counted itself. */
+    public long deliveredAhead;
+
     /** Stands for the threads off the event loop. */
     public Executor worker = Runnable::run;
 
@@ -80,6 +84,11 @@ public final class FakeShards implements ShardRouter {
     @Override
     public int gatewayLostMs() {
         return 10_000;
+    }
+
+    @Override
+    public DeliveryCounter deliveries() {
+        return (tenantId, count, bytes) -> deliveredAhead += count;
     }
 
     @Override

@@ -23,6 +23,9 @@ public interface ShardRouter {
     /** The threads that read messages for this node's shards. */
     TenantWorkers workers();
 
+    /** For messages that were read ahead: their shard cannot know whether a client gets them. */
+    DeliveryCounter deliveries();
+
     /** How long the shards count the clients of a silent node as connected. */
     int gatewayLostMs();
 

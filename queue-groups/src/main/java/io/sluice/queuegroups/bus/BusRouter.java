@@ -3,6 +3,7 @@ package io.sluice.queuegroups.bus;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.DeliveryCounter;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.NodeIdentity;
@@ -54,7 +55,8 @@ public final class BusRouter implements ShardRouter {
             long gatewayLostMs,
             LongSupplier steadyMs,
             Contention contention,
-            TenantWorkers workers) {
+            TenantWorkers workers,
+            DeliveryCounter deliveries) {
         /** So many keep-alives must get lost in a row before a gateway is given up. */
         private static final int KEEP_ALIVES_PER_LOSS = 8;
 
@@ -87,6 +89,11 @@ public final class BusRouter implements ShardRouter {
     @Override
     public int gatewayLostMs() {
         return (int) around.gatewayLostMs();
+    }
+
+    @Override
+    public DeliveryCounter deliveries() {
+        return around.deliveries();
     }
 
     @Override

@@ -68,7 +68,8 @@ public final class ShardNode implements QueueGroups {
                         env.groups().gatewayLostMs(),
                         env.clocks().steadyMs(),
                         contention,
-                        threads.bodies()),
+                        threads.bodies(),
+                        (tenantId, count, bytes) -> figures.tenant(tenantId).delivered(count, bytes)),
                 shard -> BusRouter.shardAddress(shard, leaderOf(ShardNumbers.home(shard))));
     }
 

@@ -42,8 +42,8 @@ class BusPortTest {
     void open(Vertx ofThisTest) {
         vertx = ofThisTest;
         BusCodecs.register(vertx.eventBus());
-        BusRouter.Surroundings around =
-                new BusRouter.Surroundings(() -> 2, 480_000, nowMs::get, contention, (tenantId, step) -> {});
+        BusRouter.Surroundings around = new BusRouter.Surroundings(
+                () -> 2, 480_000, nowMs::get, contention, (tenantId, step) -> {}, (tenantId, count, bytes) -> {});
         port = new BusPort(vertx, ORIGIN, around, shard -> "shard." + shard, events::addAll);
     }
 
@@ -146,8 +146,8 @@ class BusPortTest {
     void aRequestDoesNotWaitForANodeThatLeadsNoMore() {
         AtomicReference<String> leader = new AtomicReference<>("dead");
         vertx.eventBus().consumer("dead", unanswered -> leader.set("elected"));
-        BusRouter.Surroundings around =
-                new BusRouter.Surroundings(() -> 2, 480_000, nowMs::get, contention, (tenantId, step) -> {});
+        BusRouter.Surroundings around = new BusRouter.Surroundings(
+                () -> 2, 480_000, nowMs::get, contention, (tenantId, step) -> {}, (tenantId, count, bytes) -> {});
         BusRouter router = new BusRouter(vertx, new NodeIdentity("n1", 1, 7), around, shard -> leader.get());
         assertThatThrownBy(() -> router.ask(1, ShardQuestion.MOVE_STATUS, new MoveStatus.Query(2, 3))
                         .await(10, TimeUnit.SECONDS))

@@ -40,6 +40,7 @@ final class BatchInflation {
     private static final int LZ4_CONTENT_SIZE = 8;
     private static final int LZ4_CONTENT_CHECKSUM = 4;
 
+    private static final int ZSTD_SKIPPABLE_MAGIC = 0x184D2A50;
     private static final int ZSTD_MAGIC = 0xFD2FB528;
 
     /** Making one takes longer than decompressing a small batch. It has a fixed size below 200 kB, outside the heap. */
@@ -147,11 +148,15 @@ final class BatchInflation {
     /** Keeps clients away from the library's decoders for obsolete formats. */
     private static void checkZstdFrames(ByteBuffer in) throws DataFormatException {
         while (in.hasRemaining()) {
-            if (in.remaining() < Integer.BYTES || in.getInt(in.position()) != ZSTD_MAGIC) {
+            if (in.remaining() < Integer.BYTES || !isZstdFrame(in.getInt(in.position()))) {
                 throw new DataFormatException("no frame of zstd");
             }
             skip(in, Zstd.findFrameCompressedSize(in.array(), in.arrayOffset() + in.position(), in.remaining()));
         }
+    }
+
+    private static boolean isZstdFrame(int magic) {
+        return magic == ZSTD_MAGIC || (magic & ~0xF) == ZSTD_SKIPPABLE_MAGIC;
     }
 
     private boolean zstdFits(ByteBuffer in, ScratchBytes out, int bytes) throws BadBatch {

@@ -155,6 +155,20 @@ class RecordDecoderTest {
     }
 
     @Test
+    void skippableFramesOfZstdAreSkipped() throws BadBatch {
+        ByteBuffer plain = batch(CompressionType.ZSTD, SMALL);
+        byte[] skippable = HexFormat.of().parseHex("5f2a4d18020000000102");
+        ByteBuffer sent = ByteBuffer.allocate(plain.limit() + 2 * skippable.length)
+                .put(plain.slice(0, BatchLayout.HEADER_BYTES))
+                .put(skippable)
+                .put(plain.position(BatchLayout.HEADER_BYTES))
+                .put(skippable)
+                .flip();
+        assertThat(fetched(messages(decoder, sealed(sent)))).containsExactly(SMALL);
+        assertRefused(sealed(sent.put(BatchLayout.HEADER_BYTES + 7, (byte) -1)), KafkaError.INVALID_RECORD);
+    }
+
+    @Test
     void aRefusedZstdBatchLeavesNothingForTheNext() throws BadBatch {
         SimpleRecord dense = new SimpleRecord(5, bytes("value ".repeat(100_000)));
         for (int back = 1; back < 12; back++) {

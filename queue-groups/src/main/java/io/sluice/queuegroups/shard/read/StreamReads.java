@@ -68,14 +68,16 @@ public final class StreamReads {
                 request.waitMs() > 0
                         ? new Wait(reader, request).begin()
                         : lookUp(request).map(found -> new StreamPage(found.parts()));
-            case READ, READ_AHEAD ->
-                lookUp(request)
-                        .compose(found -> here(new PageLoad(found, host::nowMs).from(messages)))
-                        .onSuccess(read -> count(request, read));
+            case READ -> load(request).onSuccess(read -> count(request, read));
+            case READ_AHEAD -> load(request);
             case SEARCH ->
                 lookUpProven(request).compose(found -> here(new TimeScan(found, host::nowMs).from(messages)));
         };
         return page.onComplete(done -> host.charge(request.tenantId(), -heapBytes));
+    }
+
+    private Future<StreamPage> load(StreamRead request) {
+        return lookUp(request).compose(found -> here(new PageLoad(found, host::nowMs).from(messages)));
     }
 
     private Future<StreamLookup> lookUp(StreamRead request) {
