@@ -1,6 +1,7 @@
 package io.sluice.app.folder;
 
 import io.sluice.app.start.StartRefused;
+import io.sluice.log.LogNodes;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.tenantmanager.spi.KeyUseStore;
 import io.sluice.tenantmanager.spi.OwnVersion;
@@ -80,6 +81,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
                         + "; stop it, or give this one a folder of its own (--data)");
             }
             try {
+                LogNodes.makeRoomToStart(path);
                 boolean isNew = !Files.exists(path.resolve(IDENTITY));
                 return new DataFolder(path, lockFile, lock, isNew, nextBoot(path, nodeId, cluster, heldVersion));
             } catch (IOException | StartRefused e) {
@@ -137,6 +139,9 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
     private static String reason(IOException failure) {
         if (failure instanceof AccessDeniedException) {
             return "this user may not write there";
+        }
+        if (String.valueOf(failure.getMessage()).contains("No space left")) {
+            return "its disk is full; free some space outside the folder, or enlarge the disk";
         }
         return failure instanceof FileAlreadyExistsException ? "it is a file" : failure.toString();
     }

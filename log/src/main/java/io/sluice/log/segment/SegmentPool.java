@@ -89,12 +89,17 @@ final class SegmentPool {
     Path take() throws IOException {
         for (Spare spare = pollNewest(); spare != null; spare = pollNewest()) {
             bytes.addAndGet(-spare.sizeBytes());
-            if (files.linkCount(spare.path()) <= 1) {
+            if (isOnlyOurs(spare)) {
                 return spare.path();
             }
             delete(spare.path());
         }
         return makeFile();
+    }
+
+    /** An operator may have deleted it, or linked the data folder. Deleting our name does not alter that copy. */
+    private boolean isOnlyOurs(Spare spare) throws IOException {
+        return files.exists(spare.path()) && files.linkCount(spare.path()) <= 1;
     }
 
     /** Has one spare ready. If that fails, the append that needs one will say so. */
@@ -170,8 +175,7 @@ final class SegmentPool {
             return false;
         }
         try {
-            // Somebody may have linked the data folder meanwhile. Deleting our name does not alter that copy.
-            if (spare.sizeBytes() <= mostBytes || files.linkCount(spare.path()) > 1) {
+            if (spare.sizeBytes() <= mostBytes || !isOnlyOurs(spare)) {
                 delete(spare.path());
             } else {
                 files.truncate(spare.path(), spare.sizeBytes() - mostBytes);

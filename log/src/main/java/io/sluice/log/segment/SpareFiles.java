@@ -9,6 +9,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * <p>*Invariants:* no file is touched once the store is closed. *Confined to:* any thread.
  */
 public final class SpareFiles {
+    public static final String SUFFIX = SegmentPool.SPARE_SUFFIX;
+
     private final SegmentPool pool;
     private final ReleasedFiles released;
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();

@@ -7,6 +7,7 @@ import io.sluice.log.spi.FileLayer;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,23 @@ final class NodeDiskTest {
                 .hasMessageContainingAll("need hard links", dir.toString(), "ext4");
         new NodeDisk(FileLayer.disk(), dir, RESERVE_BYTES).close();
         assertThat(dir).isDirectoryNotContaining("glob:**.tmp");
+    }
+
+    @Test
+    void aStartOnAFullDiskTakesSparesFirstAndThenOnePieceOfHeldSpace() throws IOException {
+        Path segments = Files.createDirectories(dir.resolve("shard-0/segments"));
+        Path segment = Files.createFile(segments.resolve("1.seg"));
+        Path spare = Files.createFile(segments.resolve("7.spare"));
+        Files.write(dir.resolve(HeldSpace.FILE), new byte[(int) RESERVE_BYTES]);
+
+        StartingRoom.make(dir);
+        assertThat(spare).exists();
+        StartingRoom.make(dir, () -> Files.exists(spare) ? 0 : RESERVE_BYTES);
+        assertThat(spare).doesNotExist();
+        assertThat(heldBytes()).isEqualTo(RESERVE_BYTES);
+        StartingRoom.make(dir, () -> RESERVE_BYTES - heldBytes());
+        assertThat(heldBytes()).isEqualTo(RESERVE_BYTES - HeldSpace.PIECE_BYTES);
+        assertThat(segment).exists();
     }
 
     @Test

@@ -101,6 +101,23 @@ final class SpareFilesTest {
     }
 
     @Test
+    void sparesThatAnOperatorDeletedAreReplaced() throws IOException {
+        fill(8);
+        releaseAll();
+        for (String name : files.list(FOLDER)) {
+            if (name.endsWith(".spare")) {
+                files.delete(FOLDER.resolve(name));
+            }
+        }
+        pass(SegmentPool.UNUSED_S - 1);
+        store.spares().secondPassed();
+        assertThat(store.spares().shrink(STEP_BYTES)).isTrue();
+        fill(2);
+        assertThat(store.read(store.lastIndex())).isNotNull();
+        assertThat(store.diskBytes()).isEqualTo(bytesInFolder());
+    }
+
+    @Test
     void aSlowLogKeepsWhatItUsesBetweenTwoReleasesAndNoMore() throws IOException {
         fill(30);
         releaseAll();

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The log takes snapshots by bytes written; after a big backlog was consumed nothing may be written for long. So
  * this one asks for a snapshot too when the segments hold much more than what is alive. It rests while a replica
- * catches up, since its snapshots would make that replica start over.
+ * catches up, since its snapshots would make that replica start over. Once the log's own snapshots have overtaken the
+ * replica anyway, it empties segments again, so that the next copy is smaller.
  *
  * <p><em>Invariants:</em> one step at a time; a step moves about {@code bytesPerStep} at most. <em>Confined to:</em>
  * the shard's context.
@@ -50,6 +51,8 @@ public final class Relocator {
     private boolean movedInRound;
     private int stepsSinceSnapshot;
     private long seenSnapshotIndex;
+    /** The newest snapshot when a replica began to catch up; -1 while none does. */
+    private long restsAtIndex = -1;
     /**
      * The log's last index at the newest snapshot that emptying did not cause. Only segments up to it are emptied. The
      * snapshot after emptying seals the segment that took the moved messages, which is then sparse itself: emptying
@@ -89,11 +92,18 @@ public final class Relocator {
      */
     public void step(long liveBytes) {
         stepsSinceSnapshot++;
-        if (working || log.hasReplicaCatchingUp()) {
+        if (working) {
+            return;
+        }
+        LogStatus status = log.status();
+        boolean catchingUp = log.hasReplicaCatchingUp();
+        if (!catchingUp || restsAtIndex < 0) {
+            restsAtIndex = catchingUp ? status.snapshotIndex() : -1;
+        }
+        if (restsAtIndex == status.snapshotIndex()) {
             return;
         }
         long fixedFrom = machine.fixedFrom();
-        LogStatus status = log.status();
         if (status.snapshotIndex() != seenSnapshotIndex) {
             seenSnapshotIndex = status.snapshotIndex();
             emptyUpToIndex = status.lastIndex();
@@ -103,8 +113,10 @@ public final class Relocator {
                 .toList();
         if (!sparse.isEmpty()) {
             working = true;
-            finish(empty(sparse, 0, limits.bytesPerStep()).compose(moved -> releaseIfEmptied(sparse)));
-        } else if (fixedFrom == Long.MAX_VALUE
+            finish(empty(sparse, 0, limits.bytesPerStep())
+                    .compose(moved -> catchingUp ? Future.succeededFuture() : releaseIfEmptied(sparse)));
+        } else if (!catchingUp
+                && fixedFrom == Long.MAX_VALUE
                 && stepsSinceSnapshot >= STEPS_BETWEEN_SNAPSHOTS
                 && isMostlyDead(status, liveBytes)) {
             working = true;

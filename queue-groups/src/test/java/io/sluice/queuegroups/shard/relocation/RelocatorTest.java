@@ -18,13 +18,18 @@ import org.junit.jupiter.api.Test;
 final class RelocatorTest {
     private boolean catchingUp = true;
     private int snapshotCount;
+    private int searchCount;
+    private long snapshotIndex = 50;
 
     private final ReplicatedLog tenDeadSegments = (ReplicatedLog) Proxy.newProxyInstance(
             ReplicatedLog.class.getClassLoader(),
             new Class<?>[] {ReplicatedLog.class},
             (self, method, arguments) -> switch (method.getName()) {
-                case "status" -> new LogStatus(1, 100, 100, 50, 10_000, 10, 0, 1 << 30);
-                case "sparseSegments" -> List.of();
+                case "status" -> new LogStatus(1, 100, 100, snapshotIndex, 10_000, 10, 0, 1 << 30);
+                case "sparseSegments" -> {
+                    searchCount++;
+                    yield List.of();
+                }
                 case "hasReplicaCatchingUp" -> catchingUp;
                 case "snapshot" -> {
                     snapshotCount++;
@@ -46,6 +51,14 @@ final class RelocatorTest {
         for (int step = 0; step < 60; step++) {
             relocator.step(0);
         }
+        assertThat(snapshotCount).isZero();
+        assertThat(searchCount).isZero();
+
+        snapshotIndex = 90;
+        relocator.step(0);
+        assertThat(searchCount)
+                .as("sparse segments are emptied for a replica that was overtaken")
+                .isOne();
         assertThat(snapshotCount).isZero();
 
         catchingUp = false;
