@@ -111,7 +111,7 @@ final class ReleasedFiles {
             // Forgotten first: a file that fails must not hold up the others for ever.
             bytes.addAndGet(-bytesByGeneration.getOrDefault(generation, 0L));
             bytesByGeneration.remove(generation);
-            if (files.linkCount(file) > 1) {
+            if (!files.exists(file) || files.linkCount(file) > 1) {
                 pool.delete(file);
             } else {
                 pool.give(file);
