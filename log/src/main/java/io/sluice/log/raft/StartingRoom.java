@@ -7,6 +7,9 @@ import java.util.function.LongSupplier;
 
 /** Lets a node start on a full disk: it writes small files before its logs are open and can give their spares up. */
 public final class StartingRoom {
+    /** Some file systems show freed space late, and the start must not give up all that is held. */
+    private static final int MOST_STEPS = 8;
+
     private StartingRoom() {}
 
     /** Call it with the data folder locked. */
@@ -18,9 +21,8 @@ public final class StartingRoom {
 
     static void make(Path folder, LongSupplier freeBytes) {
         HeldSpace held = new HeldSpace(folder, 0, freeBytes, () -> deleteSpare(folder));
-        boolean made = true;
-        while (made) {
-            made = held.makeRoom();
+        for (int step = 0; step < MOST_STEPS; step++) {
+            held.makeRoom();
         }
     }
 

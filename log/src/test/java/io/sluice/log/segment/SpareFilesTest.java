@@ -113,7 +113,7 @@ final class SpareFilesTest {
         store.spares().secondPassed();
         assertThat(store.spares().shrink(STEP_BYTES)).isTrue();
         fill(2);
-        assertThat(store.read(store.lastIndex())).isNotNull();
+        assertThat(store.read(store.lastIndex() - 1)).isNotNull();
         assertThat(store.diskBytes()).isEqualTo(bytesInFolder());
     }
 

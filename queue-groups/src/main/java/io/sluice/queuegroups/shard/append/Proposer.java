@@ -43,6 +43,9 @@ public final class Proposer {
 
     private static final long PATIENCE_MS = 5;
 
+    /** The bytes of light tenants may take the disk so long, as at 50 MB/s. Pacing others would not shorten that. */
+    private static final long OWN_WRITE_NS_PER_BYTE = 20;
+
     private final Context context;
     private final ReplicatedLog log;
     private final FairQueue queue;
@@ -67,7 +70,7 @@ public final class Proposer {
     private boolean lastWasHeavy;
 
     /** @param heavyPart how much of a small entry the commands of heavy tenants would fill, from 0 to 1 */
-    private record Gathered(List<Pending> commands, double heavyPart) {}
+    private record Gathered(List<Pending> commands, double heavyPart, long lightBytes) {}
 
     /**
      * @param batchBytes an entry is closed when the next command would make it larger; a single larger command gets an
@@ -190,6 +193,7 @@ public final class Proposer {
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
         int mostHeavyBytes = isContended() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
         int heavyBytes = 0;
+        long allBytes = 0;
         sealer.begin();
         Pending next = queue.poll(Integer.MAX_VALUE);
         while (next != null) {
@@ -200,10 +204,11 @@ public final class Proposer {
             }
             int bytes = Math.max(LEAST_ROOM_BYTES, queue.entryBytes(next.command()));
             room -= bytes;
+            allBytes += bytes;
             heavyBytes += heavy.isHeavy(next.command().tenantId()) ? bytes : 0;
             next = heavyBytes < mostHeavyBytes ? queue.poll(room) : null;
         }
-        return new Gathered(commands, Math.min(1, heavyBytes / (double) SMALL_BATCH_BYTES));
+        return new Gathered(commands, Math.min(1, heavyBytes / (double) SMALL_BATCH_BYTES), allBytes - heavyBytes);
     }
 
     private void failWithoutKey(Pending pending) {
@@ -240,22 +245,14 @@ public final class Proposer {
     /** @param durationNs to pack an entry, to apply it, and for this event loop to learn of that */
     private void worked(long durationNs, DiskTime.Write write, Gathered gathered) {
         contention.stepTook(durationNs);
-        if (write.waitedNs() > 0 && heldUpLight(gathered)) {
-            contention.waitedForDisk(write.waitedNs());
+        long waitedNs = write.waitedNs() - gathered.lightBytes * OWN_WRITE_NS_PER_BYTE;
+        if (waitedNs > 0 && heldUpLight(gathered.commands)) {
+            contention.waitedForDisk(waitedNs);
         }
         heavy.worked((long) (durationNs * gathered.heavyPart), (long) (write.tookNs() * gathered.heavyPart));
     }
 
-    /** A large entry of light tenants takes long by itself, and pacing others would not help. */
-    private boolean heldUpLight(Gathered gathered) {
-        List<Pending> commands = gathered.commands;
-        if (gathered.heavyPart == 0
-                && commands.stream()
-                                .mapToLong(each -> each.command().sizeBytes())
-                                .sum()
-                        > SMALL_BATCH_BYTES) {
-            return false;
-        }
+    private boolean heldUpLight(List<Pending> commands) {
         return commands.stream()
                         .anyMatch(each -> contention.isLight(each.command().tenantId()))
                 || queue.hasLight();

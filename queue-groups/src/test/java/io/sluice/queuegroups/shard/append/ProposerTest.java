@@ -227,14 +227,20 @@ class ProposerTest {
     }
 
     @Test
-    void aLightTenantsOwnLargeMessageIsNoWait() {
+    void aLightTenantsLargeMessageWaitsOnlyBeyondItsOwnTime() {
         add(VICTIM, 300);
         proposer.pump();
         write(1);
         add(VICTIM, 400_000);
         proposer.pump();
-        write(100);
+        write(14);
         assertThat(heavy.contention().diskLevel()).isZero();
+
+        nowMs += 1_000;
+        add(VICTIM, 400_000);
+        proposer.pump();
+        write(100);
+        assertThat(heavy.contention().diskLevel()).isGreaterThan(2);
     }
 
     @Test
