@@ -180,9 +180,7 @@ final class StreamPoll implements PageRead.Listener {
                 scope.flow().deliverPace.pause(paced);
             }
             scope.delivered().accept(portion.count);
-            if (wasAhead) {
-                scope.router().deliveries().add(scope.tenantId(), portion.count, portion.bytes);
-            }
+            scope.router().deliveries().add(scope.tenantId(), portion.count, portion.bytes);
             scope.usage().add(scope.tenantId(), stream.queue(), portion.count, portion.bytes);
         }
     }

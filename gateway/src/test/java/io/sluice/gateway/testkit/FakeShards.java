@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FakeShards implements ShardRouter {
     /** Messages that the gateway has counted itself. */
-    public long deliveredAhead;
+    public long deliveredByOffset;
 
     /** Stands for the threads off the event loop. */
     public Executor worker = Runnable::run;
@@ -88,7 +88,7 @@ public final class FakeShards implements ShardRouter {
 
     @Override
     public DeliveryCounter deliveries() {
-        return (tenantId, count, bytes) -> deliveredAhead += count;
+        return (tenantId, count, bytes) -> deliveredByOffset += count;
     }
 
     @Override

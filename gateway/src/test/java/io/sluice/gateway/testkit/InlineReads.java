@@ -112,9 +112,6 @@ public final class InlineReads implements ReadHost {
     }
 
     @Override
-    public void delivered(long tenantId, long count, long bytes) {}
-
-    @Override
     public void unreadable(Throwable failure) {
         throw new AssertionError(failure);
     }

@@ -23,7 +23,7 @@ public interface ShardRouter {
     /** The threads that read messages for this node's shards. */
     TenantWorkers workers();
 
-    /** For messages that were read ahead: their shard cannot know whether a client gets them. */
+    /** For reads by offset: their shard cannot know which of the messages a client gets. */
     DeliveryCounter deliveries();
 
     /** How long the shards count the clients of a silent node as connected. */

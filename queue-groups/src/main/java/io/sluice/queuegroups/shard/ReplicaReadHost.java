@@ -65,11 +65,6 @@ record ReplicaReadHost(Context context, ShardReplica replica, NodeParts node, Sh
     }
 
     @Override
-    public void delivered(long tenantId, long count, long bytes) {
-        node.figures().tenant(tenantId).delivered(count, bytes);
-    }
-
-    @Override
     public void unreadable(Throwable failure) {
         String name = ShardReplica.name(replica.shard());
         LOG.warn("{}: cannot read the messages of a stream: {}", name, failure.toString());

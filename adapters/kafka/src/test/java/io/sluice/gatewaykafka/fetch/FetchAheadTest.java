@@ -79,7 +79,7 @@ class FetchAheadTest {
         assertThat(first(goOn()).highWatermark()).isEqualTo(121);
         assertThat(next).isGreaterThan(before);
         assertThat(asked).containsExactly(Kind.LOOK, Kind.READ_AHEAD);
-        assertThat(rig.node.shards.deliveredAhead).isEqualTo(next - before);
+        assertThat(rig.node.shards.deliveredByOffset).isEqualTo(next);
         assertThat(rig.node.tenants.gate(AdapterRig.ACME).delivered()).isEqualTo(next);
     }
 

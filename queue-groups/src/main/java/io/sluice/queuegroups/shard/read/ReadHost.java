@@ -27,9 +27,6 @@ public interface ReadHost {
     /** Charges the tenant for the heap of a request; less than 0 gives back. */
     void charge(long tenantId, long bytes);
 
-    /** Counts messages that leave for a gateway. */
-    void delivered(long tenantId, long count, long bytes);
-
     /** Stored messages could not be read. */
     void unreadable(Throwable failure);
 }

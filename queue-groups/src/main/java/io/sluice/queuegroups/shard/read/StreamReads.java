@@ -68,16 +68,12 @@ public final class StreamReads {
                 request.waitMs() > 0
                         ? new Wait(reader, request).begin()
                         : lookUp(request).map(found -> new StreamPage(found.parts()));
-            case READ -> load(request).onSuccess(read -> count(request, read));
-            case READ_AHEAD -> load(request);
+            case READ, READ_AHEAD ->
+                lookUp(request).compose(found -> here(new PageLoad(found, host::nowMs).from(messages)));
             case SEARCH ->
                 lookUpProven(request).compose(found -> here(new TimeScan(found, host::nowMs).from(messages)));
         };
         return page.onComplete(done -> host.charge(request.tenantId(), -heapBytes));
-    }
-
-    private Future<StreamPage> load(StreamRead request) {
-        return lookUp(request).compose(found -> here(new PageLoad(found, host::nowMs).from(messages)));
     }
 
     private Future<StreamLookup> lookUp(StreamRead request) {
@@ -108,18 +104,6 @@ public final class StreamReads {
         Promise<StreamPage> page = Promise.promise();
         loaded.onComplete(result -> host.execute(() -> page.handle(result)));
         return page.future().onFailure(host::unreadable);
-    }
-
-    private void count(StreamRead request, StreamPage page) {
-        long count = 0;
-        long bytes = 0;
-        for (Part part : page.parts()) {
-            for (StreamPage.Piece piece : part.pieces()) {
-                count += piece.count();
-                bytes += piece.messages().remaining();
-            }
-        }
-        host.delivered(request.tenantId(), count, bytes);
     }
 
     private void changed(long queueId) {
