@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./sluice bench isolation}: the table of docs/reference/performance.md. */
+/** {@code ./sluice bench isolation}: what hostile tenants cost a neighbour. */
 @Command(
         name = "isolation",
         description = {
