@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ConsumerGroupCommandTest {
     private static final String PAGE = """
-        {"consumerGroups": [{"id": "a\\u001bb", "members": 2, "lag": 7, "topics": [{"topic": "t",
+        {"consumerGroups": [{"id": "a\\u001bb", "groupProtocol": "consumer", "members": 2, "lag": 7,
+          "topics": [{"topic": "t",
           "partitions": [{"partition": 0, "offset": 3, "endOffset": 10, "lag": 7}, {"partition": 1, "offset": 4}]}]}]}
         """;
 
@@ -21,7 +22,7 @@ class ConsumerGroupCommandTest {
 
     @Test
     void listsGroupsWithoutControlCharacters() throws IOException {
-        assertThat(run(PAGE, 0, "list")).contains("a b 2 7 - - t");
+        assertThat(run(PAGE, 0, "list")).contains("a b 2 7 - - t consumer");
     }
 
     @Test

@@ -32,6 +32,15 @@ public final class ConsumerGroupEntries {
 
     public static final String OFFSET_PREFIX = "o:";
 
+    /** The protocol type of consumers. */
+    public static final String CONSUMER_TYPE = "consumer";
+
+    /**
+     * Stands for {@link #CONSUMER_TYPE} in the head of a group with {@code group.protocol=consumer}, from
+     * {@link FormatFeature#MEMBER_EPOCHS} on. Its generation is the greatest epoch. No classic member may name it.
+     */
+    public static final String EPOCH_TYPE = "$consumer-epochs";
+
     /** Of all entries, by {@link PresenceState#entryBytes}. */
     public static final int MAX_BYTES = 3 << 20;
 
@@ -97,6 +106,16 @@ public final class ConsumerGroupEntries {
                     HexFormat.fromHexDigits(value, 40, 48),
                     value.substring(64));
         }
+    }
+
+    /** The protocol type of a head, as clients know it. */
+    public static String shownType(String protocolType) {
+        return protocolType.equals(EPOCH_TYPE) ? CONSUMER_TYPE : protocolType;
+    }
+
+    /** The {@code group.protocol} of a group whose head has that protocol type. */
+    public static String groupProtocol(String protocolType) {
+        return protocolType.equals(EPOCH_TYPE) ? "consumer" : "classic";
     }
 
     public static boolean isLong(String groupId) {

@@ -148,6 +148,8 @@ public enum FormatFeature {
     QUEUE_INSIGHTS(5),
     /** A node relays requests to the coordinator of a consumer group, so nodes may share an address for Kafka. */
     GROUP_RELAY(5),
+    /** Consumer groups with {@code group.protocol=consumer}; see {@link ConsumerGroupEntries#EPOCH_TYPE}. */
+    MEMBER_EPOCHS(5),
     /** A deleted queue can be merged into the queue that has taken its name. */
     QUEUE_MERGES(5),
     /** A pruned key is kept for a grace period, and can be undeleted. */

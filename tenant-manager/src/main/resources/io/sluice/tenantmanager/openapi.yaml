@@ -6112,8 +6112,11 @@ components:
             protocolType:
               description: Such as `consumer` or `connect`. Empty if the group never had members.
               type: string
+            groupProtocol:
+              description: The `group.protocol` of its present or last members, `classic` or `consumer`.
+              type: string
             members:
-              description: After the last complete rebalance.
+              description: With the classic protocol, after the last complete rebalance.
               type: integer
             topics:
               type: array

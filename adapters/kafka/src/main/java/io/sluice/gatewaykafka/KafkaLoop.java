@@ -58,6 +58,9 @@ final class KafkaLoop implements LoopProtocol {
     }
 
     boolean serves(KafkaApi api) {
+        if (api == KafkaApi.CONSUMER_GROUP_HEARTBEAT || api == KafkaApi.CONSUMER_GROUP_DESCRIBE) {
+            return node.cluster().hasMemberEpochs();
+        }
         return handlers.containsKey(api) || OF_LOGIN.contains(api);
     }
 

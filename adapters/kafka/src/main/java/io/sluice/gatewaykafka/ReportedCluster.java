@@ -110,6 +110,11 @@ public final class ReportedCluster implements KafkaCluster {
     }
 
     @Override
+    public boolean hasMemberEpochs() {
+        return FormatFeature.MEMBER_EPOCHS.isIn(version.getAsInt());
+    }
+
+    @Override
     public boolean relays() {
         return FormatFeature.GROUP_RELAY.isIn(version.getAsInt());
     }

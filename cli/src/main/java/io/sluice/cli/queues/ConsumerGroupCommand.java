@@ -30,7 +30,8 @@ public final class ConsumerGroupCommand extends CommandGroup {
             TableColumn.of("LAG", "lag"),
             TableColumn.of("MISSED", "missed"),
             TableColumn.time("COMMITTED", "committed"),
-            new TableColumn("TOPICS", row -> String.join(", ", row.findValuesAsText("topic"))));
+            new TableColumn("TOPICS", row -> String.join(", ", row.findValuesAsText("topic"))),
+            TableColumn.of("PROTOCOL", "groupProtocol"));
     private static final List<TableColumn> PARTITIONS = List.of(
             TableColumn.of("TOPIC", "topic"),
             TableColumn.of("PARTITION", "partition"),

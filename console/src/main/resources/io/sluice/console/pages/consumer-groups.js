@@ -11,7 +11,7 @@ import * as ui from "../ui.js";
  * @typedef {{lag?: number, missed?: number, committed?: string}} Figures
  * @typedef {Figures & {partition: number, offset: number, endOffset?: number}} Partition
  * @typedef {{topic: string, queue: string, partitions: Partition[]}} Topic
- * @typedef {Figures & {id: string, members: number, topics: Topic[]}} Group
+ * @typedef {Figures & {id: string, groupProtocol?: string, members: number, topics: Topic[]}} Group
  */
 
 /** @type {[string, (row: Figures) => unknown, string][]} */
@@ -41,6 +41,7 @@ export function consumerGroups({ tenant, groups }, query) {
     ["Topics", ({ topics }) => (topics.length === 1 ? topics.map(link) : several(topics.length, "topic")), "wide"],
     ["Members", (row) => (row.members || !row.lag ? row.members : html`<span class="warn">none</span>`), "number"],
     ...FIGURES,
+    ["Protocol", (row) => row.groupProtocol ?? "classic", "wide"],
   ];
   /** @type {[string, (row: Topic & Partition) => unknown, string?][]} */
   const ofPartitions = [

@@ -15,21 +15,33 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A config of the brokers that each queue group sets for itself, as a label of {@link TopicLookup#BROKER_CONFIGS}. */
-record BrokerConfig(String key, ConfigKind kind, String standard) {
+public record BrokerConfig(String key, ConfigKind kind, String standard) {
     static final BrokerConfig AUTO_CREATE = new BrokerConfig("auto.create.topics.enable", ConfigKind.flag(), "true");
     static final BrokerConfig PARTITIONS =
             new BrokerConfig("num.partitions", ConfigKind.ints(1, Partitions.MAX_COUNT), "1");
-    static final List<BrokerConfig> ALL = List.of(AUTO_CREATE, PARTITIONS);
+    public static final BrokerConfig SESSION_TIMEOUT =
+            new BrokerConfig("group.consumer.session.timeout.ms", ConfigKind.ints(6_000, 1_800_000), "45000");
+    public static final BrokerConfig HEARTBEAT_INTERVAL =
+            new BrokerConfig("group.consumer.heartbeat.interval.ms", ConfigKind.ints(100, 15_000), "5000");
+    static final List<BrokerConfig> ALL = List.of(AUTO_CREATE, PARTITIONS, SESSION_TIMEOUT, HEARTBEAT_INTERVAL);
 
     /** Null unless it is set to a valid value. */
     @Nullable
     String override(TopicLookup topics) {
-        QueueView holder = topics.queue(TopicLookup.BROKER_CONFIGS);
+        return overrideIn(topics.queue(TopicLookup.BROKER_CONFIGS));
+    }
+
+    private @Nullable String overrideIn(@Nullable QueueView holder) {
         return holder == null ? null : kind.normalize(holder.labels().get(KafkaNames.LABEL_PREFIX + key));
     }
 
     String value(TopicLookup topics) {
         return Objects.requireNonNullElse(override(topics), standard);
+    }
+
+    /** @param holder the queue {@link TopicLookup#BROKER_CONFIGS}, if it exists */
+    public int number(@Nullable QueueView holder) {
+        return Integer.parseInt(Objects.requireNonNullElse(overrideIn(holder), standard));
     }
 
     static int partitions(TopicLookup topics) {
@@ -47,8 +59,11 @@ record BrokerConfig(String key, ConfigKind kind, String standard) {
                         .findAny()
                         .map(config -> edit.apply(config.kind, config.standard, set))
                         .orElseGet(() -> ConfigEdit.invalid("a tenant cannot set " + AdminOutcome.quote(edit.key())
-                                + " for the brokers, only num.partitions and auto.create.topics.enable:"
-                                + " set other configs for each topic")));
+                                + " for the brokers, only "
+                                + String.join(
+                                        ", ",
+                                        ALL.stream().map(BrokerConfig::key).toList())
+                                + ": set other configs for each topic")));
         if (!outcome.isDone()) {
             return outcome.now();
         }

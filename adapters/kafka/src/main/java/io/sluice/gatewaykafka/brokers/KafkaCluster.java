@@ -18,6 +18,9 @@ public interface KafkaCluster {
     /** Whether all nodes can relay the requests about consumer groups to their coordinator. */
     boolean relays();
 
+    /** Whether all nodes know consumer groups with {@code group.protocol=consumer}. */
+    boolean hasMemberEpochs();
+
     /** Use one result for a whole answer. @param tls whether the client that asks has connected with TLS */
     Brokers brokers(boolean tls);
 

@@ -25,6 +25,8 @@ public final class ConsumerGroupApis {
         table.put(KafkaApi.JOIN_GROUP, members::join);
         table.put(KafkaApi.SYNC_GROUP, members::sync);
         table.put(KafkaApi.HEARTBEAT, members::heartbeat);
+        table.put(KafkaApi.CONSUMER_GROUP_HEARTBEAT, new EpochHeartbeats(coordinators));
+        table.put(KafkaApi.CONSUMER_GROUP_DESCRIBE, new EpochDescriptions(coordinators));
         table.put(KafkaApi.LEAVE_GROUP, members::leave);
         table.put(KafkaApi.OFFSET_COMMIT, offsets::commit);
         table.put(KafkaApi.OFFSET_DELETE, offsets::delete);

@@ -15,6 +15,7 @@ import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
+import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
@@ -29,17 +30,18 @@ import java.util.stream.Stream;
 /** Serves DescribeGroups, ListGroups and DeleteGroups. */
 record GroupAdminRequests(GroupCoordinators coordinators) {
     /** Kafka's operations READ, DELETE and DESCRIBE. */
-    private static final int OPERATIONS = 1 << 3 | 1 << 6 | 1 << 8;
+    static final int OPERATIONS = 1 << 3 | 1 << 6 | 1 << 8;
 
     private static final int OPERATIONS_NOT_ASKED = Integer.MIN_VALUE;
-    private static final String GROUP_TYPE = "classic";
 
     private static final String DEAD = "Dead";
 
     private record Description(
             KafkaError error, String state, String protocolType, String protocol, List<MemberSummary> members) {
         static Future<Description> of(CoordinatedGroup group) {
-            GroupMembership all = group.members();
+            if (!(group.members() instanceof GroupMembership all)) {
+                return Future.succeededFuture(new Description(KafkaError.NONE, DEAD, "", "", List.of()));
+            }
             return Future.succeededFuture(new Description(
                     KafkaError.NONE,
                     group.exists() ? all.phase().kafkaName : DEAD,
@@ -62,7 +64,7 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
     private static void write(AnswerWriter out, String id, Description group, int operations) {
         boolean missing = group.state.equals(DEAD) && out.has("errorMessage");
         out.put("errorCode", missing ? KafkaError.GROUP_ID_NOT_FOUND : group.error)
-                .put("errorMessage", missing ? "the consumer group does not exist" : null)
+                .put("errorMessage", missing ? "the consumer group does not exist, or is not classic" : null)
                 .put("groupId", id)
                 .put("groupState", group.state)
                 .put("protocolType", group.protocolType)
@@ -113,8 +115,11 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
         List<GroupPhase> phases = Stream.of(GroupPhase.values())
                 .filter(phase -> passes(states, phase.kafkaName))
                 .toList();
+        List<String> protocols = Stream.of("classic", "consumer")
+                .filter(type -> passes(types, type))
+                .toList();
         GroupView home = GroupCoordinators.listedHome(client);
-        if (home == null || !GroupCoordinators.permits(client) || !passes(types, GROUP_TYPE)) {
+        if (home == null || !GroupCoordinators.permits(client)) {
             return Future.succeededFuture(listed(KafkaError.NONE, List.of()));
         }
         return listAll(client, home)
@@ -122,6 +127,8 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
                         KafkaError.NONE,
                         all.stream()
                                 .filter(group -> phases.contains(group.phase()))
+                                .filter(group ->
+                                        protocols.contains(ConsumerGroupEntries.groupProtocol(group.protocolType())))
                                 .toList()))
                 .recover(GroupRefusal.as(error -> listed(error, List.of())));
     }
@@ -159,8 +166,8 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
                         "groups",
                         groups,
                         group -> out.put("groupId", group.groupId())
-                                .put("protocolType", group.protocolType())
+                                .put("protocolType", ConsumerGroupEntries.shownType(group.protocolType()))
                                 .put("groupState", group.phase().kafkaName)
-                                .put("groupType", GROUP_TYPE));
+                                .put("groupType", ConsumerGroupEntries.groupProtocol(group.protocolType())));
     }
 }

@@ -4,6 +4,7 @@ import io.sluice.gatewaykafka.groups.coordinator.ClientName;
 import io.sluice.gatewaykafka.groups.coordinator.CoordinatedGroup;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
+import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupProtocol;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
@@ -47,7 +48,7 @@ record MemberRequests(GroupCoordinators coordinators) {
                 readNamedBytes(in, "protocols", "name", "metadata"));
         Future<JoinOutcome> joined = profile.protocols().size() > MAX_PROTOCOLS
                 ? GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
-                : call(client, groupId, group -> group.members().join(who, type, profile, takesOffer));
+                : call(client, groupId, group -> group.join(who, type, profile, takesOffer));
         return joined.recover(GroupRefusal.as(error -> JoinOutcome.refused(error, who.memberId())))
                 .map(outcome -> out -> write(out, outcome));
     }
@@ -90,7 +91,9 @@ record MemberRequests(GroupCoordinators coordinators) {
                 : call(
                         request.client(),
                         groupId,
-                        group -> group.members().sync(who, generation, protocol, assignments));
+                        group -> group.members() instanceof GroupMembership classic
+                                ? classic.sync(who, generation, protocol, assignments)
+                                : GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID));
         return synced.recover(GroupRefusal.as(SyncOutcome::refused))
                 .map(outcome -> out -> write(out.put("errorCode", outcome.error()), outcome.protocol())
                         .put("assignment", outcome.assignment().array()));
@@ -116,10 +119,7 @@ record MemberRequests(GroupCoordinators coordinators) {
         List<MemberIdentity> leavers = in.has("members")
                 ? in.list("members", () -> GroupFields.readIdentity(in))
                 : List.of(new MemberIdentity(in.string("memberId"), null));
-        return call(
-                        request.client(),
-                        groupId,
-                        group -> Future.succeededFuture(group.members().leave(leavers)))
+        return call(request.client(), groupId, group -> group.members().remove(leavers))
                 .<KafkaAnswer>map(errors -> out -> writeLeft(out, leavers, errors.iterator()))
                 .recover(GroupRefusal.as(error -> out -> out.put("errorCode", error)));
     }

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +64,11 @@ final class OffsetFetchCall {
     private boolean full;
 
     /** @param topics null for all in which the group has offsets */
-    private record Asked(String groupId, @Nullable List<AskedPartitions> topics) {}
+    private record Asked(
+            String groupId,
+            String memberId,
+            int epoch,
+            @Nullable List<AskedPartitions> topics) {}
 
     /** @param offsets by the names of their entries */
     private record Fetched(
@@ -92,6 +97,8 @@ final class OffsetFetchCall {
     private static Asked read(RequestFields in, TopicLookup lookup) {
         return new Asked(
                 in.string("groupId"),
+                in.has("memberId") ? Objects.requireNonNullElse(in.nullableString("memberId"), "") : "",
+                in.has("memberEpoch") ? in.int32("memberEpoch") : -1,
                 in.nullableList(
                         "topics",
                         () -> new AskedPartitions(TopicName.read(in, lookup), in.numbers("partitionIndexes"))));
@@ -114,7 +121,11 @@ final class OffsetFetchCall {
 
     private Future<Fetched> attempt(Asked asked, @Nullable Set<String> names) {
         return coordinators
-                .call(client, asked.groupId, group -> group.offsets(names))
+                .call(
+                        client,
+                        asked.groupId,
+                        group ->
+                                group.admitFetch(asked.memberId, asked.epoch).compose(admitted -> group.offsets(names)))
                 .compose(offsets -> sift(asked, offsets))
                 .recover(cause -> {
                     if (!(cause instanceof GroupRefusal refusal && passes(refusal.error()) && mayWait())) {

@@ -39,6 +39,8 @@ public final class RelaySender {
             KafkaApi.JOIN_GROUP,
             KafkaApi.SYNC_GROUP,
             KafkaApi.HEARTBEAT,
+            KafkaApi.CONSUMER_GROUP_HEARTBEAT,
+            KafkaApi.CONSUMER_GROUP_DESCRIBE,
             KafkaApi.LEAVE_GROUP,
             KafkaApi.OFFSET_COMMIT,
             KafkaApi.OFFSET_DELETE,

@@ -9,12 +9,12 @@ import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the topics of one client in one picture of its tenant. Make one for each request. */
@@ -104,16 +104,20 @@ public final class TopicLookup {
 
     /** The topics to which the client has that access. */
     public List<KafkaTopic> all(TopicAccess access) {
-        List<KafkaTopic> topics = new ArrayList<>();
-        if (tenant != null && home != null) {
-            for (Map.Entry<String, QueueView> each : home.queues().entrySet()) {
-                String queue = each.getKey();
-                if (isStream(each.getValue()) && !queue.equals(BROKER_CONFIGS) && allows(queue, access)) {
-                    topics.add(new KafkaTopic(tenant, home, queue, each.getValue()));
-                }
-            }
-        }
-        return topics;
+        return each(access).toList();
+    }
+
+    /** The same, found as they are asked for. */
+    public Stream<KafkaTopic> each(TopicAccess access) {
+        TenantView owner = tenant;
+        GroupView view = home;
+        return owner == null || view == null
+                ? Stream.of()
+                : view.queues().entrySet().stream()
+                        .filter(each -> isStream(each.getValue())
+                                && !each.getKey().equals(BROKER_CONFIGS)
+                                && allows(each.getKey(), access))
+                        .map(each -> new KafkaTopic(owner, view, each.getKey(), each.getValue()));
     }
 
     /**

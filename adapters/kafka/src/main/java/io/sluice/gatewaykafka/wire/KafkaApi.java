@@ -37,7 +37,9 @@ public enum KafkaApi {
     INCREMENTAL_ALTER_CONFIGS(44, 0, 1),
     LIST_PARTITION_REASSIGNMENTS(46, 0, 0),
     OFFSET_DELETE(47, 0, 0),
-    DESCRIBE_CLUSTER(60, 0, 2);
+    DESCRIBE_CLUSTER(60, 0, 2),
+    CONSUMER_GROUP_HEARTBEAT(68, 0, 1),
+    CONSUMER_GROUP_DESCRIBE(69, 0, 1);
 
     private static final Map<Integer, KafkaApi> BY_KEY =
             Stream.of(values()).collect(Collectors.toUnmodifiableMap(api -> api.key, api -> api));

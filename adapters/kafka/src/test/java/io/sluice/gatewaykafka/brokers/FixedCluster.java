@@ -6,6 +6,8 @@ import java.util.List;
 public final class FixedCluster implements KafkaCluster {
     public static final Broker SELF = new Broker(1, "127.0.0.1", 9092, null);
 
+    public boolean memberEpochs = true;
+
     private Brokers brokers = new Brokers(List.of(SELF), List.of());
 
     private final int selfId;
@@ -31,6 +33,11 @@ public final class FixedCluster implements KafkaCluster {
     public void share(Broker only, int coordinatorId) {
         brokers = new Brokers(List.of(only), List.of());
         hiddenCoordinatorId = coordinatorId;
+    }
+
+    @Override
+    public boolean hasMemberEpochs() {
+        return memberEpochs;
     }
 
     @Override

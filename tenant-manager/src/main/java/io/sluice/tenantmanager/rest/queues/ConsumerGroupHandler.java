@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.queues;
 
+import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lag.ConsumerLags;
@@ -41,7 +42,8 @@ public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues) {
         group.topics().forEach(topic -> topics.add(topicView(topic, withPartitions)));
         JsonObject view = new JsonObject()
                 .put("id", group.id())
-                .put("protocolType", group.protocolType())
+                .put("protocolType", ConsumerGroupEntries.shownType(group.protocolType()))
+                .put("groupProtocol", ConsumerGroupEntries.groupProtocol(group.protocolType()))
                 .put("members", group.memberCount());
         return withSums(
                         view,

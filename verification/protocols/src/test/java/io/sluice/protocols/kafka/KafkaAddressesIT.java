@@ -75,7 +75,8 @@ class KafkaAddressesIT {
                 .toList());
         try (Admin admin = Admin.create(tls);
                 var producer = new KafkaProducer<>(tls, new StringSerializer(), new StringSerializer());
-                var consumer = new KafkaConsumer<>(tls, new StringDeserializer(), new StringDeserializer())) {
+                var consumer = new KafkaConsumer<>(tls, new StringDeserializer(), new StringDeserializer());
+                var withEpochs = withEpochs(tls)) {
             admin.createTopics(List.of(new NewTopic("t", 4, (short) 3))).all().get();
             int coordinator = account.leaderOf("kafka");
             // So the group's requests must be relayed, and the producer loses its node.
@@ -86,6 +87,9 @@ class KafkaAddressesIT {
             consumer.subscribe(List.of("t"));
             assertThat(read(consumer, 1)).containsExactly("first");
             int generation = consumer.groupMetadata().generationId();
+            withEpochs.subscribe(List.of("t"));
+            assertThat(read(withEpochs, 1)).containsExactly("first");
+            int epoch = withEpochs.groupMetadata().generationId();
 
             List<String> values =
                     IntStream.range(0, 400).mapToObj(String::valueOf).toList();
@@ -98,10 +102,20 @@ class KafkaAddressesIT {
             }
             assertThat(read(consumer, values.size())).containsExactlyInAnyOrderElementsOf(values);
             assertThat(consumer.groupMetadata().generationId()).isEqualTo(generation);
+            assertThat(read(withEpochs, values.size())).containsExactlyInAnyOrderElementsOf(values);
+            assertThat(withEpochs.groupMetadata().generationId()).isEqualTo(epoch);
             assertOneBrokerHasTheGroup(admin, 1 + values.size());
         }
         assertThat(account.admin("GET", "", "").getJsonObject("endpoints").getString("kafkas"))
                 .isEqualTo(SharedNodes.BALANCER.address());
+    }
+
+    private static KafkaConsumer<String, String> withEpochs(Properties classic) {
+        Properties all = new Properties();
+        all.putAll(classic);
+        all.setProperty("group.id", "epochs");
+        all.setProperty("group.protocol", "consumer");
+        return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
     }
 
     private static List<String> read(KafkaConsumer<String, String> consumer, int count) {
@@ -120,7 +134,7 @@ class KafkaAddressesIT {
                 .containsExactly("0 " + SharedNodes.BALANCER.address());
         assertThat(admin.listGroups().all().get())
                 .extracting(each -> each.groupId())
-                .containsExactly("g");
+                .containsExactlyInAnyOrder("g", "epochs");
         assertThat(admin.describeConsumerGroups(List.of("g"))
                         .all()
                         .get()

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -99,7 +100,15 @@ class KafkaLibrariesIT {
 
         tool(GROUPS, "--group billing --reset-offsets --topic orders:1 --to-offset 3 --execute");
 
-        assertThat(tool(GROUPS, "--describe --all-groups")).containsPattern("billing +orders +1 +3 +10 +7 ");
+        try (var member =
+                KafkaClients.consumer(account, "group.id=audit", "group.protocol=consumer", "client.id=reader")) {
+            member.subscribe(List.of("orders"));
+            Account.eventually(() -> member.poll(Duration.ofMillis(10)).isEmpty()
+                    && !member.assignment().isEmpty());
+            assertThat(tool(GROUPS, "--describe --all-groups"))
+                    .containsPattern("billing +orders +1 +3 +10 +7 ")
+                    .containsPattern("audit +orders +1 .* reader");
+        }
     }
 
     private String kcat(String... arguments) throws Exception {

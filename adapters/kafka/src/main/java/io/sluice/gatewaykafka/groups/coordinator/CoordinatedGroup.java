@@ -1,9 +1,15 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gatewaykafka.groups.epochs.BeatOutcome;
+import io.sluice.gatewaykafka.groups.epochs.EpochMembership;
+import io.sluice.gatewaykafka.groups.epochs.MemberBeat;
+import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupPhase;
+import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
@@ -11,6 +17,7 @@ import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.PresenceState;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.Permissions;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,9 +47,14 @@ public final class CoordinatedGroup {
     private final KafkaNode node;
     private final GroupPresence presence;
     private final StoredConsumerGroup stored;
-    private final GroupMembership members;
+    private final MemberStore store = new MemberStore();
+    private final EpochSurroundings surroundings;
     private final HeapCharge membersHeap;
     private final OutdatedClients outdated = new OutdatedClients();
+
+    /** Replaced only while it is idle, when a member of the other protocol joins. */
+    private GroupMembers members;
+
     private long lingerMs;
     private boolean deleted;
 
@@ -54,11 +66,13 @@ public final class CoordinatedGroup {
         this.node = node;
         this.presence = presence;
         this.stored = presence.stored();
-        this.members = new GroupMembership(new MemberStore(), stored);
+        this.surroundings = new EpochSurroundings(key, node, presence, store::reserve);
+        EpochMembership withEpochs = EpochMembership.load(surroundings, stored);
+        this.members = withEpochs == null ? new GroupMembership(store, stored) : withEpochs;
         this.membersHeap = presence.heap().part(members.heapBytes());
     }
 
-    public GroupMembership members() {
+    public GroupMembers members() {
         return members;
     }
 
@@ -66,9 +80,59 @@ public final class CoordinatedGroup {
         return !members.isIdle() || stored.head() != null;
     }
 
+    /** A clock for timing work on the group's loop. */
+    public long nowNs() {
+        return presence.nowNs();
+    }
+
+    /** Serves JoinGroup. A consumer waits until the members of the other protocol have left. */
+    public Future<JoinOutcome> join(MemberIdentity who, String type, MemberProfile profile, boolean takesOffer) {
+        if (members instanceof GroupMembership classic) {
+            return classic.join(who, type, profile, takesOffer);
+        } else if (members.isIdle()) {
+            GroupMembership classic = new GroupMembership(store, stored);
+            Future<JoinOutcome> answer = classic.join(who, type, profile, takesOffer);
+            members = classic.isIdle() ? members : classic;
+            return answer;
+        } else if (!type.equals(ConsumerGroupEntries.CONSUMER_TYPE)) {
+            return GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL);
+        }
+        presence.reportOfGroup(otherProtocolWaits());
+        return GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
+    private String otherProtocolWaits() {
+        return "has members with group.protocol="
+                + ConsumerGroupEntries.groupProtocol(members.head().protocolType())
+                + ", so those with the other protocol get no partitions until these have left";
+    }
+
+    /** Serves ConsumerGroupHeartbeat. A member waits until the classic consumers have left. */
+    public Future<BeatOutcome> heartbeat(MemberBeat beat, Permissions permissions) {
+        ConsumerGroupEntries.Head head = members.head();
+        if (members instanceof EpochMembership withEpochs) {
+            return withEpochs.heartbeat(beat, surroundings.catalog(permissions));
+        } else if (beat.epoch() != MemberBeat.JOINS) {
+            return presence.barrier().map(BeatOutcome.ofStranger(beat));
+        } else if (members.isIdle()) {
+            EpochMembership withEpochs = EpochMembership.after(surroundings, head.generation());
+            Future<BeatOutcome> answer = withEpochs.heartbeat(beat, surroundings.catalog(permissions));
+            members = withEpochs.head().memberCount() == 0 ? members : withEpochs;
+            return answer;
+        } else if (head.memberCount() > 0 && !head.protocolType().equals(ConsumerGroupEntries.CONSUMER_TYPE)) {
+            return Future.succeededFuture(BeatOutcome.refused(
+                    KafkaError.GROUP_ID_NOT_FOUND, "the group's members are no consumers: choose another group.id"));
+        }
+        presence.reportOfGroup(otherProtocolWaits());
+        return Future.succeededFuture(BeatOutcome.refused(
+                KafkaError.COORDINATOR_LOAD_IN_PROGRESS, "the consumer group " + otherProtocolWaits()));
+    }
+
     public KafkaError heartbeat(ClientName client, MemberIdentity who, int generation) {
         noteIfOutdated(client, who, generation);
-        return members.heartbeat(who, generation);
+        return members instanceof GroupMembership classic
+                ? classic.heartbeat(who, generation)
+                : KafkaError.UNKNOWN_MEMBER_ID;
     }
 
     /** A group that loses its last member begins a new generation. So this one has lost its state in another way. */
@@ -107,6 +171,14 @@ public final class CoordinatedGroup {
                     - PresenceState.entryBytes(name, stored.entries().getOrDefault(name, ""));
         }
         return moreBytes <= 0 || presence.offsetBytes() + moreBytes <= MAX_OFFSET_BYTES;
+    }
+
+    /** Checks the member that an OffsetFetch names. Clients that are no members have a negative epoch. */
+    public Future<Void> admitFetch(String memberId, int epoch) {
+        KafkaError error = epoch >= 0 && members instanceof EpochMembership
+                ? members.admitCommit(new MemberIdentity(memberId, null), epoch)
+                : KafkaError.NONE;
+        return error == KafkaError.NONE ? Future.succeededFuture() : GroupRefusal.of(error);
     }
 
     /** They stay until their room is needed, since the deletion of a topic may be undone. */

@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Operations.PresenceChange;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.RefusalTexts;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
@@ -233,6 +234,15 @@ final class GroupPresence implements AdapterClient {
 
     private void report(Throwable cause) {
         services.reportRefusal(key.tenant(), key.home(), "a consumer group could not be stored: " + cause.getMessage());
+    }
+
+    /** @param what continues a sentence whose subject is the group */
+    void reportOfGroup(String what) {
+        services.reportRefusal(key.tenant(), RefusalTexts.printable(key.groupId()), "The consumer group " + what + ".");
+    }
+
+    long nowNs() {
+        return services.timers().nowNs();
     }
 
     HeapCharge heap() {

@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
 import io.sluice.gateway.spi.LoopServices;
-import io.sluice.gatewaykafka.groups.members.GroupMembership;
+import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.vertx.core.Future;
@@ -61,7 +61,7 @@ final class LoopCoordinator {
             if (key.homeId() == homeId
                     && slot.loaded.succeeded()
                     && slot.loaded.result().exists()) {
-                GroupMembership members = slot.loaded.result().members();
+                GroupMembers members = slot.loaded.result().members();
                 found.add(new GroupListing(key.groupId(), members.head().protocolType(), members.phase()));
             }
         });

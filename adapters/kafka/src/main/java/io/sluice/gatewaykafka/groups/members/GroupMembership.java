@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> each request is answered once. No member gets an assignment before its generation is stored.
  * Time passes only in {@link #pass}. Listeners of answers must not call back. <em>Confined to:</em> one thread.
  */
-public final class GroupMembership {
+public final class GroupMembership implements GroupMembers {
 
     public static final int MAX_MEMBERS = 2_000;
 
@@ -103,7 +103,9 @@ public final class GroupMembership {
             return KafkaError.INVALID_SESSION_TIMEOUT;
         }
         boolean typeFits = table.size() == 0
-                ? !protocolType.isEmpty() && protocolType.length() <= MAX_NAME_CHARS
+                ? !protocolType.isEmpty()
+                        && protocolType.length() <= MAX_NAME_CHARS
+                        && !protocolType.equals(ConsumerGroupEntries.EPOCH_TYPE)
                 : protocolType.equals(table.protocolType);
         return typeFits && !table.sharedProtocols(profile).isEmpty()
                 ? KafkaError.NONE
@@ -275,6 +277,7 @@ public final class GroupMembership {
     }
 
     /** Members may commit until the next generation begins. Other clients may while there are no members. */
+    @Override
     public KafkaError admitCommit(MemberIdentity who, int generation) {
         return generation < 0 && table.size() == 0 ? KafkaError.NONE : hear(who, generation, GroupPhase.ASSIGNING);
     }
@@ -286,6 +289,11 @@ public final class GroupMembership {
         }
         table.get(who).hear(nowMs);
         return table.phase == refusedIn ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE;
+    }
+
+    @Override
+    public Future<List<KafkaError>> remove(List<MemberIdentity> leavers) {
+        return Future.succeededFuture(leave(leavers));
     }
 
     /** An administrator names static members by their instance alone. */
@@ -307,7 +315,7 @@ public final class GroupMembership {
         return errors;
     }
 
-    /** Lets time pass, and expels the members that are silent or late. */
+    @Override
     public void pass(long elapsedMs) {
         nowMs += elapsedMs;
         offeredIds.values().removeIf(untilMs -> nowMs > untilMs);
@@ -318,20 +326,22 @@ public final class GroupMembership {
         }
     }
 
-    /** Answers all open requests with the error. */
+    @Override
     public void close(KafkaError error) {
         table.all().forEach(member -> member.dismiss(error));
     }
 
+    @Override
     public GroupPhase phase() {
         return table.phase;
     }
 
-    /** Whether it has no members, and expects none. */
+    @Override
     public boolean isIdle() {
         return table.phase == GroupPhase.EMPTY && offeredIds.isEmpty();
     }
 
+    @Override
     public ConsumerGroupEntries.Head head() {
         return new ConsumerGroupEntries.Head(table.generation, table.size(), table.protocolType);
     }
@@ -348,14 +358,14 @@ public final class GroupMembership {
                 .toList();
     }
 
-    /** Which of these topics the members subscribe to; null if they are no consumers. */
+    @Override
     public @Nullable Set<String> subscribedAmong(Set<String> topics) {
         return table.size() == 0 || table.protocolType.equals("consumer")
                 ? SubscribedTopics.among(topics, table.all())
                 : null;
     }
 
-    /** Goes through all members. */
+    @Override
     public long heapBytes() {
         return (long) GroupMember.HEAP_BYTES * offeredIds.size()
                 + table.all().stream().mapToLong(GroupMember::heapBytes).sum();

@@ -7,6 +7,10 @@ public enum GroupPhase {
     JOINING("PreparingRebalance"),
     /** It waits for the leader's assignment, and for that to be stored. */
     ASSIGNING("CompletingRebalance"),
+    /** With member epochs: the targets of its members are outdated. */
+    TARGETING("Assigning"),
+    /** With member epochs: some members have not reached their targets. */
+    RECONCILING("Reconciling"),
     STABLE("Stable");
 
     public final String kafkaName;

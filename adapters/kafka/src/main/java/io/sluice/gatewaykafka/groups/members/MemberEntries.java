@@ -84,7 +84,10 @@ final class MemberEntries {
             return table;
         }
         table.generation = head.generation();
-        table.protocolType = head.protocolType();
+        table.protocolType = ConsumerGroupEntries.shownType(head.protocolType());
+        if (head.memberCount() == 0) {
+            return table;
+        }
         stored.readMembers((id, value) -> {
             ByteBuf in = Unpooled.wrappedBuffer(Base64.getDecoder().decode(value));
             if (in.readInt() == head.generation()) {

@@ -1,0 +1,192 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored form of an {@link EpochRoster}, from {@link FormatFeature#MEMBER_EPOCHS} on. Each member and each
+ * subscription is one entry in Base64, among the member entries of the group.
+ *
+ * <pre>
+ * "e:" ID   text subscriptionKey, text? instanceId, text clientId, text clientHost, text? rackId,
+ *           i32 rebalanceTimeoutMs, text? assignor, i32 epoch, i32 previousEpoch, i32 commitEpoch, u8 paused,
+ *           partitions assigned, partitions revoking
+ * "s:" KEY  [text name], text pattern, text access, u8 resolved, [i64 topicId, i16 partitionCount]
+ * </pre>
+ *
+ * <p>A list begins with an i32 count, and a text with an i16 length, which is -1 for null. {@code partitions} is
+ * {@code [i64 topicId, u8 length, bitmap]}.
+ */
+final class EpochEntries {
+    private static final String MEMBER = "e:";
+    private static final String INTEREST = "s:";
+
+    private EpochEntries() {}
+
+    /** The entries of these members and subscriptions, made on demand. Those that are gone have an empty value. */
+    static Map<String, Supplier<String>> of(EpochRoster roster, Set<String> memberIds, Set<String> interestKeys) {
+        Map<String, Supplier<String>> entries = new LinkedHashMap<>();
+        for (String key : interestKeys) {
+            TopicInterest interest = roster.interests.get(key);
+            entries.put(StoredConsumerGroup.memberName(INTEREST + key), () -> interest == null ? "" : encode(interest));
+        }
+        for (String id : memberIds) {
+            EpochMember member = roster.byId.get(id);
+            entries.put(StoredConsumerGroup.memberName(MEMBER + id), () -> member == null ? "" : encode(member));
+        }
+        return entries;
+    }
+
+    /** Has no members, but unknown owners, unless the entries are complete and agree with each other. */
+    static EpochRoster read(ConsumerGroupEntries.Head head, StoredConsumerGroup stored) {
+        Map<String, TopicInterest> interests = new HashMap<>();
+        readEach(stored, INTEREST, (key, in) -> interests.put(key, decodeInterest(in)));
+        EpochRoster found = new EpochRoster();
+        found.epoch = head.generation();
+        readEach(stored, MEMBER, (id, in) -> {
+            TopicInterest interest = interests.get(text(in));
+            EpochMember member = interest == null ? null : decodeMember(id, interest, in);
+            if (member == null || found.find(member.identity) != null) {
+                found.hasUnknownOwners = true;
+            } else {
+                found.add(member);
+                found.epoch = Math.max(found.epoch, member.epoch);
+            }
+        });
+        int heldCount = found.all().stream()
+                .mapToInt(each -> each.assigned.size() + each.revoking.size())
+                .sum();
+        if (!found.hasUnknownOwners && found.byId.size() == head.memberCount() && found.held.size() == heldCount) {
+            found.forgetChanges();
+            return found;
+        }
+        EpochRoster unknown = new EpochRoster();
+        unknown.epoch = found.epoch;
+        unknown.hasUnknownOwners = true;
+        return unknown;
+    }
+
+    private static void readEach(StoredConsumerGroup stored, String prefix, BiConsumer<String, ByteBuf> reader) {
+        stored.readMembers((name, value) -> {
+            if (name.startsWith(prefix)) {
+                reader.accept(
+                        name.substring(prefix.length()),
+                        Unpooled.wrappedBuffer(Base64.getDecoder().decode(value)));
+            }
+        });
+    }
+
+    private static String encode(TopicInterest interest) {
+        ByteBuf out = Unpooled.buffer().writeInt(interest.names.size());
+        interest.names.forEach(name -> put(out, name));
+        put(out, interest.pattern);
+        put(out, interest.access);
+        out.writeBoolean(interest.resolved).writeInt(interest.topics.size());
+        interest.topics.forEach((id, size) -> out.writeLong(id).writeShort(size));
+        return Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(out));
+    }
+
+    private static String encode(EpochMember member) {
+        MemberDetails details = member.details;
+        ServerAssignor assignor = details.assignor();
+        ByteBuf out = Unpooled.buffer();
+        put(out, member.interest.key);
+        put(out, member.identity.instanceId());
+        put(out, details.clientId());
+        put(out, details.clientHost());
+        put(out, details.rackId());
+        out.writeInt(details.rebalanceTimeoutMs());
+        put(out, assignor == null ? null : assignor.kafkaName);
+        out.writeInt(member.epoch)
+                .writeInt(member.previousEpoch)
+                .writeInt(member.commitEpoch)
+                .writeBoolean(member.paused);
+        putPartitions(out, member.assigned);
+        putPartitions(out, member.revoking);
+        return Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(out));
+    }
+
+    private static TopicInterest decodeInterest(ByteBuf in) {
+        List<String> names = Stream.generate(() -> text(in)).limit(in.readInt()).toList();
+        TopicInterest interest = new TopicInterest(names, text(in), text(in));
+        interest.resolved = in.readBoolean();
+        interest.topics = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            interest.topics.put(in.readLong(), in.readUnsignedShort());
+        }
+        return interest;
+    }
+
+    private static EpochMember decodeMember(String id, TopicInterest interest, ByteBuf in) {
+        EpochMember member = new EpochMember(
+                new MemberIdentity(id, nullableText(in)),
+                new MemberDetails(
+                        text(in), text(in), nullableText(in), in.readInt(), ServerAssignor.find(nullableText(in))),
+                interest);
+        member.epoch = in.readInt();
+        member.previousEpoch = in.readInt();
+        member.commitEpoch = in.readInt();
+        member.paused = in.readBoolean();
+        member.assigned = partitions(in);
+        member.revoking = partitions(in);
+        member.target = member.assigned;
+        return member;
+    }
+
+    private static void putPartitions(ByteBuf out, Set<AssignedPartition> partitions) {
+        Map<Long, List<Integer>> topics = AssignedPartition.byTopic(partitions);
+        out.writeInt(topics.size());
+        topics.forEach((id, indexes) -> {
+            BitSet bits = new BitSet();
+            indexes.forEach(bits::set);
+            byte[] bitmap = bits.toByteArray();
+            out.writeLong(id).writeByte(bitmap.length).writeBytes(bitmap);
+        });
+    }
+
+    private static Set<AssignedPartition> partitions(ByteBuf in) {
+        Set<AssignedPartition> partitions = new HashSet<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            long id = in.readLong();
+            BitSet.valueOf(in.readSlice(in.readUnsignedByte()).nioBuffer()).stream()
+                    .forEach(index -> partitions.add(new AssignedPartition(id, index)));
+        }
+        return partitions;
+    }
+
+    private static void put(ByteBuf out, @Nullable String text) {
+        byte[] bytes = text == null ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
+        out.writeShort(text == null ? -1 : bytes.length).writeBytes(bytes);
+    }
+
+    private static String text(ByteBuf in) {
+        return Objects.requireNonNull(nullableText(in));
+    }
+
+    private static @Nullable String nullableText(ByteBuf in) {
+        int length = in.readShort();
+        return length < 0
+                ? null
+                : in.readCharSequence(length, StandardCharsets.UTF_8).toString();
+    }
+}

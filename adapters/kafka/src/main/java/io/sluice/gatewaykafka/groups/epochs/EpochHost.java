@@ -1,0 +1,30 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.vertx.core.Future;
+import java.util.Map;
+
+/** What an {@link EpochMembership} needs of its coordinator. A write that fails may be done in part. */
+public interface EpochHost {
+    /** Removes all other member entries, and then writes the head and these. */
+    Future<Void> replace(ConsumerGroupEntries.Head head, Map<String, String> entries);
+
+    /** An empty value removes an entry. Also without entries, it fails if another coordinator has the group. */
+    Future<Void> write(Map<String, String> entries);
+
+    /** Gives up the group, whose stored state is in doubt. */
+    void resign();
+
+    /** Returns false if the heap account has no room. */
+    boolean reserve(long bytes);
+
+    /** Leaves an event. @param what continues a sentence whose subject is the group */
+    void report(String what);
+
+    /** -1 if there is no such topic. */
+    long topicId(String name);
+
+    int sessionTimeoutMs();
+
+    int heartbeatIntervalMs();
+}

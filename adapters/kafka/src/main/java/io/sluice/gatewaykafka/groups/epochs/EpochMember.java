@@ -1,0 +1,64 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import java.util.Set;
+
+/** One member. Its sets are replaced and never changed, so answers can share them. */
+final class EpochMember {
+    private static final int HEAP_BYTES = 800;
+
+    final MemberIdentity identity;
+    MemberDetails details;
+    TopicInterest interest;
+
+    /** Rises whenever the member gains or has released partitions. */
+    int epoch;
+
+    /** The client still has this one if an answer was lost. */
+    int previousEpoch;
+
+    /** The member has released nothing since this epoch, so commits from then on are not outdated. */
+    int commitEpoch;
+
+    /** A static member that has stopped. */
+    boolean paused;
+
+    /** What it should have. This is not stored. */
+    Set<AssignedPartition> target = Set.of();
+
+    /** What it may use. */
+    Set<AssignedPartition> assigned = Set.of();
+
+    /** What it was told to release, and may still use. */
+    Set<AssignedPartition> revoking = Set.of();
+
+    long sessionEndMs;
+    long revocationEndMs;
+
+    EpochMember(MemberIdentity identity, MemberDetails details, TopicInterest interest) {
+        this.identity = identity;
+        this.details = details;
+        this.interest = interest;
+    }
+
+    String id() {
+        return identity.memberId();
+    }
+
+    boolean isSettled() {
+        return revoking.isEmpty() && assigned.equals(target);
+    }
+
+    boolean isOverdue(long nowMs) {
+        return nowMs > sessionEndMs || !revoking.isEmpty() && nowMs > revocationEndMs;
+    }
+
+    /** Without its partitions and its subscription. */
+    long heapBytes() {
+        String instanceId = identity.instanceId();
+        return HEAP_BYTES
+                + details.heapBytes()
+                + 4L * id().length()
+                + (instanceId == null ? 0 : 2L * instanceId.length());
+    }
+}

@@ -1,0 +1,367 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import io.sluice.gatewaykafka.groups.members.GroupMembers;
+import io.sluice.gatewaykafka.groups.members.GroupMembership;
+import io.sluice.gatewaykafka.groups.members.GroupPhase;
+import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits and expels the members of one consumer group, and moves each towards its target with its own heartbeats. A
+ * member first releases what it should not have, and then gets what others have released (ADR 0227).
+ *
+ * <p><em>Invariants:</em> a partition is granted only while no other member holds it. No answer tells of a change
+ * before that is stored. Time passes only in {@link #pass}. <em>Confined to:</em> one thread.
+ */
+public final class EpochMembership implements GroupMembers {
+    private static final int MAX_BYTES = 8 << 20;
+    private static final int PARTITION_BYTES = 200;
+
+    /** The interval of a member that waits for partitions. */
+    private static final int HURRIED_MS = 500;
+
+    /** After an assignment, the next one waits a millisecond for so many of its steps. */
+    private static final int STEPS_PER_MS = 100;
+
+    private static final int LONGEST_PAUSE_MS = 10_000;
+    private static final String FULL = "has reached its limit of " + GroupMembership.MAX_MEMBERS + " members, or of "
+            + (MAX_BYTES >> 20) + " MB for them and their subscriptions: divide it into several";
+
+    private final EpochHost host;
+    private final EpochRoster roster;
+    private final RosterWriter writer;
+
+    /** When the sessions end that a former coordinator may have prolonged. */
+    private final long inheritedEndMs;
+
+    private long nowMs;
+    private boolean targetsOutdated;
+    private long nextAssignmentMs;
+    private int targetCount;
+
+    private EpochMembership(EpochHost host, EpochRoster roster) {
+        this.host = host;
+        this.roster = roster;
+        this.writer = new RosterWriter(host, roster);
+        this.inheritedEndMs = (long) host.sessionTimeoutMs() + RosterWriter.LEASE_MS;
+        for (EpochMember member : roster.all()) {
+            member.sessionEndMs = inheritedEndMs;
+            member.revocationEndMs = (long) member.details.rebalanceTimeoutMs() + host.heartbeatIntervalMs();
+        }
+        targetsOutdated = true;
+        assignIfDue();
+    }
+
+    /** Without members. @param epoch the last generation or epoch of the group */
+    public static EpochMembership after(EpochHost host, int epoch) {
+        EpochRoster roster = new EpochRoster();
+        roster.epoch = epoch;
+        return new EpochMembership(host, roster);
+    }
+
+    /** Null unless the stored group has this protocol. */
+    public static @Nullable EpochMembership load(EpochHost host, StoredConsumerGroup stored) {
+        ConsumerGroupEntries.Head head = stored.head();
+        if (head == null || !head.protocolType().equals(ConsumerGroupEntries.EPOCH_TYPE)) {
+            return null;
+        }
+        EpochRoster roster = EpochEntries.read(head, stored);
+        if (roster.hasUnknownOwners) {
+            host.report("pauses for a session timeout, since its former coordinator had not stored all members");
+        }
+        return new EpochMembership(host, roster);
+    }
+
+    public Future<BeatOutcome> heartbeat(MemberBeat beat, TopicCatalog catalog) {
+        EpochMember known = roster.find(beat.who());
+        BeatOutcome outcome = check(beat, known);
+        if (outcome == null) {
+            outcome = known != null && beat.epoch() < 0 ? depart(beat, known) : serve(beat, known, catalog);
+        }
+        return writer.stored().map(outcome);
+    }
+
+    /** Null if the heartbeat may take effect. */
+    private @Nullable BeatOutcome check(MemberBeat beat, @Nullable EpochMember known) {
+        boolean same = known != null && known.id().equals(beat.who().memberId());
+        if (beat.epoch() == MemberBeat.JOINS) {
+            if (!same && roster.byId.containsKey(beat.who().memberId())) {
+                return BeatOutcome.refused(KafkaError.INVALID_REQUEST, "another instance has this member id");
+            }
+            return known == null || same || known.paused
+                    ? null
+                    : BeatOutcome.refused(
+                            KafkaError.UNRELEASED_INSTANCE_ID,
+                            "another member has this group.instance.id: close it, or wait until its session ends");
+        } else if (known == null) {
+            return BeatOutcome.ofStranger(beat);
+        } else if (!same) {
+            return BeatOutcome.refused(KafkaError.FENCED_INSTANCE_ID, "another member has this group.instance.id");
+        }
+        return beat.epoch() < 0 || !known.paused && (beat.epoch() == known.epoch || beat.epoch() == known.previousEpoch)
+                ? null
+                : BeatOutcome.refused(
+                        KafkaError.FENCED_MEMBER_EPOCH,
+                        "the member does not have epoch " + beat.epoch() + ": give up all partitions, and join again");
+    }
+
+    private BeatOutcome depart(MemberBeat beat, EpochMember member) {
+        if (beat.epoch() == MemberBeat.LEAVES) {
+            expel(member);
+        } else if (!member.paused) {
+            member.paused = true;
+            member.sessionEndMs = nowMs + host.sessionTimeoutMs();
+            roster.release(member);
+        }
+        return BeatOutcome.left(beat);
+    }
+
+    private void expel(EpochMember member) {
+        roster.remove(member);
+        roster.epoch++;
+        targetsOutdated = true;
+    }
+
+    private BeatOutcome serve(MemberBeat beat, @Nullable EpochMember known, TopicCatalog catalog) {
+        EpochMember former = beat.epoch() == MemberBeat.JOINS ? null : known;
+        TopicInterest interest = interestOf(beat, former == null ? null : former.interest, catalog.access());
+        try {
+            interest.matcher();
+        } catch (IllegalArgumentException e) {
+            return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, e.getMessage());
+        }
+        if (known != null && interest.memberCount == 0) {
+            interest.topics = known.interest.topics;
+        }
+        EpochMember asked = new EpochMember(
+                beat.who(), former == null ? beat.details() : beat.details().orElse(former.details), interest);
+        KafkaError error = checkRoom(asked, known);
+        if (error != KafkaError.NONE) {
+            return BeatOutcome.refused(
+                    error,
+                    "the consumer group " + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : "waits for heap"));
+        }
+        targetsOutdated |= known == null
+                || !known.interest.equals(interest)
+                || known.details.assignor() != asked.details.assignor();
+        boolean enters = known == null || known.paused;
+        EpochMember member = known == null || enters ? admit(asked, known) : update(known, asked);
+        member.sessionEndMs = nowMs + host.sessionTimeoutMs();
+        resolve(interest, catalog);
+        assignIfDue();
+        // Any other heartbeat is late, or its client has missed an answer. It only learns the present state.
+        if (enters || beat.epoch() == member.epoch) {
+            reconcile(member, beat);
+        }
+        boolean waits = targetsOutdated || interest.isSearching() || !member.isSettled();
+        int intervalMs = Math.min(host.heartbeatIntervalMs(), waits ? HURRIED_MS : Integer.MAX_VALUE);
+        return new BeatOutcome(KafkaError.NONE, null, member.id(), member.epoch, intervalMs, member.assigned);
+    }
+
+    private TopicInterest interestOf(MemberBeat beat, @Nullable TopicInterest former, String access) {
+        if (former != null && beat.topics() == null && beat.pattern() == null && former.access.equals(access)) {
+            return former;
+        }
+        TopicInterest asked = new TopicInterest(
+                Objects.requireNonNullElse(beat.topics(), former == null ? List.of() : former.names),
+                Objects.requireNonNullElse(beat.pattern(), former == null ? "" : former.pattern),
+                access);
+        return roster.interests.getOrDefault(asked.key, asked);
+    }
+
+    private KafkaError checkRoom(EpochMember asked, @Nullable EpochMember known) {
+        if (known == null && roster.byId.size() >= GroupMembership.MAX_MEMBERS) {
+            return KafkaError.GROUP_MAX_SIZE_REACHED;
+        }
+        long moreBytes = asked.heapBytes() - (known == null ? 0 : known.heapBytes());
+        if (asked.interest.memberCount == 0) {
+            moreBytes += asked.interest.heapBytes()
+                    - (known != null && known.interest.memberCount == 1 ? known.interest.heapBytes() : 0);
+        }
+        return reserve(moreBytes, 0);
+    }
+
+    private KafkaError reserve(long moreBytes, int morePartitions) {
+        if (moreBytes > 0 && roster.heapBytes() + moreBytes > MAX_BYTES) {
+            return KafkaError.GROUP_MAX_SIZE_REACHED;
+        }
+        long bytes = moreBytes + (long) PARTITION_BYTES * morePartitions;
+        return bytes <= 0 || host.reserve(bytes) ? KafkaError.NONE : KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
+    }
+
+    /** @param paused the former member of the same instance */
+    private EpochMember admit(EpochMember member, @Nullable EpochMember paused) {
+        if (paused != null) {
+            roster.remove(paused);
+            member.assigned = paused.assigned;
+            member.target = paused.target;
+        }
+        roster.add(member);
+        roster.raiseEpoch(member);
+        member.commitEpoch = member.epoch;
+        return member;
+    }
+
+    private EpochMember update(EpochMember member, EpochMember asked) {
+        if (!member.details.equals(asked.details) || !member.interest.equals(asked.interest)) {
+            member.details = asked.details;
+            roster.subscribe(member, asked.interest);
+        }
+        return member;
+    }
+
+    /** Without room for further topics, the members go on with those that they have. */
+    private void resolve(TopicInterest interest, TopicCatalog catalog) {
+        Map<Long, Integer> found = interest.search(catalog);
+        if (found == null || interest.resolved && found.equals(interest.topics)) {
+            return;
+        }
+        int partitionCount = found.values().stream().mapToInt(Integer::intValue).sum();
+        KafkaError error = reserve(
+                (long) TopicInterest.TOPIC_BYTES * (found.size() - interest.topics.size()),
+                Math.max(0, partitionCount - targetCount));
+        if (error != KafkaError.NONE) {
+            host.report("leaves new partitions unassigned, since it "
+                    + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : "waits for heap"));
+            interest.searchAgain();
+            found.keySet().retainAll(interest.topics.keySet());
+            found.replaceAll(interest.topics::getOrDefault);
+        }
+        if (!interest.resolved || !found.equals(interest.topics)) {
+            interest.topics = found;
+            interest.resolved = true;
+            roster.changedInterests.add(interest.key);
+            targetsOutdated = true;
+        }
+    }
+
+    private void assignIfDue() {
+        if (targetsOutdated && nowMs >= nextAssignmentMs) {
+            targetsOutdated = false;
+            nextAssignmentMs =
+                    nowMs + Math.min(LONGEST_PAUSE_MS, TargetAssignment.compute(roster.all()) / STEPS_PER_MS);
+            targetCount =
+                    roster.all().stream().mapToInt(each -> each.target.size()).sum();
+        }
+    }
+
+    private void reconcile(EpochMember member, MemberBeat beat) {
+        int epochBefore = member.epoch;
+        Set<AssignedPartition> owned = beat.owned();
+        if (beat.epoch() == MemberBeat.JOINS && roster.revoke(member)
+                || !member.revoking.isEmpty() && owned != null && Collections.disjoint(owned, member.revoking)) {
+            // A client that has just entered uses nothing of what its instance had.
+            roster.release(member);
+        }
+        // After a release, further ones wait until the client has the new epoch: only then do its reports count.
+        if (member.revoking.isEmpty() && member.epoch == epochBefore && roster.revoke(member)) {
+            member.revocationEndMs = nowMs + member.details.rebalanceTimeoutMs();
+        } else if (member.revoking.isEmpty() && member.interest.resolved) {
+            roster.grant(member);
+        }
+        if (member.epoch != epochBefore) {
+            member.previousEpoch = beat.epoch();
+        }
+    }
+
+    /** An older epoch passes if the member has released nothing since, because commits race with heartbeats. */
+    @Override
+    public KafkaError admitCommit(MemberIdentity who, int epoch) {
+        EpochMember member = roster.byId.get(who.memberId());
+        if (member == null) {
+            return epoch < 0 && head().memberCount() == 0 ? KafkaError.NONE : KafkaError.UNKNOWN_MEMBER_ID;
+        }
+        return !member.paused && epoch >= member.commitEpoch && epoch <= member.epoch
+                ? KafkaError.NONE
+                : KafkaError.STALE_MEMBER_EPOCH;
+    }
+
+    @Override
+    public Future<List<KafkaError>> remove(List<MemberIdentity> leavers) {
+        List<KafkaError> errors = new ArrayList<>();
+        for (MemberIdentity who : leavers) {
+            EpochMember member = roster.find(who);
+            if (member == null) {
+                errors.add(KafkaError.UNKNOWN_MEMBER_ID);
+            } else if (who.memberId().isEmpty() || who.memberId().equals(member.id())) {
+                expel(member);
+                errors.add(KafkaError.NONE);
+            } else {
+                errors.add(KafkaError.FENCED_INSTANCE_ID);
+            }
+        }
+        return writer.stored().map(errors);
+    }
+
+    @Override
+    public void pass(long elapsedMs) {
+        nowMs += elapsedMs;
+        roster.hasUnknownOwners &= nowMs <= inheritedEndMs;
+        roster.all().stream().filter(each -> each.isOverdue(nowMs)).toList().forEach(this::expel);
+        assignIfDue();
+        writer.pass(elapsedMs);
+    }
+
+    @Override
+    public void close(KafkaError error) {
+        // Open requests wait only for writes, and fail with them.
+    }
+
+    @Override
+    public GroupPhase phase() {
+        if (isIdle()) {
+            return GroupPhase.EMPTY;
+        } else if (targetsOutdated || roster.byId.isEmpty()) {
+            return GroupPhase.TARGETING;
+        }
+        return roster.all().stream().allMatch(EpochMember::isSettled) ? GroupPhase.STABLE : GroupPhase.RECONCILING;
+    }
+
+    @Override
+    public boolean isIdle() {
+        return head().memberCount() == 0 && !writer.isBusy();
+    }
+
+    @Override
+    public ConsumerGroupEntries.Head head() {
+        return roster.head();
+    }
+
+    public EpochGroupView describe() {
+        return new EpochGroupView(
+                phase(),
+                roster.epoch,
+                ServerAssignor.electedBy(roster.all()),
+                roster.all().stream().map(EpochGroupView.Shown::of).toList());
+    }
+
+    @Override
+    public Set<String> subscribedAmong(Set<String> topics) {
+        Set<String> names = new HashSet<>();
+        Set<Long> ids = new HashSet<>();
+        for (TopicInterest interest : roster.interests.values()) {
+            names.addAll(interest.names);
+            ids.addAll(interest.topics.keySet());
+        }
+        return topics.stream()
+                .filter(name -> roster.hasUnknownOwners || names.contains(name) || ids.contains(host.topicId(name)))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public long heapBytes() {
+        return roster.heapBytes() + (long) PARTITION_BYTES * Math.max(targetCount, roster.held.size());
+    }
+}

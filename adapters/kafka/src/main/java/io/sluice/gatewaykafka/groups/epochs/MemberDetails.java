@@ -1,0 +1,25 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import org.jspecify.annotations.Nullable;
+
+/** What a member says of itself beside its subscription. */
+public record MemberDetails(
+        String clientId,
+        String clientHost,
+        @Nullable String rackId,
+        int rebalanceTimeoutMs,
+        @Nullable ServerAssignor assignor) {
+    /** Takes the parts that a heartbeat has left out from the former ones. */
+    MemberDetails orElse(MemberDetails former) {
+        return new MemberDetails(
+                clientId,
+                clientHost,
+                rackId == null ? former.rackId : rackId,
+                rebalanceTimeoutMs < 0 ? former.rebalanceTimeoutMs : rebalanceTimeoutMs,
+                assignor == null ? former.assignor : assignor);
+    }
+
+    long heapBytes() {
+        return 2L * (clientId.length() + (rackId == null ? 0 : rackId.length()));
+    }
+}

@@ -1,0 +1,111 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.NamePattern;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A subscription and the topics that it covers. Members with the same subscription and permissions share one. */
+final class TopicInterest {
+    /** For a topic's entry here, and in a search that is under way. */
+    static final int TOPIC_BYTES = 200;
+
+    private static final int BASE_BYTES = 600;
+    private static final int NAME_BYTES = 56;
+    private static final int STATE_BYTES = 96;
+    private static final int KEY_BYTES = 16;
+
+    /** Of the matcher in one heartbeat: a few milliseconds. */
+    private static final int MOST_STEPS = 1_000_000;
+
+    private static final int STEPS_OF_A_TOPIC = 200;
+
+    final String key;
+    final List<String> names;
+    final String pattern;
+    final String access;
+    int memberCount;
+
+    /** The number of partitions by the id of their topic. */
+    Map<Long, Integer> topics = Map.of();
+
+    /** Until then, the topics are those of its first member's former subscription. */
+    boolean resolved;
+
+    private final long textBytes;
+    private @Nullable NamePattern matcher;
+    private long revision = -1;
+    private @Nullable Search search;
+
+    private record Search(Iterator<String> names, Iterator<TopicCatalog.Listed> others, Map<Long, Integer> found) {}
+
+    TopicInterest(List<String> names, String pattern, String access) {
+        this.names = names;
+        this.pattern = pattern;
+        this.access = access;
+        StringBuilder all = new StringBuilder();
+        Stream.concat(Stream.of(access, pattern), names.stream())
+                .forEach(text -> all.append(text.length()).append(':').append(text));
+        this.key = HexFormat.of().formatHex(MappedNames.sha256(all.toString()), 0, KEY_BYTES);
+        this.textBytes = 2L * all.length() + (long) NAME_BYTES * names.size();
+    }
+
+    /** Null without a pattern. @throws IllegalArgumentException if the pattern is not valid */
+    @Nullable
+    NamePattern matcher() {
+        if (matcher == null && !pattern.isEmpty()) {
+            matcher = TopicPattern.compile(pattern);
+        }
+        return matcher;
+    }
+
+    /** Takes a bounded step of the search for its topics, if these may have changed. Returns them at its end. */
+    @Nullable
+    Map<Long, Integer> search(TopicCatalog catalog) {
+        NamePattern compiled = matcher();
+        if (search == null && revision != catalog.revision()) {
+            revision = catalog.revision();
+            search = new Search(
+                    names.iterator(), compiled == null ? Collections.emptyIterator() : catalog.all(), new TreeMap<>());
+        }
+        Search open = search;
+        for (int steps = 0; open != null && steps < MOST_STEPS; steps += STEPS_OF_A_TOPIC) {
+            TopicCatalog.Listed topic;
+            if (open.names.hasNext()) {
+                topic = catalog.find(open.names.next());
+            } else if (compiled != null && open.others.hasNext()) {
+                TopicCatalog.Listed other = open.others.next();
+                steps += compiled.stateCount() * other.name().length();
+                topic = compiled.isFoundIn(other.name()) ? other : null;
+            } else {
+                search = null;
+                return open.found;
+            }
+            if (topic != null) {
+                open.found.put(topic.id(), topic.partitionCount());
+            }
+        }
+        return null;
+    }
+
+    boolean isSearching() {
+        return search != null;
+    }
+
+    void searchAgain() {
+        revision = -1;
+    }
+
+    long heapBytes() {
+        return BASE_BYTES
+                + textBytes
+                + (long) TOPIC_BYTES * Math.max(topics.size(), search == null ? 0 : search.found.size())
+                + (matcher == null ? 0 : (long) STATE_BYTES * matcher.stateCount());
+    }
+}
