@@ -154,6 +154,8 @@ public enum FormatFeature {
     QUEUE_MERGES(5),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
+    /** Kafka's transactions, and the stable offsets of streams. */
+    KAFKA_TRANSACTIONS(5),
     /** A deleted subscription is kept for a grace period. */
     KEPT_SUBSCRIPTIONS(5),
     /** Shards note when queues, subscriptions, exchanges and bindings were last used, and nodes do so for keys. */

@@ -8,10 +8,16 @@ package io.sluice.protocol;
  * @param sequence of the first message; sequences wrap from 2^31 - 1 to 0
  * @param leads whether no earlier batch can still be on its way. Only then may a stream that does not know the producer
  *     begin at another sequence than 0
+ * @param transactional whether the batch belongs to the open transaction of its producer
  */
-public record Stamp(long producerId, int epoch, int sequence, boolean leads) {
+public record Stamp(long producerId, int epoch, int sequence, boolean leads, boolean transactional) {
     /** A stream recognizes so many of a producer's last batches. */
     public static final int REMEMBERED_BATCHES = 5;
+
+    /** One outside of a transaction. */
+    public Stamp(long producerId, int epoch, int sequence, boolean leads) {
+        this(producerId, epoch, sequence, leads, false);
+    }
 
     /** The sequence that follows a batch. */
     public static int next(int sequence, int count) {

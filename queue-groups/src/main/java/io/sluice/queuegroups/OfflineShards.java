@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.queuegroups.machine.OfflineConsumerGroups;
 import io.sluice.queuegroups.machine.OfflineExpiry;
+import io.sluice.queuegroups.machine.OfflineTransactions;
 import io.sluice.queuegroups.machine.ShardAlignment;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.MachineLimits;
@@ -65,6 +66,11 @@ public final class OfflineShards {
     /** See {@link OfflineConsumerGroups#dismissMembers}. */
     public boolean dismissGroupMembers() {
         return new OfflineConsumerGroups(all()).dismissMembers();
+    }
+
+    /** See {@link OfflineTransactions#finishAll}. */
+    public boolean finishTransactions() {
+        return new OfflineTransactions(all()).finishAll();
     }
 
     private List<ShardMachine> all() {

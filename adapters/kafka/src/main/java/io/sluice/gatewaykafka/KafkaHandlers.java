@@ -9,6 +9,7 @@ import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.produce.ProduceHandler;
 import io.sluice.gatewaykafka.produce.ProducerIds;
+import io.sluice.gatewaykafka.transactions.TransactionRequests;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import java.util.EnumMap;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class KafkaHandlers {
 
         // Producers
         ProducerIds ids = new ProducerIds();
-        table.put(KafkaApi.INIT_PRODUCER_ID, ids);
+        table.putAll(TransactionRequests.open(ids::next));
         table.put(KafkaApi.PRODUCE, new ProduceHandler(ids));
 
         // Consumers

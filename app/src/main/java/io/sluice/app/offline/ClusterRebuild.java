@@ -163,10 +163,11 @@ final class ClusterRebuild implements Closeable {
 
     /** Returns how to start the new nodes. */
     String write(String formerCluster) throws IOException, StartRefused {
-        if (!shards.dismissGroupMembers()) {
+        if (!shards.dismissGroupMembers() || !shards.finishTransactions()) {
             // Ends the moves, since a moving group must not change.
             control.align(shards.align()).forEach(progress::println);
             shards.dismissGroupMembers();
+            shards.finishTransactions();
         }
         ClusterMap map = control.cluster();
         String cluster = options.cluster(formerCluster);

@@ -79,7 +79,16 @@ final class OffsetSearch {
         item.offset = item.queueId == queue.queueId() ? item.offset : 0;
         item.queueId = queue.queueId();
         byShard.computeIfAbsent(queue.shard(), any -> new LinkedHashMap<>())
-                .put(item, new Cursor(queue.groupId(), item.queueId, item.offset, 0, 0, item.search.timeMs()));
+                .put(
+                        item,
+                        new Cursor(
+                                queue.groupId(),
+                                item.queueId,
+                                item.offset,
+                                0,
+                                0,
+                                item.search.timeMs(),
+                                item.search.uncommitted() && scope.hasTransactions()));
     }
 
     private void answered(List<Item> asked, List<Part> parts) {
@@ -94,7 +103,8 @@ final class OffsetSearch {
                         part.endOffset(),
                         part.offset(),
                         part.timeMs(),
-                        part.unread().bytes());
+                        part.unread().bytes(),
+                        part.stableOffset());
             } else if (elapsedMs >= (part.isAway() ? AWAY_MS : LONGEST_MS)) {
                 item.place = Place.of(Status.UNAVAILABLE);
             } else if (part.isAway()) {

@@ -27,6 +27,7 @@ final class PolledStream {
 
     private @Nullable QueueRef queue;
     private @Nullable Status refusal;
+    private boolean uncommitted;
 
     PolledStream(From from) {
         this.from = from;
@@ -43,6 +44,7 @@ final class PolledStream {
             refusal = Status.NOT_FOUND;
         } else {
             queue = found;
+            uncommitted = from.uncommitted() && scope.hasTransactions();
             checkRules(scope);
         }
         return refusal == null;
@@ -82,7 +84,13 @@ final class PolledStream {
 
     Cursor cursor(long maxCount, long maxBytes) {
         return new Cursor(
-                queue().groupId(), from.queueId(), from.offset(), (int) maxCount, (int) maxBytes, StreamRead.NO_TIME);
+                queue().groupId(),
+                from.queueId(),
+                from.offset(),
+                (int) maxCount,
+                (int) maxBytes,
+                StreamRead.NO_TIME,
+                uncommitted);
     }
 
     /** The stream as the next poll will probably find it, after that was delivered of it. */
@@ -90,8 +98,8 @@ final class PolledStream {
         if (served == null || served.count == 0) {
             return this;
         }
-        PolledStream next =
-                new PolledStream(new From(from.stream(), from.queueId(), served.nextOffset, from.maxBytes()));
+        PolledStream next = new PolledStream(
+                new From(from.stream(), from.queueId(), served.nextOffset, from.maxBytes(), from.uncommitted()));
         long count = part.unread().count() - served.count;
         long bytes = part.unread().bytes() - served.bytes;
         Unread left = count > 0 && bytes > 0 ? new Unread(count, bytes, bytes / count) : Unread.NONE;
@@ -104,6 +112,13 @@ final class PolledStream {
             return Place.of(refusal == null ? Status.UNAVAILABLE : refusal);
         }
         Status status = part.contains(from.offset()) ? Status.OK : Status.OUT_OF_RANGE;
-        return new Place(status, part.firstOffset(), part.endOffset(), part.offset(), StreamRead.NO_TIME, 0);
+        return new Place(
+                status,
+                part.firstOffset(),
+                part.endOffset(),
+                part.offset(),
+                StreamRead.NO_TIME,
+                0,
+                part.stableOffset());
     }
 }

@@ -55,6 +55,11 @@ public record ReadScope(
         return Math.floorDiv(loop.timers().nowNs(), 1_000_000);
     }
 
+    /** Whether a cursor may ask for uncommitted messages. */
+    boolean hasTransactions() {
+        return FormatFeature.KAFKA_TRANSACTIONS.isIn(directory.version());
+    }
+
     /** Where the queue is now, or null. */
     @Nullable
     QueueRef locate(QueueAddress address) {

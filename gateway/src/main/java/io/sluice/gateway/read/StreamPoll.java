@@ -170,7 +170,9 @@ final class StreamPoll implements PageRead.Listener {
     }
 
     private void count(PolledStream stream, ReadPortion portion) {
-        if (!wasAhead || portion.count > 0 && portion.part.endOffset() > stream.part.endOffset()) {
+        boolean isNewer = portion.part.endOffset() > stream.part.endOffset()
+                || portion.part.stableOffset() > stream.part.stableOffset();
+        if (!wasAhead || portion.count > 0 && isNewer) {
             stream.part = portion.part;
         }
         if (portion.count > 0) {

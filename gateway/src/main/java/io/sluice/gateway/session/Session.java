@@ -41,6 +41,8 @@ import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand.Kind;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
@@ -79,6 +81,10 @@ final class Session implements Operations {
     private final BrowseSession browsing;
     private final ReplySession replies;
     private final RoutingSession routing;
+
+    /** Made at its first use. */
+    private @Nullable TransactSession transactions;
+
     private final DurabilityNotices durabilities;
     private final PartitionNotices partitions;
     private final @Nullable LeaderHints hints;
@@ -394,6 +400,12 @@ final class Session implements Operations {
     }
 
     @Override
+    public Future<StepOutcome> transact(String group, TransactionStep step) {
+        transactions = transactions == null ? new TransactSession(scope) : transactions;
+        return transactions.send(homeGroup(group), step);
+    }
+
+    @Override
     public Future<String> openReplies() {
         return Future.succeededFuture(replies.open());
     }
@@ -526,6 +538,9 @@ final class Session implements Operations {
         scope.presences.end();
         replies.end();
         routing.end();
+        if (transactions != null) {
+            transactions.end();
+        }
         scope.rules.end();
     }
 

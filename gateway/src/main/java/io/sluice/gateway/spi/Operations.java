@@ -14,6 +14,8 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.protocol.frame.SettleReceipts.Action;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
@@ -139,6 +141,9 @@ public interface Operations {
 
     /** Changes take effect in the order of the calls. */
     Future<Void> changePresence(String group, PresenceChange change);
+
+    /** A step of one of Kafka's transactions. After {@code UNAVAILABLE}, it may have been applied. */
+    Future<StepOutcome> transact(String group, TransactionStep step);
 
     /** Completes at once, with the address to which others send this client's replies. */
     Future<String> openReplies();

@@ -34,11 +34,25 @@ public interface StreamReader {
      */
     Future<List<Place>> find(List<Search> searches);
 
-    /** @param stream a partition, or a stream without partitions @param queueId the id that it must have */
-    record From(QueueAddress stream, long queueId, long offset, int maxBytes) {}
+    /**
+     * @param stream a partition, or a stream without partitions
+     * @param queueId the id that it must have
+     * @param uncommitted whether it reads beyond the stable offset
+     */
+    record From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted) {
+        /** For committed messages. */
+        public From(QueueAddress stream, long queueId, long offset, int maxBytes) {
+            this(stream, queueId, offset, maxBytes, false);
+        }
+    }
 
     /** Asks for the first message whose own timestamp, or else its time of publishing, is at least {@code timeMs}. */
-    record Search(QueueAddress stream, long timeMs) {}
+    record Search(QueueAddress stream, long timeMs, boolean uncommitted) {
+        /** Among committed messages. */
+        public Search(QueueAddress stream, long timeMs) {
+            this(stream, timeMs, false);
+        }
+    }
 
     /**
      * @param places in the order of the request
@@ -52,10 +66,23 @@ public interface StreamReader {
      * @param offset of the first message from the wanted offset or time on; the end if there is none
      * @param timeMs of the message that a search found, else {@link #NO_TIME}
      * @param storedBytes of all messages of the stream, after a search without a time, else 0
+     * @param stableOffset the first one of an unfinished transaction, else the end
      */
-    record Place(Status status, long firstOffset, long endOffset, long offset, long timeMs, long storedBytes) {
+    record Place(
+            Status status,
+            long firstOffset,
+            long endOffset,
+            long offset,
+            long timeMs,
+            long storedBytes,
+            long stableOffset) {
         public static Place of(Status refusal) {
-            return new Place(refusal, 0, 0, 0, NO_TIME, 0);
+            return new Place(refusal, 0, 0, 0, NO_TIME, 0, 0);
+        }
+
+        /** How far a reader gets. */
+        public long end(boolean uncommitted) {
+            return uncommitted ? endOffset : stableOffset;
         }
     }
 

@@ -37,7 +37,7 @@ public enum CommandType {
     /** From gateways, for clients. */
     OPEN_PRODUCER(16, 1, 4),
     CLOSE_PRODUCER(17),
-    PUBLISH(18, 1, 3, 4),
+    PUBLISH(18, 1, 3, 4, 5),
     SUBSCRIBE(19, 1, 3, 4, 5),
     UNSUBSCRIBE(20, 1, 3, 5),
     SETTLE(21, 1, 5),
@@ -53,6 +53,7 @@ public enum CommandType {
     DECLARE(31, 3, 4),
     CHANGE_ROUTING(60, 3, 4),
     COUNT_READS(63, 4),
+    TRANSACT(80, 5),
     /** From the shard's leader. */
     TICK(32),
     RELOCATE(33, 1, 3),
@@ -69,6 +70,8 @@ public enum CommandType {
     SUSPEND_GROUP(41, 4),
     DROP(47, 4),
     GRANT_UNACKED(71, 5),
+    MARK(81, 5),
+    MARKED(82, 5),
     /** A group's way to another shard: the first two at the shard it leaves, the others at the one it comes to. */
     HOLD_GROUP(48),
     LEAVE_GROUP(49),
@@ -157,6 +160,7 @@ public enum CommandType {
                 ? ShardCommand.PLACED
                 : 0;
         known |= this == PUBLISH && FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0;
+        known |= this == PUBLISH && FormatFeature.KAFKA_TRANSACTIONS.isIn(layout) ? ShardCommand.UNCOMMITTED : 0;
         known |= this == FORWARD && FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0;
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.PARTITION_POLICIES.isIn(layout) ? 0b1 : 0;
@@ -181,7 +185,7 @@ public enum CommandType {
         return switch (this) {
             case CHANGE_ROUTING, CLAIM, CHANGE_PRESENCE, DECLARE, FORWARD -> 3;
             case OPEN_PRODUCER, SUBSCRIBE, RECEIVE -> 4;
-            case COPY_SUBSCRIPTION -> 5;
+            case COPY_SUBSCRIPTION, TRANSACT -> 5;
             default -> Integer.MAX_VALUE;
         };
     }

@@ -11,6 +11,9 @@ public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueue
      */
     public static final long WILLS = 1L << 61;
 
+    /** Takes the place of the target queue for the markers of transactions, which are no messages. */
+    public static final long MARKERS = -1;
+
     private static final long FOR_EXCHANGE = 1L << 60;
 
     /** Eight bits above the ids that the control shard gives out, and below all other marks. */

@@ -61,6 +61,9 @@ public record ShardCommand(
     /** Of a PUBLISH, from layout 4 on: it is one batch for a stream, and has a stamp. */
     public static final int STAMPED = 0x10;
 
+    /** Of a PUBLISH with a stamp, from layout 5 on: the batch belongs to its producer's open transaction. */
+    public static final int UNCOMMITTED = 0x100;
+
     /** Of a DEFINE_QUEUE or a FORWARD, from layout 4 on: see {@link FormatFeature#LOSSLESS_REDEFINITION}. */
     public static final int LOSSLESS = 0x2000;
 

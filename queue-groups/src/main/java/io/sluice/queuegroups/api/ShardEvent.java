@@ -5,6 +5,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -278,4 +279,7 @@ public sealed interface ShardEvent extends Effect {
     /** A DECLARE is applied; see {@link io.sluice.protocol.frame.Declared}. */
     record Declared(long sender, boolean created, boolean local, long messages, int consumers, LocalQueueSpec spec)
             implements ShardEvent {}
+
+    /** The answer to TRANSACT. */
+    record Transacted(long sender, StepOutcome outcome) implements ShardEvent {}
 }

@@ -13,17 +13,33 @@ public record StreamPage(List<Part> parts) {
     /**
      * @param firstOffset retention has removed all before it
      * @param endOffset of the next message that is published
-     * @param offset of the first message from the cursor on, or the end. For a search, of the message that it found, or
-     *     else where it goes on
+     * @param offset of the first message from the cursor on, or else the end of what the cursor may read. For a
+     *     search, of the message that it found, or else where it goes on
      * @param timeMs of the message that a search found, else {@link StreamRead#NO_TIME}
      * @param unread for a search without a time, all that the stream holds
+     * @param unstableCount the offsets from the first one of an unfinished transaction to the end
      */
-    public record Part(long firstOffset, long endOffset, long offset, long timeMs, Unread unread, List<Piece> pieces) {
+    public record Part(
+            long firstOffset,
+            long endOffset,
+            long offset,
+            long timeMs,
+            Unread unread,
+            List<Piece> pieces,
+            long unstableCount) {
         /** The stream moves, is being refilled, or is not in this shard. */
         public static final Part AWAY = at(0, 0, 0, Unread.NONE);
 
         public static Part at(long firstOffset, long endOffset, long offset, Unread unread) {
-            return new Part(firstOffset, endOffset, offset, StreamRead.NO_TIME, unread, List.of());
+            return new Part(firstOffset, endOffset, offset, StreamRead.NO_TIME, unread, List.of(), 0);
+        }
+
+        public Part stableUpTo(long stableOffset) {
+            return new Part(firstOffset, endOffset, offset, timeMs, unread, pieces, endOffset - stableOffset);
+        }
+
+        public long stableOffset() {
+            return endOffset - unstableCount;
         }
 
         public boolean isAway() {
@@ -36,15 +52,16 @@ public record StreamPage(List<Part> parts) {
 
         /** Whether the reader must hear of it without waiting: it is out of range, or only a gap is left. */
         public boolean displaces(long cursor) {
-            return !isAway() && (!contains(cursor) || cursor < endOffset && offset == endOffset);
+            return !isAway()
+                    && (!contains(cursor) || cursor < offset && (offset == endOffset || offset == stableOffset()));
         }
 
         public Part with(List<Piece> read) {
-            return new Part(firstOffset, endOffset, offset, timeMs, unread, read);
+            return new Part(firstOffset, endOffset, offset, timeMs, unread, read, unstableCount);
         }
 
         public Part searched(long toOffset, long foundMs) {
-            return new Part(firstOffset, endOffset, toOffset, foundMs, unread, pieces);
+            return new Part(firstOffset, endOffset, toOffset, foundMs, unread, pieces, unstableCount);
         }
     }
 

@@ -33,8 +33,15 @@ public record StreamRead(
      * A place in a stream.
      *
      * @param maxBytes approximate, and the first message may exceed it; a look counts no more towards its minimum
+     * @param uncommitted whether it reads beyond the stable offset; only from format version 5 on
      */
-    public record Cursor(long groupId, long queueId, long offset, int maxCount, int maxBytes, long timeMs) {}
+    public record Cursor(
+            long groupId, long queueId, long offset, int maxCount, int maxBytes, long timeMs, boolean uncommitted) {
+        /** One for committed messages. */
+        public Cursor(long groupId, long queueId, long offset, int maxCount, int maxBytes, long timeMs) {
+            this(groupId, queueId, offset, maxCount, maxBytes, timeMs, false);
+        }
+    }
 
     public static StreamRead search(long tenantId, List<Cursor> cursors) {
         return new StreamRead(Kind.SEARCH, tenantId, 0, 0, 0, 0, cursors);

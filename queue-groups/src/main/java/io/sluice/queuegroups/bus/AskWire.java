@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
@@ -86,7 +87,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
         }
     }
 
-    /** The queries of format 1 have no version byte of their own, and a survey has three layouts. */
+    /** The queries of format 1 have no version byte of their own, and later ones have several layouts. */
     private Set<ShardQuestion<?, ?>> addIrregular() {
         add(ShardQuestion.STATS, new RecordLayout<>(QueueReports.Query.class));
         add(ShardQuestion.MOVE_STATUS, new RecordLayout<>(MoveStatus.Query.class));
@@ -96,6 +97,12 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
         add(
                 ShardQuestion.PEEK.wire(),
                 new Kind<>(ShardQuestion.PEEK, new RecordLayout<>(PackedPeek.class), PackedPeek::of, PackedPeek::peek));
+        add(
+                ShardQuestion.STREAMS,
+                new GrownRecordWire<>(
+                        StreamRead.class,
+                        Map.of("uncommitted", false),
+                        read -> read.cursors().stream().anyMatch(StreamRead.Cursor::uncommitted)));
         ShardQuestion<QueueSurvey.Query, ?> survey = ShardQuestion.SURVEY;
         add(
                 survey.wire(),

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.bus;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.StreamPage;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import java.util.LinkedHashMap;
@@ -36,10 +37,16 @@ public final class BusCodecs {
         forms.put(ASK, new AskWire());
         forms.put(REPORT, new RecordWire<>(LoopReport.class));
         forms.put(MOVE_PROGRESS, new RecordWire<>(MoveProgress.class));
-        // These three were released with bytes that do not follow from their record.
+        // These four were released with bytes that do not follow from their record.
         forms.put(nameOf(ShardQuestion.STATS), new QueueReportsWire());
         forms.put(nameOf(ShardQuestion.SUBSCRIPTIONS), new SubscriptionsWire());
         forms.put(nameOf(ShardQuestion.PEEK), new RecordWire<>(PeekedMessages.class, "next", "messages"));
+        forms.put(
+                nameOf(ShardQuestion.STREAMS),
+                new GrownRecordWire<>(
+                        StreamPage.class,
+                        Map.of("unstableCount", 0L),
+                        page -> page.parts().stream().anyMatch(part -> part.unstableCount() > 0)));
         ShardQuestion.all()
                 .forEach(each -> forms.computeIfAbsent(nameOf(each), name -> new RecordWire<>(each.answer())));
         return forms;

@@ -19,6 +19,8 @@ import io.sluice.queuegroups.api.ShardEvent.Rejected;
 import io.sluice.queuegroups.api.ShardEvent.Settled;
 import io.sluice.queuegroups.api.ShardEvent.Subscribed;
 import io.sluice.queuegroups.api.Sharing;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -133,14 +135,14 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
 
     private static void writePresence(Buffer out, ShardEvent event) {
         if (event instanceof ShardEvent.Claimed e) {
-            start(out, 15, e)
-                    .appendLong(e.presenceId())
-                    .appendByte((byte) (e.resumed() ? 1 : 0))
-                    .appendInt(e.state().size());
-            e.state().forEach((name, value) -> {
-                RecordLayout.writeText(out, name);
-                RecordLayout.writeText(out, value);
-            });
+            start(out, 15, e).appendLong(e.presenceId()).appendByte((byte) (e.resumed() ? 1 : 0));
+            writeState(out, e.state());
+        } else if (event instanceof ShardEvent.Transacted e) {
+            StepOutcome outcome = e.outcome();
+            start(out, 40, e).appendByte((byte) outcome.status().ordinal());
+            out.appendLong(outcome.writer().producerId())
+                    .appendInt(outcome.writer().epoch());
+            writeState(out.appendLong(outcome.number()), outcome.entries());
         } else if (event instanceof ShardEvent.Declared e) {
             byte[] options = e.spec().options().toBytes();
             start(out, 16, e).appendByte((byte) (e.created() ? 1 : 0)).appendByte((byte) (e.local() ? 1 : 0));
@@ -209,8 +211,25 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 26 -> SubscribedWire.readResumed(sender, in);
             case 27 -> new ShardEvent.AckOverdue(sender, in.i32(), in.i64(), in.i64());
             case 28 -> new ShardEvent.OnTrial(sender, in.i32(), in.i64(), in.i32(), in.i64(), in.i64());
+            case 40 -> new ShardEvent.Transacted(sender, outcome(in));
             default -> null;
         };
+    }
+
+    private static StepOutcome outcome(WireCursor in) {
+        return new StepOutcome(
+                StepOutcome.Status.values()[in.u8()],
+                new TransactionStep.Writer(in.i64(), in.i32()),
+                in.i64(),
+                state(in));
+    }
+
+    private static void writeState(Buffer out, Map<String, String> state) {
+        out.appendInt(state.size());
+        state.forEach((name, value) -> {
+            RecordLayout.writeText(out, name);
+            RecordLayout.writeText(out, value);
+        });
     }
 
     private static Map<String, String> state(WireCursor in) {

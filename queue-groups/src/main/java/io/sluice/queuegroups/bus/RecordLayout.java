@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordLayout<T> implements LocalCodec.WireForm<T> {
     private final Constructor<T> constructor;
+    private final Map<String, Object> omitted;
     private final List<Field> fields = new ArrayList<>();
 
     private record Field(int index, RecordComponent component, Form form) {}
@@ -33,6 +35,12 @@ final class RecordLayout<T> implements LocalCodec.WireForm<T> {
 
     /** @param order names all components as they follow on the wire; empty for the order of their declaration */
     RecordLayout(Class<T> type, String... order) {
+        this(type, Map.of(), order);
+    }
+
+    /** @param omitted components at any depth that are left out, each with the value that it gets when it is read */
+    RecordLayout(Class<T> type, Map<String, Object> omitted, String... order) {
+        this.omitted = omitted;
         List<RecordComponent> components = List.of(type.getRecordComponents());
         List<String> names = components.stream().map(RecordComponent::getName).toList();
         List<String> onWire = order.length == 0 ? names : List.of(order);
@@ -42,7 +50,10 @@ final class RecordLayout<T> implements LocalCodec.WireForm<T> {
         for (String name : onWire) {
             int index = names.indexOf(name);
             RecordComponent component = components.get(index);
-            fields.add(new Field(index, component, formOf(component.getGenericType())));
+            Form form = omitted.containsKey(name)
+                    ? new Form((out, value) -> {}, in -> omitted.get(name))
+                    : formOf(component.getGenericType());
+            fields.add(new Field(index, component, form));
         }
         try {
             constructor = type.getDeclaredConstructor(
@@ -97,7 +108,7 @@ final class RecordLayout<T> implements LocalCodec.WireForm<T> {
         target.appendUnsignedShort(bytes.length).appendBytes(bytes);
     }
 
-    private static Form formOf(Type generic) {
+    private Form formOf(Type generic) {
         if (generic instanceof ParameterizedType list && list.getRawType().equals(List.class)) {
             return listOf(formOf(list.getActualTypeArguments()[0]));
         }
@@ -134,8 +145,8 @@ final class RecordLayout<T> implements LocalCodec.WireForm<T> {
         target.appendInt(bytes.length).appendBytes(bytes);
     }
 
-    private static <R> Form nested(Class<R> type) {
-        RecordLayout<R> layout = new RecordLayout<>(type);
+    private <R> Form nested(Class<R> type) {
+        RecordLayout<R> layout = new RecordLayout<>(type, omitted);
         return new Form((out, value) -> layout.write(out, type.cast(value)), layout::read);
     }
 

@@ -34,6 +34,8 @@ import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.queuegroups.api.command.LeaveGroupCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.api.command.MarkCommand;
+import io.sluice.queuegroups.api.command.MarkedCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.OutageCommand;
@@ -59,6 +61,7 @@ import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
+import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
@@ -128,7 +131,7 @@ public final class CommandCheck {
             case KEEP_DELETED -> KeepDeletedCommand.read(in);
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
-            case SEEK, TRUNCATE, DROP -> readForStream(type, in);
+            case SEEK, TRUNCATE, DROP, TRANSACT, MARK, MARKED -> readForStream(type, in);
             case CHANGE_SUBSCRIPTION, KEEP_SUBSCRIPTION, COPY_SUBSCRIPTION -> readForSubscription(type, in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);
@@ -190,6 +193,9 @@ public final class CommandCheck {
             case SEEK -> SeekCommand.read(in);
             case TRUNCATE -> TruncateCommand.read(in);
             case DROP -> DropCommand.read(in);
+            case TRANSACT -> TransactCommand.read(in);
+            case MARK -> MarkCommand.read(in);
+            case MARKED -> MarkedCommand.read(in);
             default -> throw new IllegalArgumentException(type + " is not for a stream");
         };
     }

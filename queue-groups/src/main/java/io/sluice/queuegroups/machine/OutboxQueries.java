@@ -4,17 +4,20 @@ import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.OutboxLoads.Load;
 import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.queue.Outboxes;
 import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.transaction.MarkerOutboxes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells what waits in outboxes, also in those of deleted groups. Changes no state. */
@@ -47,6 +50,21 @@ public final class OutboxQueries {
                 .forEach(group -> ids.addAll(group.queues().outboxes().ids()));
         ids.removeIf(id -> !Objects.requireNonNull(groups.find(id.groupId())).forwards(id));
         return ids;
+    }
+
+    /** The outboxes of markers that the leader must forward. */
+    public List<OutboxId> toMark() {
+        return groups.withOutboxes().stream()
+                .flatMap(group -> Stream.ofNullable(group.markers()))
+                .flatMap(markers -> markers.ids().stream())
+                .toList();
+    }
+
+    /** The first markers of such an outbox; null if none is to be forwarded now. */
+    public @Nullable MarkCommand markers(OutboxId id) {
+        GroupMachine group = groups.find(id.groupId());
+        MarkerOutboxes markers = group == null ? null : group.markers();
+        return markers == null ? null : markers.head(id.toGroupId());
     }
 
     /** Whether the group has an outbox for another group. */

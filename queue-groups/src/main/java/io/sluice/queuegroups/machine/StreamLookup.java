@@ -39,6 +39,9 @@ public final class StreamLookup {
     private long foundBytes;
     private int work;
 
+    /** How far the present cursor may read. */
+    private long end;
+
     /** Messages to read for a cursor. @param cursor its number in the request */
     public record Found(int cursor, Run run) {}
 
@@ -76,7 +79,11 @@ public final class StreamLookup {
                 machine.scope().changes().watch(cursor.queueId(), watcher);
             }
             work += STREAM_WORK;
-            parts.add(stream == null ? Part.AWAY : look(stream, cursor));
+            parts.add(
+                    stream == null
+                            ? Part.AWAY
+                            : look(stream, cursor)
+                                    .stableUpTo(stream.ready.stable().end()));
         }
     }
 
@@ -102,15 +109,17 @@ public final class StreamLookup {
         if (searches && cursor.timeMs() == StreamRead.NO_TIME) {
             return Part.at(line.front(), line.end(), line.end(), new Unread(line.messages(), line.bytes(), 0));
         }
+        end = cursor.uncommitted() ? line.end() : line.stable().end();
+        Part nothing = Part.at(line.front(), line.end(), searches ? line.end() : end, Unread.NONE);
         long from = searches ? candidate(stream, cursor) : cursor.offset();
-        if (from < line.front() || from >= line.end()) {
-            return Part.at(line.front(), line.end(), line.end(), Unread.NONE);
+        if (from < line.front() || from >= end) {
+            return nothing;
         }
         work += SEEK_WORK;
         LineCursor walk = new LineCursor(line);
         Run first = from(walk, from);
         if (first == null) {
-            return Part.at(line.front(), line.end(), line.end(), Unread.NONE);
+            return nothing;
         }
         Unread unread = Unread.NONE;
         switch (request.kind()) {
@@ -132,7 +141,11 @@ public final class StreamLookup {
     private @Nullable Run from(LineCursor walk, long position) {
         work++;
         Run run = walk.at(position);
-        return run == null || run.position() >= position ? run : run.after((int) (position - run.position()));
+        if (run == null || Math.max(position, run.position()) >= end) {
+            return null;
+        }
+        Run rest = run.position() >= position ? run : run.after((int) (position - run.position()));
+        return rest.first((int) Math.min(rest.count(), end - rest.position()));
     }
 
     private Unread estimate(Line line, LineCursor walk, Run first) {
@@ -144,7 +157,7 @@ public final class StreamLookup {
             bytes += run.bytes();
             run = from(walk, run.endPosition());
         }
-        long rest = run == null ? 0 : Math.min(line.end() - run.position(), line.messages() - count);
+        long rest = run == null ? 0 : Math.min(end - run.position(), line.messages() - count);
         return new Unread(count + rest, bytes + rest * (bytes / Math.max(1, count)), first.bytesOf(1));
     }
 

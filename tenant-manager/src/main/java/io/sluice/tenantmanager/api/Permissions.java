@@ -40,4 +40,9 @@ public interface Permissions {
     default Permissions withAllTopics() {
         return this;
     }
+
+    /** Whether it may use, see and fence the transactional ids of that group. */
+    default boolean mayTransactIn(String group) {
+        return mayPublishIn(group) || mayManage(group, "*");
+    }
 }

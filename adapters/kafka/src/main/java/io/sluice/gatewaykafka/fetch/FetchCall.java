@@ -37,6 +37,7 @@ public final class FetchCall {
     private final List<FetchedPartition> polled = new ArrayList<>();
     private final List<StreamReader.From> streams = new ArrayList<>();
     private boolean anyRefused;
+    private boolean uncommitted;
 
     private FetchCall(KafkaRequest request) {
         this.client = request.client();
@@ -51,6 +52,7 @@ public final class FetchCall {
         int maxWaitMs = in.int32("maxWaitMs");
         int minBytes = in.int32("minBytes");
         int maxBytes = in.int32("maxBytes");
+        uncommitted = !in.bool("isolationLevel");
         if (in.int32("sessionEpoch") > 0) {
             return Future.succeededFuture(out -> out.put("errorCode", KafkaError.FETCH_SESSION_ID_NOT_FOUND));
         }
@@ -98,7 +100,8 @@ public final class FetchCall {
                 partition.error = KafkaError.OFFSET_OUT_OF_RANGE;
             } else {
                 polled.add(partition);
-                streams.add(new StreamReader.From(address, queueId, partition.offset + 1, partition.maxBytes));
+                streams.add(
+                        new StreamReader.From(address, queueId, partition.offset + 1, partition.maxBytes, uncommitted));
             }
         }
         anyRefused |= partition.error != KafkaError.NONE;
@@ -131,8 +134,10 @@ public final class FetchCall {
         if (partition.error == KafkaError.NONE) {
             partition.startOffset = place.firstOffset() - 1;
             partition.endOffset = place.endOffset() - 1;
-            if (place.offset() == place.endOffset() && partition.offset < partition.endOffset) {
-                records.skipTo(from, partition.endOffset);
+            partition.stableOffset = place.stableOffset() - 1;
+            long end = place.end(from.uncommitted());
+            if (place.offset() == end && from.offset() < end) {
+                records.skipTo(from, end - 1);
             }
         }
     }

@@ -92,7 +92,8 @@ final class FetchHistory {
         if (positions.size() > MOST_PARTITIONS) {
             forget(positions.keySet().iterator().next());
         }
-        if (partition.offset < partition.nextOffset && partition.nextOffset < partition.endOffset) {
+        long end = from.uncommitted() ? partition.endOffset : partition.stableOffset;
+        if (partition.offset < partition.nextOffset && partition.nextOffset < end) {
             wasBehind = true;
             behindNs = client.services().timers().nowNs();
         }

@@ -16,6 +16,7 @@ final class FetchedPartition {
     KafkaError error = KafkaError.NONE;
     long startOffset = -1;
     long endOffset = -1;
+    long stableOffset = -1;
     /** Where the client goes on. */
     long nextOffset;
     /** A view of the buffer of {@link FetchedRecords}. */
@@ -29,12 +30,12 @@ final class FetchedPartition {
         nextOffset = offset;
     }
 
-    /** All but the records. No transaction is ever open or aborted, so both isolation levels get the same. */
+    /** All but the records. An abort removes its records, so no aborted transaction is ever listed. */
     AnswerWriter write(AnswerWriter out) {
         return out.put("partitionIndex", index)
                 .put("errorCode", error)
                 .put("highWatermark", endOffset)
-                .put("lastStableOffset", endOffset)
+                .put("lastStableOffset", stableOffset)
                 .put("logStartOffset", startOffset);
     }
 }

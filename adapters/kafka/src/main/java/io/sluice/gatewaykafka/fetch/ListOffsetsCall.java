@@ -32,6 +32,7 @@ public final class ListOffsetsCall {
 
     private final KafkaClient client;
     private final int version;
+    private final boolean uncommitted;
     private final Map<String, Map<Integer, Listed>> topics = new LinkedHashMap<>();
     private final List<Listed> searched = new ArrayList<>();
     private final List<StreamReader.Search> searches = new ArrayList<>();
@@ -48,10 +49,10 @@ public final class ListOffsetsCall {
             wantedMs = in.int64("timestamp");
         }
 
-        void found(StreamReader.Place place) {
+        void found(StreamReader.Place place, boolean uncommitted) {
             error = ReadErrors.of(place.status());
             if (error == KafkaError.NONE && wantedMs < 0) {
-                offset = (wantedMs == LATEST ? place.endOffset() : place.firstOffset()) - 1;
+                offset = (wantedMs == LATEST ? place.end(uncommitted) : place.firstOffset()) - 1;
             } else if (place.timeMs() != StreamReader.NO_TIME) {
                 offset = place.offset() - 1;
                 timestampMs = place.timeMs();
@@ -69,6 +70,7 @@ public final class ListOffsetsCall {
     private ListOffsetsCall(KafkaRequest request) {
         this.client = request.client();
         this.version = request.version();
+        this.uncommitted = !request.body().bool("isolationLevel");
     }
 
     public static Future<KafkaAnswer> handle(KafkaRequest request) {
@@ -106,13 +108,13 @@ public final class ListOffsetsCall {
             FetchHistory.of(client).forget(address);
             searched.add(partition);
             searches.add(new StreamReader.Search(
-                    address, partition.wantedMs < 0 ? StreamReader.NO_TIME : partition.wantedMs));
+                    address, partition.wantedMs < 0 ? StreamReader.NO_TIME : partition.wantedMs, uncommitted));
         }
     }
 
     private KafkaAnswer answer(List<StreamReader.Place> places) {
         for (int i = 0; i < places.size(); i++) {
-            searched.get(i).found(places.get(i));
+            searched.get(i).found(places.get(i), uncommitted);
         }
         return this::write;
     }

@@ -29,6 +29,7 @@ public final class ConsumerGroupApis {
         table.put(KafkaApi.CONSUMER_GROUP_DESCRIBE, new EpochDescriptions(coordinators));
         table.put(KafkaApi.LEAVE_GROUP, members::leave);
         table.put(KafkaApi.OFFSET_COMMIT, offsets::commit);
+        table.put(KafkaApi.TXN_OFFSET_COMMIT, offsets::stage);
         table.put(KafkaApi.OFFSET_DELETE, offsets::delete);
         table.put(KafkaApi.OFFSET_FETCH, request -> OffsetFetchCall.handle(coordinators, request));
         table.put(KafkaApi.DESCRIBE_GROUPS, admin::describe);

@@ -16,12 +16,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Names the node that coordinates all consumer groups of the client's queue group. */
+/** Names the node that coordinates all consumer groups and transactions of the client's queue group. */
 final class FindCoordinatorHandler implements KafkaHandler {
     private static final int GROUP = 0;
     private static final int TRANSACTION = 1;
-    private static final String NO_TRANSACTIONS =
-            "Sluice does not serve Kafka's transactions: remove transactional.id, and process at least once";
 
     private static final Broker NOBODY = new Broker(-1, "", -1, null);
 
@@ -38,13 +36,14 @@ final class FindCoordinatorHandler implements KafkaHandler {
     }
 
     private static Future<Found> find(KafkaClient client, int keyType) {
-        if (keyType == TRANSACTION) {
-            client.report(NO_TRANSACTIONS);
-            return Future.succeededFuture(refusal(KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, NO_TRANSACTIONS));
-        } else if (keyType != GROUP) {
+        if (keyType == TRANSACTION && !client.principal().permissions().mayTransactIn(client.group())) {
+            String reason = "the key needs the permission publish:" + client.group() + "/TOPIC";
+            client.report("a transaction was refused: " + reason);
+            return Future.succeededFuture(refusal(KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, reason));
+        } else if (keyType != GROUP && keyType != TRANSACTION) {
             return Future.succeededFuture(
-                    refusal(KafkaError.INVALID_REQUEST, "only consumer groups have a coordinator"));
-        } else if (!GroupCoordinators.permits(client)) {
+                    refusal(KafkaError.INVALID_REQUEST, "only consumer groups and transactions have a coordinator"));
+        } else if (keyType == GROUP && !GroupCoordinators.permits(client)) {
             String reason = "the key needs the permission consume:" + client.group() + "/TOPIC";
             client.report("a consumer group was refused: " + reason);
             return Future.succeededFuture(refusal(KafkaError.GROUP_AUTHORIZATION_FAILED, reason));
@@ -62,7 +61,8 @@ final class FindCoordinatorHandler implements KafkaHandler {
     private static Found coordinator(KafkaClient client) {
         GroupView home = client.tenant().groups().get(client.group());
         if (home == null) {
-            String reason = "consumer groups wait until queue group " + client.group() + " exists: create a topic";
+            String reason = "transactions and consumer groups wait until queue group " + client.group()
+                    + " exists: create a topic";
             client.report(reason);
             return refusal(KafkaError.COORDINATOR_NOT_AVAILABLE, reason);
         }

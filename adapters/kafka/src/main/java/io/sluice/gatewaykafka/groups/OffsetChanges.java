@@ -5,15 +5,21 @@ import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.transactions.StepErrors;
+import io.sluice.gatewaykafka.transactions.TransactionRequests;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Serves OffsetCommit and OffsetDelete. */
+/** Serves OffsetCommit, TxnOffsetCommit and OffsetDelete. */
 record OffsetChanges(GroupCoordinators coordinators) {
     /** From this version of OffsetCommit on, a member of a missing group hears that in place of a wrong generation. */
     private static final int NAMES_MISSING_GROUP = 9;
@@ -54,6 +60,34 @@ record OffsetChanges(GroupCoordinators coordinators) {
                 .map(error -> out -> write(out, topics, topic -> error));
     }
 
+    Future<KafkaAnswer> stage(KafkaRequest request) {
+        RequestFields in = request.body();
+        KafkaClient client = request.client();
+        String name = in.string("transactionalId");
+        String groupId = in.string("groupId");
+        TransactionStep.Writer writer = TransactionRequests.readWriter(in);
+        int generation = in.int32("generationId");
+        MemberIdentity who = GroupFields.readIdentity(in);
+        TopicLookup lookup = client.topics();
+        List<CommittedOffset> offsets = new ArrayList<>();
+        List<CheckedTopic> topics = in.list("topics", () -> readCommits(request, lookup, offsets));
+        Future<StepOutcome.Status> staged;
+        if (!client.principal().permissions().mayTransactIn(client.group())
+                || !FormatFeature.KAFKA_TRANSACTIONS.isIn(
+                        client.node().directory().version())) {
+            staged = GroupRefusal.of(KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        } else if (!TransactionStep.isName(name)) {
+            staged = Future.succeededFuture(StepOutcome.Status.UNKNOWN_PRODUCER);
+        } else if (offsets.isEmpty()) {
+            staged = Future.succeededFuture(StepOutcome.Status.DONE);
+        } else {
+            staged = coordinators.call(client, groupId, group -> group.stage(name, writer, who, generation, offsets));
+        }
+        return staged.map(status -> StepErrors.of(client, status, KafkaError.INVALID_PRODUCER_EPOCH))
+                .recover(GroupRefusal.as(error -> error))
+                .map(error -> out -> write(out, topics, topic -> error));
+    }
+
     private static CheckedTopic readCommits(KafkaRequest request, TopicLookup lookup, List<CommittedOffset> accepted) {
         RequestFields in = request.body();
         KafkaNode node = request.client().node();
@@ -66,7 +100,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
             long offset = in.int64("committedOffset");
             int leaderEpoch = in.int32("committedLeaderEpoch");
             String metadata = Objects.requireNonNullElse(in.nullableString("committedMetadata"), "");
-            KafkaError error = check(found, partition);
+            KafkaError error = found.errorOf(partition);
             if (error == KafkaError.NONE && metadata.length() > MAX_METADATA_CHARS) {
                 error = KafkaError.OFFSET_METADATA_TOO_LARGE;
             }
@@ -90,14 +124,6 @@ record OffsetChanges(GroupCoordinators coordinators) {
         return name == null
                 ? new TopicLookup.Found(null, KafkaError.UNKNOWN_TOPIC_ID, "")
                 : lookup.find(name, TopicAccess.CONSUME);
-    }
-
-    private static KafkaError check(TopicLookup.Found found, int partition) {
-        KafkaTopic topic = found.topic();
-        boolean missing = topic == null
-                ? found.error() == KafkaError.INVALID_TOPIC_EXCEPTION
-                : partition < 0 || partition >= topic.partitions();
-        return missing ? KafkaError.UNKNOWN_TOPIC_OR_PARTITION : found.error();
     }
 
     Future<KafkaAnswer> delete(KafkaRequest request) {
@@ -128,7 +154,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
         return new CheckedTopic(
                 name,
                 asked.partitions().stream()
-                        .map(index -> new CheckedPartition(index, check(found, index)))
+                        .map(index -> new CheckedPartition(index, found.errorOf(index)))
                         .toList());
     }
 

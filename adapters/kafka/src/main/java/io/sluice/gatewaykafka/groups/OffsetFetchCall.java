@@ -5,6 +5,7 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
 import io.sluice.gatewaykafka.groups.coordinator.OffsetValidity;
+import io.sluice.gatewaykafka.groups.coordinator.ReadOffsets;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
@@ -72,7 +73,11 @@ final class OffsetFetchCall {
 
     /** @param offsets by the names of their entries */
     private record Fetched(
-            String groupId, List<AskedPartitions> topics, Map<String, CommittedOffset> offsets, KafkaError error) {}
+            String groupId,
+            List<AskedPartitions> topics,
+            Map<String, CommittedOffset> offsets,
+            Set<String> unstableNames,
+            KafkaError error) {}
 
     private OffsetFetchCall(GroupCoordinators coordinators, KafkaRequest request, boolean requiresStable) {
         this.coordinators = coordinators;
@@ -116,6 +121,7 @@ final class OffsetFetchCall {
                         asked.groupId,
                         topics == null ? List.of() : topics,
                         Map.of(),
+                        Set.of(),
                         rightNode && passes(error) ? KafkaError.COORDINATOR_LOAD_IN_PROGRESS : error)));
     }
 
@@ -152,11 +158,11 @@ final class OffsetFetchCall {
     }
 
     /** Leaves out the offsets of deleted topics, and of those that the client may not see. */
-    private Future<Fetched> sift(Asked asked, List<CommittedOffset> stored) {
+    private Future<Fetched> sift(Asked asked, ReadOffsets stored) {
         TopicLookup lookup = client.topics();
         Map<String, CommittedOffset> valid = new HashMap<>();
         Map<String, AskedPartitions> all = new TreeMap<>();
-        for (CommittedOffset offset : stored) {
+        for (CommittedOffset offset : stored.committed()) {
             QueueView queue = lookup.queue(offset.queue());
             OffsetValidity validity = OffsetValidity.of(offset, queue, client.node());
             if (validity == OffsetValidity.UNKNOWN) {
@@ -173,14 +179,16 @@ final class OffsetFetchCall {
             }
         }
         List<AskedPartitions> topics = asked.topics == null ? List.copyOf(all.values()) : asked.topics;
-        return Future.succeededFuture(new Fetched(asked.groupId, topics, valid, KafkaError.NONE));
+        return Future.succeededFuture(new Fetched(
+                asked.groupId, topics, valid, requiresStable ? stored.unstableNames() : Set.of(), KafkaError.NONE));
     }
 
     /** Clients ask again for the groups that did not fit, so each request makes progress. */
     private Future<Fetched> keep(Fetched group) {
-        long bytes = group.offsets.values().stream()
-                .mapToLong(offset -> OFFSET_HEAP_BYTES + (long) ByteBufUtil.utf8Bytes(offset.metadata()))
-                .sum();
+        long bytes = (long) OFFSET_HEAP_BYTES * group.unstableNames.size()
+                + group.offsets.values().stream()
+                        .mapToLong(offset -> OFFSET_HEAP_BYTES + (long) ByteBufUtil.utf8Bytes(offset.metadata()))
+                        .sum();
         if (keptBytes > 0 && bytes > 0 && (keptBytes + bytes > MAX_KEPT_BYTES || heap.refusal(bytes) != null)) {
             full = true;
             return GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
@@ -209,12 +217,14 @@ final class OffsetFetchCall {
             KafkaError error = errorOf(asked.topic().name(), shared, lookup);
             Iterator<String> names = asked.entryNames().iterator();
             asked.topic().write(out).list("partitions", asked.partitions(), partition -> {
-                CommittedOffset offset = names.hasNext() ? group.offsets.get(names.next()) : null;
+                String name = names.hasNext() ? names.next() : "";
+                boolean staged = error == KafkaError.NONE && group.unstableNames.contains(name);
+                CommittedOffset offset = staged ? null : group.offsets.get(name);
                 out.put("partitionIndex", partition)
                         .put("committedOffset", offset == null ? -1 : offset.offset())
                         .put("committedLeaderEpoch", offset == null ? -1 : offset.leaderEpoch())
                         .put("metadata", offset == null ? "" : offset.metadata())
-                        .put("errorCode", error);
+                        .put("errorCode", staged ? KafkaError.UNSTABLE_OFFSET_COMMIT : error);
             });
         });
         out.put("errorCode", group.error);

@@ -2,12 +2,13 @@ package io.sluice.gatewaykafka.produce;
 
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.FormatVersion;
 
 /** Why a batch has no offset. */
 record BatchRefusal(KafkaError error, String message) {
     static final BatchRefusal TRANSACTION = new BatchRefusal(
             KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-            "Kafka's transactions are not supported: remove transactional.id");
+            "not all nodes allow transactions yet: " + FormatVersion.REMEDY);
 
     static final BatchRefusal IN_DOUBT = new BatchRefusal(
             KafkaError.REQUEST_TIMED_OUT, "the shard did not answer, so the batch may be stored or not");

@@ -32,7 +32,7 @@ final class ProduceBody implements BodyPieces {
 
     /** The place in the request's arrays, and the fields that were read on the way there. */
     private static final class Head {
-        boolean transactional;
+
         int acks;
         int timeoutMs;
 
@@ -102,7 +102,8 @@ final class ProduceBody implements BodyPieces {
         if (inTopic) {
             in.tags();
         } else {
-            head.transactional = in.nullableString() != null;
+            // The transactional id adds nothing to the producer id in each batch.
+            in.nullableString();
             head.acks = in.int16();
             head.timeoutMs = in.int32();
             head.topicsLeft = counted(in, head);
@@ -163,7 +164,7 @@ final class ProduceBody implements BodyPieces {
         int from = bytes.readerIndex();
         Head head = next(bytes, leftBytes);
         if (last.topicsLeft < 0) {
-            call.begin(head.transactional, head.acks, head.timeoutMs);
+            call.begin(head.acks, head.timeoutMs);
             owner.begin(call);
         }
         last = head;

@@ -5,6 +5,7 @@ import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.FormatFeature;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class ProduceCall {
     private final List<List<PendingBatch>> topics = new ArrayList<>(1);
     private final Promise<Void> done = Promise.promise();
     private ClientPatience patience = ClientPatience.USUAL;
-    private boolean transactional;
+
     private int acks;
     private int timeoutMs;
     private int openCount;
@@ -50,8 +51,8 @@ final class ProduceCall {
         this.version = version;
     }
 
-    void begin(boolean inTransaction, int askedAcks, int askedTimeoutMs) {
-        transactional = inTransaction;
+    void begin(int askedAcks, int askedTimeoutMs) {
+
         acks = askedAcks;
         timeoutMs = askedTimeoutMs;
         patience = ClientPatience.of(client, timeoutMs);
@@ -75,13 +76,18 @@ final class ProduceCall {
         return heapBytes;
     }
 
-    /** What refuses all its batches, or null. */
+    /** What refuses one of its batches unseen, or null. */
     @Nullable
-    BatchRefusal problem() {
+    BatchRefusal problem(PendingBatch batch) {
         if (acks < -1 || acks > 1) {
             return new BatchRefusal(KafkaError.INVALID_REQUIRED_ACKS, "acks is " + acks + ": use 0, 1 or all");
         }
-        return transactional ? BatchRefusal.TRANSACTION : null;
+        return batch.stamp != null
+                        && batch.stamp.transactional()
+                        && !FormatFeature.KAFKA_TRANSACTIONS.isIn(
+                                client.node().directory().version())
+                ? BatchRefusal.TRANSACTION
+                : null;
     }
 
     /** Without an answer, the client never sends a batch again. */

@@ -220,7 +220,12 @@ final class ProduceLane {
         owner.underWay(batch.bytes());
         owner.appender.append(
                 to,
-                new Stamp(stamp.producerId(), stamp.epoch(), stamp.sequence(), first && isOldest(batch)),
+                new Stamp(
+                        stamp.producerId(),
+                        stamp.epoch(),
+                        stamp.sequence(),
+                        first && isOldest(batch),
+                        stamp.transactional()),
                 batch.count(),
                 batch.messages(),
                 new Attempt(batch, first));

@@ -135,7 +135,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     }
 
     void take(PendingBatch batch) {
-        BatchRefusal problem = batch.call.problem();
+        BatchRefusal problem = batch.call.problem(batch);
         ProduceLane lane = problem == null ? lane(batch.key) : null;
         batch.number = ++lastNumber;
         hold(batch.call.add(batch));

@@ -43,13 +43,6 @@ public final class BadBatch extends Exception {
         return new BadBatch(KafkaError.UNSUPPORTED_COMPRESSION_TYPE, message, 0);
     }
 
-    static BadBatch transactional() {
-        return new BadBatch(
-                KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                "Kafka's transactions are not supported: remove transactional.id",
-                0);
-    }
-
     BadBatch afterInflating(int bytes) {
         return new BadBatch(error, getMessage(), bytes);
     }

@@ -110,8 +110,8 @@ public final class RecordDecoder {
         if ((attributes & BatchLayout.CONTROL) != 0) {
             throw BadBatch.malformed("clients may not write control batches");
         }
-        if ((attributes & BatchLayout.TRANSACTIONAL) != 0) {
-            throw BadBatch.transactional();
+        if ((attributes & BatchLayout.TRANSACTIONAL) != 0 && batch.getLong(BatchLayout.PRODUCER_AT) < 0) {
+            throw BadBatch.malformed("the batch belongs to a transaction, but has no producer id");
         }
         int count = batch.getInt(BatchLayout.COUNT_AT);
         int lastDelta = batch.getInt(BatchLayout.LAST_DELTA_AT);

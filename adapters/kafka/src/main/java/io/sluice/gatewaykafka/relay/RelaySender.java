@@ -43,6 +43,7 @@ public final class RelaySender {
             KafkaApi.CONSUMER_GROUP_DESCRIBE,
             KafkaApi.LEAVE_GROUP,
             KafkaApi.OFFSET_COMMIT,
+            KafkaApi.TXN_OFFSET_COMMIT,
             KafkaApi.OFFSET_DELETE,
             KafkaApi.OFFSET_FETCH,
             KafkaApi.DESCRIBE_GROUPS,

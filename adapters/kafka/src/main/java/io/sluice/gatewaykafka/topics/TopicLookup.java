@@ -31,7 +31,15 @@ public final class TopicLookup {
     private @Nullable Map<Long, String> namesById;
 
     /** A topic, or else Kafka's error with its cause. */
-    public record Found(@Nullable KafkaTopic topic, KafkaError error, String message) {}
+    public record Found(@Nullable KafkaTopic topic, KafkaError error, String message) {
+        /** For a request to a coordinator, where an invalid topic counts as missing. */
+        public KafkaError errorOf(int partition) {
+            boolean missing = topic == null
+                    ? error == KafkaError.INVALID_TOPIC_EXCEPTION
+                    : partition < 0 || partition >= topic.partitions();
+            return missing ? KafkaError.UNKNOWN_TOPIC_OR_PARTITION : error;
+        }
+    }
 
     /** @param tenant null once it is deleted @param group the queue group of the login */
     public TopicLookup(@Nullable TenantView tenant, String group, Permissions permissions) {

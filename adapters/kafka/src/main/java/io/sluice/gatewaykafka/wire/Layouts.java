@@ -37,7 +37,8 @@ public final class Layouts {
     private static final Pattern FIELD =
             Pattern.compile(" +(\\w+) (\\S+)(?: (\\d\\S*))?( null(?: (\\d\\S*))?)?(?: = (\\S+))?");
     private static final String INDENT = "  ";
-    private static final Map<Integer, CallLayout> BY_KEY = load("records", "groups", "topics", "unserved");
+    private static final Map<Integer, CallLayout> BY_KEY =
+            load("records", "groups", "topics", "transactions", "unserved");
 
     private Layouts() {}
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Layout 4 has {@link ShardCommand#FENCED}: each section ends with {@code u64 presence}. With
  * {@link ShardCommand#STAMPED}, {@code u64 producerId, u32 epoch, u32 sequence, u8 leads} follow the only section.
+ * Layout 5 has {@link ShardCommand#UNCOMMITTED}.
  *
  * @param atomic flag 1: all messages or none; otherwise those that fit are taken and the rest is rejected
  * @param acks without any, flag 2 is not set; with some, flag 1 is set too
@@ -150,7 +151,7 @@ public record PublishCommand(
     @Override
     public int layout() {
         if (stamp != null) {
-            return FormatFeature.KAFKA.since();
+            return (stamp.transactional() ? FormatFeature.KAFKA_TRANSACTIONS : FormatFeature.KAFKA).since();
         }
         if (isFenced()) {
             return FormatFeature.TAKEOVER_BARRIER.since();
@@ -170,6 +171,7 @@ public record PublishCommand(
                 | (transaction == null ? 0 : TRANSACTION)
                 | (isFenced() ? ShardCommand.FENCED : 0)
                 | (stamp == null ? 0 : ShardCommand.STAMPED)
+                | (stamp != null && stamp.transactional() ? ShardCommand.UNCOMMITTED : 0)
                 | (isRouted() ? ROUTED : 0);
     }
 
@@ -253,7 +255,8 @@ public record PublishCommand(
     }
 
     private static Stamp readStamp(PayloadReader in, int sectionCount) {
-        Stamp stamp = new Stamp(in.i64(), in.i32(), in.i32(), in.u8() != 0);
+        Stamp stamp =
+                new Stamp(in.i64(), in.i32(), in.i32(), in.u8() != 0, (in.flags() & ShardCommand.UNCOMMITTED) != 0);
         if (sectionCount != 1 || (in.flags() & (ATOMIC | ACKS | TRANSACTION | ROUTED)) != ATOMIC) {
             throw in.malformed("it has a stamp, and is not one atomic batch for one queue");
         }

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * {@link ConsumerGroupEntries} has the released names, values and limits.
  */
 public record StoredConsumerGroup(NavigableMap<String, String> entries) {
+    /** Followed by a producer id, a colon, and the name of an offset that its open transaction will commit. */
+    private static final String STAGED_PREFIX = "x:";
+
     /** Whether the presences of this key are consumer groups. */
     public static boolean isCoordinator(String keyName) {
         return keyName.equals(ConsumerGroupEntries.KEY_NAME);
@@ -63,6 +68,53 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
                 .filter(entries::containsKey)
                 .map(name -> CommittedOffset.of(name, Objects.requireNonNull(entries.get(name))))
                 .toList();
+    }
+
+    /** Stages the offsets among these entries for a producer's open transaction. */
+    public static Map<String, String> staging(long producerId, Map<String, String> offsets) {
+        Map<String, String> change = new LinkedHashMap<>();
+        offsets.forEach((name, value) -> {
+            if (isOffset(name)) {
+                change.put(STAGED_PREFIX + producerId + ":" + name, value);
+            }
+        });
+        return change;
+    }
+
+    /** Removes what a producer has staged, and for a commit stores it. */
+    public Map<String, String> unstaging(long producerId, boolean commit) {
+        Map<String, String> change = new LinkedHashMap<>();
+        under(STAGED_PREFIX + producerId + ":").forEach((name, value) -> {
+            change.put(name, "");
+            if (commit) {
+                change.put(unstagedName(name), value);
+            }
+        });
+        return change;
+    }
+
+    /** The name of the offset that a staged entry stands for. Other names stay as they are. */
+    public static String unstagedName(String name) {
+        return name.startsWith(STAGED_PREFIX) ? name.substring(name.indexOf(':', STAGED_PREFIX.length()) + 1) : name;
+    }
+
+    /** The names of the offsets that an open transaction may change. */
+    public Set<String> unstableNames() {
+        return under(STAGED_PREFIX).keySet().stream()
+                .map(StoredConsumerGroup::unstagedName)
+                .collect(Collectors.toSet());
+    }
+
+    /** A copy of the committed and the staged offsets with these names, or of all if none is named. */
+    public Map<String, String> offsetEntries(Set<String> names) {
+        Map<String, String> found = new TreeMap<>(under(STAGED_PREFIX));
+        if (names.isEmpty()) {
+            found.putAll(under(ConsumerGroupEntries.OFFSET_PREFIX));
+        } else {
+            found.keySet().removeIf(name -> !names.contains(unstagedName(name)));
+            names.forEach(name -> found.compute(name, (same, absent) -> entries.get(name)));
+        }
+        return found;
     }
 
     /** Sets the offsets, and the head if there is none. */
@@ -131,6 +183,6 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
 
     /** A prefix ends with a colon, and the semicolon is the next character. */
     private Map<String, String> under(String prefix) {
-        return entries.subMap(prefix, prefix.replace(':', ';'));
+        return entries.subMap(prefix, prefix.substring(0, prefix.length() - 1) + ';');
     }
 }

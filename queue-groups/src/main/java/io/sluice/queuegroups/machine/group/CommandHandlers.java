@@ -44,7 +44,8 @@ final class CommandHandlers {
         this.locals = locals;
         this.releases = releases;
         this.queueCommands = queueCommands;
-        this.publisher = new PublishCommands(context, queues, producers, presences, forwarded);
+        this.publisher =
+                new PublishCommands(context, queues, producers, presences, forwarded, new StampedBatches(group));
         this.declarations = new DeclareCommands(context, queues, locals, presences, releases);
         this.subscribers = new SubscriberCommands(context, queues, consumers, presences, locals);
         this.pulls = new PullCommands(context, queues, presences, locals);

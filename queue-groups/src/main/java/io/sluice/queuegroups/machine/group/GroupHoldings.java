@@ -12,6 +12,7 @@ import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -44,12 +45,14 @@ public final class GroupHoldings {
                 + queues.policies().heapBytes()
                 + locals.heapBytes()
                 + queues.deduplication().heapBytes();
-        return new StateHeap(
+        GroupTransactions transactions = group.transactions();
+        StateHeap heap = new StateHeap(
                 ownBytes,
                 group.presences().heapBytes(),
                 queues.outboxes().heapBytes() + group.forwarded().heapBytes(),
                 0,
                 group.consumers().shared.heapBytes());
+        return transactions == null ? heap : heap.plus(transactions.heap());
     }
 
     /** After every change. */

@@ -27,6 +27,8 @@ import io.sluice.queuegroups.machine.store.ExpiryPause;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.Subscription;
+import io.sluice.queuegroups.machine.transaction.GroupTransactions;
+import io.sluice.queuegroups.machine.transaction.MarkerOutboxes;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,7 @@ public final class GroupMachine {
     private static final int DELETED = 1;
     private static final int HAS_KEPT = 2;
     private static final int HAS_STAMPS = 4;
+    private static final int HAS_TRANSACTIONS = 8;
 
     private final GroupContext context;
     private final Queues queues;
@@ -54,6 +57,7 @@ public final class GroupMachine {
     private final Presences presences;
     private final CommandHandlers handlers;
     private final Changes.Place place;
+    private @Nullable GroupTransactions transactions;
     private GroupForm form;
     private long controlIndex;
     private String name;
@@ -164,6 +168,25 @@ public final class GroupMachine {
         return consumers;
     }
 
+    /** Null unless Kafka's transactions have reached it. */
+    public @Nullable GroupTransactions transactions() {
+        return transactions;
+    }
+
+    private GroupTransactions useTransactions() {
+        if (transactions == null) {
+            transactions = new GroupTransactions(context, queues.unstable(), new StagedOffsets(presences));
+        }
+        return transactions;
+    }
+
+    /** Null unless markers of transactions are to be forwarded now. */
+    public @Nullable MarkerOutboxes markers() {
+        return transactions == null || transactions.markers().count() == 0 || isStill() || isKept()
+                ? null
+                : transactions.markers();
+    }
+
     public Presences presences() {
         return presences;
     }
@@ -230,6 +253,7 @@ public final class GroupMachine {
             case KEEP_DELETED -> keep(KeepDeletedCommand.read(command.payload()));
             case DELETE_GROUP -> delete(command);
             case SUSPEND_GROUP -> suspend(command);
+            case TRANSACT, MARK, MARKED -> useTransactions().apply(command);
             default -> handlers.apply(command, area, firstOrdinal, acks);
         }
         settleDue();
@@ -284,9 +308,16 @@ public final class GroupMachine {
         return nextMs;
     }
 
+    private long transactionsDueMs() {
+        if (transactions == null) {
+            return Run.NEVER;
+        }
+        return queues.unstable().isDue() ? context.nowMs() : transactions.nextDueMs();
+    }
+
     private long clientsDueMs() {
         return Math.min(
-                Math.min(producers.nextDueMs(), consumers.nextDueMs()),
+                Math.min(Math.min(producers.nextDueMs(), consumers.nextDueMs()), transactionsDueMs()),
                 context.idle().dueMs(Math.min(presences.nextDueMs(), locals.nextDueMs())));
     }
 
@@ -295,6 +326,7 @@ public final class GroupMachine {
             deleted = true;
             queueCommands.closeSome(new WorkBudget(context.limits().tickWorkCount()));
             producers.forgetAll();
+            transactions = null;
         }
     }
 
@@ -351,6 +383,7 @@ public final class GroupMachine {
         queues.outboxes().leave(releases);
         consumers.forgetAll();
         producers.forgetAll();
+        transactions = null;
         settleDue();
     }
 
@@ -365,6 +398,10 @@ public final class GroupMachine {
             producers.tick(budget);
             presences.tick(budget);
             locals.tick(budget);
+            if (transactions != null) {
+                transactions.tick(budget);
+                queues.unstable().tick(budget, waited -> queues.define(waited, consumers::forget, releases));
+            }
             queues.policies().sweep(budget, releases);
             queues.turns().tick(budget);
             dispatch();
@@ -408,6 +445,9 @@ public final class GroupMachine {
         forwarded.verify();
         consumers.verify();
         presences.verify();
+        if (transactions != null) {
+            transactions.verify();
+        }
         long due = nextDueMs();
         Check.that(dueMs <= due, "a group is due at " + due + " but says " + dueMs);
         Check.that(!isReleasing() || dueMs <= context.nowMs(), "messages wait for their release without end");
@@ -433,6 +473,7 @@ public final class GroupMachine {
         out.i32(handlers.lastEpoch);
         out.u8((deleted ? DELETED : 0)
                 | (queues.kept().isEmpty() ? 0 : HAS_KEPT)
+                | (transactions == null ? 0 : HAS_TRANSACTIONS)
                 | (producers.stamps.isEmpty() ? 0 : HAS_STAMPS));
         if (!queues.kept().isEmpty()) {
             queues.kept().write(out);
@@ -449,6 +490,9 @@ public final class GroupMachine {
             presences.write(out);
             locals.write(out);
             handlers.declarations().write(out);
+        }
+        if (transactions != null) {
+            transactions.write(out);
         }
     }
 
@@ -474,6 +518,9 @@ public final class GroupMachine {
             group.presences.read(in);
             group.locals.read(in);
             group.handlers.declarations().read(in);
+        }
+        if ((flags & HAS_TRANSACTIONS) != 0) {
+            group.useTransactions().read(in);
         }
         group.releases.read(in);
         group.holdings().recountKept();

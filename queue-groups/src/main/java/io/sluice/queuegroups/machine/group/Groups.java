@@ -123,7 +123,7 @@ public final class Groups {
             groups.remove(group.groupId());
         }
         due.set(group.groupId(), group.gone() ? Run.NEVER : group.dueMs());
-        if (!group.queues().outboxes().isEmpty() && !group.isStill()) {
+        if (!group.queues().outboxes().isEmpty() && !group.isStill() || group.markers() != null) {
             forwarding.add(group.groupId());
         } else if (!forwarding.isEmpty()) {
             forwarding.remove(group.groupId());

@@ -156,7 +156,7 @@ final class Presence {
         return state.size();
     }
 
-    private long growth(Map<String, String> entries, Predicate<String> counted) {
+    long growth(Map<String, String> entries, Predicate<String> counted) {
         long bytes = 0;
         for (Map.Entry<String, String> entry : entries.entrySet()) {
             String name = entry.getKey();

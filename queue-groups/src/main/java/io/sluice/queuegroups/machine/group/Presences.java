@@ -130,9 +130,15 @@ public final class Presences {
         for (long id : consumerGroups.values()) {
             Presence presence = presences.get(id);
             StoredConsumerGroup stored = presence.asConsumerGroup();
-            set(presence, change.apply(ConsumerGroupEntries.groupId(presence.clientId, stored.entries()), stored));
-            due.set(id, presence.dueMs());
+            setUnclaimed(
+                    presence, change.apply(ConsumerGroupEntries.groupId(presence.clientId, stored.entries()), stored));
         }
+    }
+
+    /** As {@link #set}, for a presence that may have no connection, so that the change moves its expiry. */
+    void setUnclaimed(Presence presence, Map<String, String> entries) {
+        set(presence, entries);
+        due.set(presence.id, presence.dueMs());
     }
 
     /** A connection must be attached next. */

@@ -50,13 +50,14 @@ final class PublishCommands {
             Queues queues,
             Producers producers,
             Presences presences,
-            ForwardedPublishes forwarded) {
+            ForwardedPublishes forwarded,
+            StampedBatches batches) {
         this.forwarded = forwarded;
         this.presences = presences;
         this.context = context;
         this.queues = queues;
         this.producers = producers;
-        this.batches = new StampedBatches(queues, producers.stamps);
+        this.batches = batches;
     }
 
     /** New messages for one queue; {@code queue} is null where there is none, or their sender is fenced. */

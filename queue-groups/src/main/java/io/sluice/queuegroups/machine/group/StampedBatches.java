@@ -7,9 +7,12 @@ import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.PartitionOutboxes;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.queue.Unwanted;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.transaction.Branches;
+import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -17,14 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Appends batches with a {@link Stamp} to the streams of one group: each whole, once, and in its producer's order. */
 final class StampedBatches {
+    private final GroupMachine group;
     private final Queues queues;
     private final Stamps stamps;
 
     private record Refused(ErrorCode code, String message) {}
 
-    StampedBatches(Queues queues, Stamps stamps) {
-        this.queues = queues;
-        this.stamps = stamps;
+    StampedBatches(GroupMachine group) {
+        this.group = group;
+        this.queues = group.queues();
+        this.stamps = group.producers().stamps;
     }
 
     void append(PublishCommands.Part batch, Stamp stamp, ByteBuffer messages, ByteBuffer entry, Outcomes outcomes) {
@@ -35,14 +40,24 @@ final class StampedBatches {
             return;
         }
         long queueId = queue.definition().queueId();
+        GroupTransactions transactions = stamp.transactional() ? group.transactions() : null;
+        Branches branches = transactions == null ? null : transactions.branches();
+        if (stamp.transactional() && (branches == null || !branches.isOpen(stamp))) {
+            outcomes.reject(
+                    count,
+                    ErrorCode.ALREADY_EXISTS,
+                    "the transaction is not open: it has timed out or was aborted, or another producer has its id");
+            return;
+        }
         int digest = stamps.digestOf(messages, entry);
         long knownOffset = stamps.offsetOf(queueId, stamp, count, digest);
-        if (knownOffset != 0) {
+        // A match with a batch of an earlier transaction is no repeat: that batch may have been aborted.
+        if (knownOffset != 0 && (branches == null || branches.includes(stamp, queueId, knownOffset))) {
             outcomes.confirmAt(count, knownOffset);
             return;
         }
         queues.turns().touch(queue);
-        Refused refused = checkQueue(queue, batch.newRuns(), entry);
+        Refused refused = checkQueue(queue, stamp, batch.newRuns(), entry);
         refused = refused == null ? checkOrder(stamps.find(queueId, stamp), stamp, count) : refused;
         if (refused != null) {
             outcomes.reject(count, refused.code, refused.message);
@@ -53,10 +68,13 @@ final class StampedBatches {
         long firstOffset =
                 Objects.requireNonNull(queue.named()).all().wholeLine().ready.end() - count;
         stamps.stored(queueId, stamp, count, digest, firstOffset);
+        if (branches != null) {
+            branches.stored(stamp, queueId, firstOffset, count);
+        }
         outcomes.confirmAt(count, firstOffset);
     }
 
-    private @Nullable Refused checkQueue(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+    private @Nullable Refused checkQueue(Queue queue, Stamp stamp, List<NewRun> newRuns, ByteBuffer entry) {
         QueueDefinition definition = queue.definition();
         if (!definition.isStream() || definition.dedupes() || PartitionOutboxes.anyLeaves(queue, newRuns)) {
             return new Refused(
@@ -64,7 +82,13 @@ final class StampedBatches {
                     "queue " + definition.name()
                             + " cannot number a batch: use one partition of a stream without dedupeHeader");
         }
-        if (queues.outboxes().has(definition.queueId())) {
+        if (stamp.transactional() && ((TopicQueue) queue).hasFilteredLines()) {
+            return new Refused(
+                    ErrorCode.FORBIDDEN,
+                    "stream " + definition.name() + " takes no transactions while it has filtered subscriptions"
+                            + " from its time as a topic: delete them, and make them again");
+        }
+        if (queues.outboxes().has(definition.queueId()) || queues.unstable().isChangingForm(definition.queueId())) {
             return new Refused(
                     ErrorCode.THROTTLED, "stream " + definition.name() + " is changing its form; retry later");
         }

@@ -16,8 +16,10 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.store.ExpiryPause;
 import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscription;
+import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A group that is read from its image, outside of any shard. <em>Confined to:</em> one thread at a time. */
 public final class DetachedGroup {
@@ -80,6 +82,7 @@ public final class DetachedGroup {
     /** Unacked messages return without a failure. */
     private void disconnect() {
         group.loseProducers(client -> true);
+        Optional.ofNullable(group.transactions()).ifPresent(GroupTransactions::fenceAll);
         group.presences().lose(client -> true);
         // A member that still runs would go on at its own position, which may be beyond the end of this copy.
         group.presences().changeConsumerGroups((id, stored) -> stored.withoutMembers(id));

@@ -82,7 +82,7 @@ final class PeekList {
             if (part == Peek.Part.DELAYED) {
                 line.forEachDelayed(run -> oldest.add(run, Attempts.NONE));
             } else if (part == Peek.Part.READY) {
-                line.ready.visit(after + 1, run -> oldest.add(run, Attempts.NONE));
+                line.ready.stable().visit(after + 1, run -> oldest.add(run, Attempts.NONE));
             }
         }
         if (part == Peek.Part.READY) {

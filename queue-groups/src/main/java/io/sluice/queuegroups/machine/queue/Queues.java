@@ -41,6 +41,7 @@ public final class Queues {
     private final DelayQueues delays;
     private final QueuePolicies policies;
     private final KeptQueues kept;
+    private final UnstableStreams unstable = new UnstableStreams(this);
 
     /** Control may define a name again before the shard has deleted its former queue. The later id counts. */
     private final TreeSet<NamedId> byName =
@@ -65,6 +66,7 @@ public final class Queues {
         this.policies = new QueuePolicies(context, this, exchanges.policies());
         this.kept = new KeptQueues(context.ledger());
         whenRemoved(kept::erased);
+        whenRemoved(unstable::forget);
         whenRemoved(policies::forget);
         whenRemoved(exchanges::queueRemoved);
     }
@@ -81,6 +83,10 @@ public final class Queues {
     /** Whether no queue has or had this id. */
     public boolean isUnused(long queueId) {
         return queues.find(queueId) == null && !deleted.contains(queueId);
+    }
+
+    public UnstableStreams unstable() {
+        return unstable;
     }
 
     public KeptQueues kept() {
@@ -216,7 +222,8 @@ public final class Queues {
     public void define(QueueDefinition own, Consumer<Subscription> closing, PendingReleases releases) {
         Queue queue = queues.find(own.queueId());
         if (deleted.contains(own.queueId())
-                || queue != null && queue.definition().controlIndex() > own.controlIndex()) {
+                || queue != null && queue.definition().controlIndex() > own.controlIndex()
+                || unstable.defers(own)) {
             return;
         }
         QueueDefinition definition = policies.govern(own).withMayOmitKeys(own.mayOmitKeys());

@@ -158,6 +158,11 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         noteDue(line);
     }
 
+    /** Whether subscriptions from a stream's time as a topic have lines of their own. */
+    public boolean hasFilteredLines() {
+        return lines.view().size() > 1;
+    }
+
     /** A new one takes over from a work queue. @param name for its subscription */
     void inherit(QueueHandover from, String name) {
         positions.restore(from.nextPosition());

@@ -84,6 +84,10 @@ public final class DueTimes {
         return due == null ? NEVER : due.atMs;
     }
 
+    public int size() {
+        return heap.size();
+    }
+
     public long nextMs() {
         return heap.isEmpty() ? NEVER : heap.get(0).atMs;
     }

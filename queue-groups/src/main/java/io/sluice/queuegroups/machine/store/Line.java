@@ -49,6 +49,9 @@ public final class Line {
 
     private int chunkRuns = RunDeque.CHUNK_RUNS;
 
+    /** Readers get nothing from here on. It follows from the open transactions, so it is not stored. */
+    long unstableFrom = Long.MAX_VALUE;
+
     /** @param position from which on it gets messages */
     public Line(Storage storage, long position) {
         this.storage = storage;
@@ -89,6 +92,10 @@ public final class Line {
     /** Position behind the last message. */
     public long end() {
         return end;
+    }
+
+    public StableView stable() {
+        return new StableView(this);
     }
 
     /** Changes when runs were replaced by others. */
@@ -419,7 +426,7 @@ public final class Line {
         }
     }
 
-    /** Removes messages anywhere, and leaves the front where it is. They count as never added. */
+    /** Removes messages anywhere, and leaves the front. They count as never added; unstable ones are not missed. */
     public void remove(DropCommand drop, List<LineReader> readers) {
         edits++;
         RunThinning thinning = new RunThinning(drop, storage);
@@ -434,7 +441,7 @@ public final class Line {
         bytes -= thinning.removedBytes();
         for (LineReader reader : readers) {
             long read = thinning.removedBefore(reader.position());
-            reader.removed(read, count - read);
+            reader.removed(read, drop.start() < unstableFrom ? count - read : 0);
         }
     }
 

@@ -35,9 +35,12 @@ public final class LineReader implements UnreadMessages {
         line.enter(position);
     }
 
-    /** Reads what is added from now on. @param taker holds each run that is taken */
+    /** Reads what becomes stable from now on. @param taker holds each run that is taken */
     public LineReader(Line line, long nowMs, Consumer<Run> taker) {
         this(line, nowMs, line.end(), line.added(), taker);
+        if (line.stable().end() < line.end()) {
+            seek(line.stable().end());
+        }
     }
 
     public long position() {
@@ -49,12 +52,23 @@ public final class LineReader implements UnreadMessages {
         if (position < line.front()) {
             catchUp();
         }
-        Run run = cursor.at(position);
+        Run run = nextStable();
         while (run != null && run.publishedMs() < sinceMs) {
             pass(run);
-            run = cursor.at(position);
+            run = nextStable();
         }
         return run == null || run.position() >= position ? run : run.part(read(run), run.count() - read(run));
+    }
+
+    /** It may begin before the reader's place. Leaves no trace in the state. */
+    private @Nullable Run nextStable() {
+        long place = Math.max(position, line.front());
+        return place < line.unstableFrom ? line.stable().of(cursor.at(place)) : null;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return messages() == 0 || line.unstableFrom < line.end() && nextStable() == null;
     }
 
     /** Counts what was dropped before it as missed. */
@@ -109,7 +123,7 @@ public final class LineReader implements UnreadMessages {
 
     /** See {@link Line#visit}. Leaves no trace in the state. */
     public void lookAhead(long from, Predicate<Run> visitor) {
-        line.visit(from, visitor);
+        line.stable().visit(from, visitor);
     }
 
     private void pass(Run run) {

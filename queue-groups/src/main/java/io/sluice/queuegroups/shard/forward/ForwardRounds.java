@@ -8,6 +8,8 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
+import io.sluice.queuegroups.api.command.MarkCommand;
+import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.dispatch.OutboxReader;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs rounds of forwarding: reads the head of an outbox, sends FORWARD to the target's shard, and logs FORWARDED.
+ * The markers of transactions take the same way, with MARK and MARKED.
  *
  * <p>Each step may fail or be repeated. <em>Confined to:</em> the shard's context.
  */
@@ -52,9 +55,28 @@ public final class ForwardRounds {
 
     /** Completes with the number of messages that left the outbox, or {@link #EMPTY}. */
     Future<Long> run(OutboxId id, int maxCount) {
+        if (id.toQueueId() == OutboxId.MARKERS) {
+            return leader.ask(machine -> Optional.ofNullable(machine.outboxes().markers(id)))
+                    .compose(head -> head.map(found -> mark(id, found)).orElseGet(() -> Future.succeededFuture(EMPTY)));
+        }
         return leader.ask(machine -> Optional.ofNullable(machine.outboxes().head(id, maxCount)))
                 .compose(head ->
                         head.map(found -> forward(found, maxCount)).orElseGet(() -> Future.succeededFuture(EMPTY)));
+    }
+
+    private Future<Long> mark(OutboxId id, MarkCommand markers) {
+        int shard = shardOf(id);
+        if (leader.pausesOutboxes(id.tenantId())
+                || shard < 0 && !env.tenants().wasDeleted(id.tenantId(), id.toGroupId())) {
+            return Future.succeededFuture(0L);
+        }
+        Future<Void> sent = shard < 0
+                ? Future.succeededFuture()
+                : router.tell(shard, markers.forGroup(id.tenantId(), id.toGroupId()));
+        return sent.compose(logged -> leader.pausesOutboxes(id.tenantId())
+                ? Future.succeededFuture(0L)
+                : release(id, markers.arrivedAt(id.toGroupId()))
+                        .map((long) markers.markers().size()));
     }
 
     private Future<Long> forward(OutboxHead head, int maxCount) {
@@ -115,7 +137,7 @@ public final class ForwardRounds {
         return router.redrive(shard, forward.to(target.queueId()).forGroup(id.tenantId(), target.groupId()));
     }
 
-    private Future<Void> release(OutboxId id, ForwardedCommand command) {
+    private Future<Void> release(OutboxId id, Payload command) {
         Promise<Void> applied = Promise.promise();
         ShardCommand forwarded = command.forGroup(id.tenantId(), id.groupId());
         leader.propose(new Pending(forwarded, failure -> applied.complete(null, failure)));

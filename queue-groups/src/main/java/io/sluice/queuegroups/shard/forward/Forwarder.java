@@ -5,6 +5,7 @@ import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -80,7 +81,8 @@ public final class Forwarder {
     /** Finds the outboxes of an earlier leader, and of groups that moved here. Call it about once a second. */
     public void scan() {
         if (leader.leads()) {
-            leader.ask(now -> now.outboxes().toForward()).onSuccess(ids -> ids.forEach(this::wake));
+            leader.ask(now -> List.of(now.outboxes().toForward(), now.outboxes().toMark()))
+                    .onSuccess(kinds -> kinds.forEach(ids -> ids.forEach(this::wake)));
         }
     }
 

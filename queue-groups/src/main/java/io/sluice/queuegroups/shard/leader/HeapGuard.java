@@ -80,6 +80,7 @@ final class HeapGuard {
         }
         // These come all the time and rarely make anything, so they leave no event.
         boolean routine = command.type() == CommandType.CHANGE_PRESENCE
+                || command.type() == CommandType.TRANSACT
                 || (command.type() == CommandType.RECEIVE && (command.flags() & ReceiveCommand.OPTIONS) == 0);
         boolean allowed = routine
                 ? account.allows(command.tenantId(), use, 0)
@@ -95,7 +96,7 @@ final class HeapGuard {
         return switch (type) {
             case PUBLISH -> publishUse();
             case DECLARE, CHANGE_ROUTING -> HeapUse.QUEUES;
-            case SUBSCRIBE, RECEIVE, CLAIM, CHANGE_PRESENCE -> HeapUse.SUBSCRIPTIONS;
+            case SUBSCRIBE, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT -> HeapUse.SUBSCRIPTIONS;
             case OPEN_PRODUCER -> HeapUse.PRODUCERS;
             default -> null;
         };
@@ -109,7 +110,7 @@ final class HeapGuard {
         return switch (command.type()) {
             case PUBLISH -> isAmple(command.tenantId(), use) ? 0 : publishBytes(command);
             case RECEIVE -> isAmple(command.tenantId(), use) ? 0 : receiveBytes(command);
-            case CHANGE_PRESENCE ->
+            case CHANGE_PRESENCE, TRANSACT ->
                 SMALL_THING_BYTES + (long) BYTES_FOR_TEXT_BYTE * command.head().remaining();
             case OPEN_PRODUCER, CLAIM ->
                 SMALL_THING_BYTES + (long) command.head().remaining();

@@ -6,6 +6,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.machine.ShardMachine;
@@ -147,6 +148,9 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
             fail(command, ErrorCode.INTERNAL, problem);
         } else if (known && recovery.meetsDoubtfulLock(command)) {
             fail(command, ErrorCode.UNAVAILABLE, "the queue is exclusive to a connection of a silent node; retry");
+        } else if (known && TransactCommand.commits(command) && pausesOutboxes(command.tenantId())) {
+            // Another shard may have been captured before it had all records of the transaction.
+            fail(command, ErrorCode.UNAVAILABLE, "the tenant is being exported; retry");
         } else {
             intake.take(command, version, this::fail);
         }

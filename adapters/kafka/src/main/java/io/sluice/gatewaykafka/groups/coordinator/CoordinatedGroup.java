@@ -16,6 +16,8 @@ import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.PresenceState;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.vertx.core.Future;
@@ -46,6 +48,7 @@ public final class CoordinatedGroup {
     private final ConsumerGroupKey key;
     private final KafkaNode node;
     private final GroupPresence presence;
+    private final TransactedOffsets transacted;
     private final StoredConsumerGroup stored;
     private final MemberStore store = new MemberStore();
     private final EpochSurroundings surroundings;
@@ -65,6 +68,7 @@ public final class CoordinatedGroup {
         this.key = key;
         this.node = node;
         this.presence = presence;
+        this.transacted = new TransactedOffsets(key, presence);
         this.stored = presence.stored();
         this.surroundings = new EpochSurroundings(key, node, presence, store::reserve);
         EpochMembership withEpochs = EpochMembership.load(surroundings, stored);
@@ -148,19 +152,45 @@ public final class CoordinatedGroup {
         if (generation < 0 && outdated.contains(client)) {
             return GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID);
         }
-        KafkaError error =
-                generation >= 0 && !exists() ? KafkaError.GROUP_ID_NOT_FOUND : members.admitCommit(who, generation);
+        KafkaError error = admit(who, generation);
         if (error != KafkaError.NONE) {
             return GroupRefusal.of(error);
         }
+        return changesFor(offsets).compose(presence::write);
+    }
+
+    /** As in Kafka, a transaction need not name a member, and one that does may commit during a rebalance. */
+    public Future<StepOutcome.Status> stage(
+            String name,
+            TransactionStep.Writer writer,
+            MemberIdentity who,
+            int generation,
+            List<CommittedOffset> offsets) {
+        boolean anonymous = generation < 0 && who.memberId().isEmpty() && who.instanceId() == null;
+        KafkaError error = anonymous ? KafkaError.NONE : admit(who, generation);
+        return switch (error) {
+            case NONE, REBALANCE_IN_PROGRESS ->
+                changesFor(offsets).compose(changes -> transacted.stage(name, writer, changes));
+            case GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH, FENCED_MEMBER_EPOCH ->
+                GroupRefusal.of(KafkaError.ILLEGAL_GENERATION);
+            default -> GroupRefusal.of(error);
+        };
+    }
+
+    private KafkaError admit(MemberIdentity who, int generation) {
+        return generation >= 0 && !exists() ? KafkaError.GROUP_ID_NOT_FOUND : members.admitCommit(who, generation);
+    }
+
+    /** Completes at once. */
+    private Future<Map<String, String>> changesFor(List<CommittedOffset> offsets) {
         Map<String, String> changes = stored.commit(key.groupId(), members.head(), offsets);
         lingerMs = LINGER_MS;
         if (fits(changes)) {
-            return presence.write(changes);
+            return Future.succeededFuture(changes);
         }
         Map<String, String> pruned = removalOfVoidOffsets();
         pruned.putAll(changes);
-        return fits(pruned) ? presence.write(pruned) : GroupRefusal.of(KafkaError.INVALID_COMMIT_OFFSET_SIZE);
+        return fits(pruned) ? Future.succeededFuture(pruned) : GroupRefusal.of(KafkaError.INVALID_COMMIT_OFFSET_SIZE);
     }
 
     private boolean fits(Map<String, String> changes) {
@@ -196,15 +226,15 @@ public final class CoordinatedGroup {
         return removal;
     }
 
-    /** Void ones are among them. @param names of their entries; null for all */
-    public Future<List<CommittedOffset>> offsets(@Nullable Set<String> names) {
+    /** @param names of their entries; null for all */
+    public Future<ReadOffsets> offsets(@Nullable Set<String> names) {
         Map<String, String> entries = stored.entries();
         long storedBytes = names == null
                 ? presence.offsetBytes()
                 : names.stream()
                         .mapToLong(name -> entries.getOrDefault(name, "").length())
                         .sum();
-        return presence.read(storedBytes, () -> names == null ? stored.offsets() : stored.offsets(names));
+        return presence.read(storedBytes, () -> transacted.read(names));
     }
 
     /**

@@ -17,6 +17,8 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -24,8 +26,10 @@ import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -35,7 +39,8 @@ import java.util.stream.Stream;
  * The presence that stores one consumer group, held over an internal connection, with a copy of its entries.
  *
  * <p><em>Invariants:</em> the claim fences every earlier coordinator. Writes take effect in order, and the copy has
- * only confirmed ones. Once an outcome is in doubt, this object ends. <em>Confined to:</em> one event loop.
+ * only confirmed ones, and staged offsets. Once an outcome is in doubt, this object ends.
+ * <em>Confined to:</em> one event loop.
  */
 final class GroupPresence implements AdapterClient {
     static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
@@ -64,6 +69,10 @@ final class GroupPresence implements AdapterClient {
     private long waitedMs;
     private long offsetBytes;
     private int readCount;
+    private boolean exact = true;
+
+    /** The steps of transactions that have no answer yet. */
+    private final Set<Promise<StepOutcome>> steps = new HashSet<>(0);
 
     /** As much of a write as fits one change. */
     private record Piece(Map<String, String> entries, int bytes, Promise<Void> done) {}
@@ -92,7 +101,7 @@ final class GroupPresence implements AdapterClient {
                 .onComplete(answer -> {
                     if (answer.succeeded()) {
                         asking = false;
-                        answer.result().state().forEach(this::copy);
+                        answer.result().state().forEach(this::copyClaimed);
                         fence = stored().fence();
                         fence.keySet().forEach(name -> copy(name, ""));
                         claimed.complete();
@@ -126,14 +135,14 @@ final class GroupPresence implements AdapterClient {
      * Copies entries after a {@link #barrier}. Reads that wait together get their copies at once, so each is charged
      * first. One read always gets through, and so do small ones.
      */
-    <T> Future<T> read(long storedBytes, Supplier<T> copy) {
+    <T> Future<T> read(long storedBytes, Supplier<Future<T>> copy) {
         long bytes = 2 * storedBytes;
         if (readCount > 0 && bytes > SMALL_READ_BYTES && heap().refusal(bytes) != null) {
             return GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
         }
         readCount++;
         heap().add(bytes);
-        return barrier().map(done -> copy.get()).andThen(ended -> {
+        return barrier().compose(done -> copy.get()).andThen(ended -> {
             readCount--;
             heap().add(-bytes);
         });
@@ -221,6 +230,45 @@ final class GroupPresence implements AdapterClient {
         return pieces.remove();
     }
 
+    Map<String, String> fenced(Map<String, String> change) {
+        Map<String, String> all = new HashMap<>(change);
+        all.putAll(fence);
+        return all;
+    }
+
+    /** It has no order with the writes. */
+    Future<StepOutcome> transact(TransactionStep step) {
+        if (hasEnded()) {
+            return GroupRefusal.of(KafkaError.NOT_COORDINATOR);
+        }
+        Promise<StepOutcome> outcome = Promise.promise();
+        steps.add(outcome);
+        gateway.requests
+                .askOnce(session -> session.transact(key.home(), step))
+                .onFailure(cause -> close())
+                .onSuccess(answer -> {
+                    steps.remove(outcome);
+                    outcome.complete(answer);
+                });
+        return outcome.future();
+    }
+
+    /** False once the copy has an offset that a transaction may have committed or not. */
+    boolean isExact() {
+        return exact;
+    }
+
+    void copyStaged(String name, String value) {
+        exact = false;
+        copy(name, value);
+    }
+
+    private void copyClaimed(String name, String value) {
+        String unstaged = StoredConsumerGroup.unstagedName(name);
+        exact &= unstaged.equals(name);
+        copy(unstaged, value);
+    }
+
     private void copy(String name, String value) {
         int countBefore = entries.size();
         String old = value.isEmpty() ? entries.remove(name) : entries.put(name, value);
@@ -250,7 +298,7 @@ final class GroupPresence implements AdapterClient {
     }
 
     boolean isBusy() {
-        return asking;
+        return asking || !steps.isEmpty();
     }
 
     boolean hasEnded() {
@@ -281,6 +329,7 @@ final class GroupPresence implements AdapterClient {
         gateway.atEndOfTurn(gateway.core::closed);
         whenEnded.run();
         claimed.tryFail(new GroupRefusal(KafkaError.NOT_COORDINATOR));
+        steps.forEach(step -> step.fail(new GroupRefusal(KafkaError.NOT_COORDINATOR)));
         while (!pieces.isEmpty()) {
             take().done.fail(new GroupRefusal(KafkaError.NOT_COORDINATOR));
         }

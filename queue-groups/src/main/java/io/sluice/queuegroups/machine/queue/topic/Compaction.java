@@ -102,6 +102,7 @@ public final class Compaction {
         long end = last != null && lastMs <= oldMs || start == line.end()
                 ? line.end()
                 : Math.max(start, line.positionAt(oldMs + 1));
+        end = Math.min(end, line.stable().end());
         long uncompacted = line.countFrom(start);
         long count = uncompacted - line.countFrom(end);
         int ratio = nowMs - lastMs >= LEAST_LAG_MS ? QUIET_RATIO : BUSY_RATIO;

@@ -1,7 +1,9 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.store.Line;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +25,20 @@ final class StreamPlaces {
             return "this subscription is filtered at publish, so it cannot start at or seek to '" + to
                     + "': delete it and make it again";
         }
-        return offset(line.ready, to) <= line.ready.end()
+        return to.kind() != StartPosition.Kind.OFFSET || to.value() <= line.ready.end()
                 ? null
                 : "offset " + to + " is beyond the end of stream " + queue.name() + ": use " + line.ready.front()
                         + " to " + line.ready.end() + ", earliest or latest";
     }
 
-    static long offset(Line line, StartPosition to) {
+    static long offset(Line line, StartPosition to, ShardScope shard) {
         return switch (to.kind()) {
             case EARLIEST -> line.front();
-            case DEFAULT, LATEST -> line.end();
-            case LAST -> Math.max(line.front(), line.end() - 1);
+            case DEFAULT, LATEST -> line.stable().end();
+            case LAST ->
+                shard.has(FormatFeature.KAFKA_TRANSACTIONS)
+                        ? line.stable().lastPosition()
+                        : Math.max(line.front(), line.end() - 1);
             case OFFSET -> Math.max(1, to.value());
             case TIME -> line.positionAt(to.value());
         };

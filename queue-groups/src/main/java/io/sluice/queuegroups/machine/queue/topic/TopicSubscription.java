@@ -471,7 +471,7 @@ public final class TopicSubscription implements RedriveTarget {
             active.consumers.forgetMessages();
         }
         long unreadCount = reader.messages();
-        reader.seek(StreamPlaces.offset(line.ready, to));
+        reader.seek(StreamPlaces.offset(line.ready, to, shared.context().shard()));
         countLeft(Math.max(0, unreadCount - reader.messages()));
     }
 

@@ -1,0 +1,74 @@
+package io.sluice.gatewaykafka.groups.coordinator;
+
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offsets of a consumer group that transactions write. The shard commits these without the coordinator, so its copy
+ * then has only their names and sizes right, and reads go to the shard.
+ *
+ * <p><em>Invariants:</em> a read follows all stagings that have passed the check of their member. So a partition's new
+ * owner cannot miss what its former owner has staged. <em>Confined to:</em> the group's event loop.
+ */
+final class TransactedOffsets {
+    /** A read of more asks for all, so that its command stays small. */
+    private static final int MOST_NAMED = 1_000;
+
+    private final String clientId;
+    private final GroupPresence presence;
+    private final Set<Future<?>> stagings = new HashSet<>(0);
+
+    TransactedOffsets(ConsumerGroupKey key, GroupPresence presence) {
+        this.clientId = ConsumerGroupEntries.clientId(key.groupId());
+        this.presence = presence;
+    }
+
+    /** @param changes offsets are staged; the head and removals are written at once */
+    Future<StepOutcome.Status> stage(String name, TransactionStep.Writer writer, Map<String, String> changes) {
+        Map<String, String> offsets = new HashMap<>();
+        Map<String, String> others = new HashMap<>();
+        changes.forEach((entry, value) ->
+                (StoredConsumerGroup.isOffset(entry) && !value.isEmpty() ? offsets : others).put(entry, value));
+        TransactionStep step = TransactionStep.stage(name, writer, clientId, presence.fenced(offsets));
+        if (step.sizeBytes() > TransactionStep.MAX_STAGED_BYTES) {
+            return Future.succeededFuture(StepOutcome.Status.TOO_MANY_OFFSETS);
+        }
+        Future<Void> written = others.isEmpty() ? Future.succeededFuture() : presence.write(others);
+        Future<StepOutcome.Status> staged = written.compose(done -> presence.transact(step))
+                .map(outcome -> {
+                    if (outcome.status() == StepOutcome.Status.DONE) {
+                        offsets.forEach(presence::copyStaged);
+                    } else if (outcome.status() == StepOutcome.Status.DEPOSED) {
+                        presence.close();
+                    }
+                    return outcome.status();
+                });
+        stagings.add(staged);
+        return staged.onComplete(ended -> stagings.remove(staged));
+    }
+
+    /** @param names of their entries; null for all */
+    Future<ReadOffsets> read(@Nullable Set<String> names) {
+        return Future.join(List.copyOf(stagings)).transform(ended -> {
+            if (presence.isExact() && !presence.hasEnded()) {
+                return Future.succeededFuture(ReadOffsets.of(presence.stored(), names));
+            }
+            Map<String, String> wanted = new HashMap<>();
+            if (names != null && names.size() <= MOST_NAMED) {
+                names.forEach(name -> wanted.put(name, ""));
+            }
+            return presence.transact(TransactionStep.readOffsets(clientId, wanted))
+                    .map(outcome -> ReadOffsets.of(new StoredConsumerGroup(new TreeMap<>(outcome.entries())), names));
+        });
+    }
+}

@@ -1,0 +1,42 @@
+package io.sluice.gatewaykafka.transactions;
+
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The number of each producer's transaction, as one connection was last told. <em>Confined to:</em> its event loop. */
+final class KnownTransactions {
+    /** A forgotten number costs its client one retry. */
+    private static final int MOST_WRITERS = 64;
+
+    private static final int WRITER_HEAP_BYTES = 100;
+
+    private final HeapCharge heap;
+
+    /** The oldest first. */
+    private final Map<Writer, Long> numbers = new LinkedHashMap<>(2);
+
+    private KnownTransactions(KafkaClient client) {
+        this.heap = client.heap().part(0);
+    }
+
+    static KnownTransactions of(KafkaClient client) {
+        return client.state(KnownTransactions.class, KnownTransactions::new);
+    }
+
+    long numberOf(Writer writer) {
+        return numbers.getOrDefault(writer, 0L);
+    }
+
+    void note(StepOutcome outcome) {
+        numbers.remove(outcome.writer());
+        numbers.put(outcome.writer(), outcome.number());
+        if (numbers.size() > MOST_WRITERS) {
+            numbers.remove(numbers.keySet().iterator().next());
+        }
+        heap.set((long) WRITER_HEAP_BYTES * numbers.size());
+    }
+}

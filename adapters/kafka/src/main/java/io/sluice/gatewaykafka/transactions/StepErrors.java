@@ -1,0 +1,44 @@
+package io.sluice.gatewaykafka.transactions;
+
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+
+/** Kafka's errors for the outcomes of steps. */
+public final class StepErrors {
+    private StepErrors() {}
+
+    /** Leaves an event for a limit, since these answers have no text. @param fenced as this version calls it */
+    public static KafkaError of(KafkaClient client, StepOutcome.Status status, KafkaError fenced) {
+        return switch (status) {
+            case DONE -> KafkaError.NONE;
+            case AGAIN -> KafkaError.CONCURRENT_TRANSACTIONS;
+            case FENCED -> fenced;
+            case UNKNOWN_PRODUCER -> KafkaError.INVALID_PRODUCER_ID_MAPPING;
+            case WRONG_STATE -> KafkaError.INVALID_TXN_STATE;
+            case DEPOSED -> KafkaError.NOT_COORDINATOR;
+            case TOO_MANY_OFFSETS -> KafkaError.INVALID_COMMIT_OFFSET_SIZE;
+            case TOO_MANY_IDS ->
+                waits(client, "its queue group has used too many transactional ids in a minute: use fewer");
+            case TOO_MANY_OPEN -> waits(client, "its queue group has too many open transactions: use fewer producers");
+            case NO_HEAP ->
+                waits(client, "its tenant holds too much of a node's heap: have the operator raise SLUICE_HEAP");
+        };
+    }
+
+    private static KafkaError waits(KafkaClient client, String reason) {
+        client.report("a transaction waits, since " + reason);
+        return KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
+    }
+
+    /** A step whose outcome is unknown never gets a final error. */
+    static KafkaError of(KafkaClient client, Refusal refusal) {
+        if (refusal.code != ErrorCode.FORBIDDEN) {
+            return KafkaError.COORDINATOR_NOT_AVAILABLE;
+        }
+        client.report("a transaction was refused: " + refusal.reason);
+        return KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+    }
+}

@@ -1,0 +1,59 @@
+package io.sluice.queuegroups.api.command;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Tells a sibling group of transactions that begin and end in it. It has the oldest markers of their outbox.
+ *
+ * <p>Layout 5: {@code u16 count}, then for each marker {@code u64 serial, u8 kind, u64 producerId, u32 epoch, u64
+ * number}.
+ */
+public record MarkCommand(List<Marker> markers) implements Payload {
+
+    /** Their ordinals are logged. */
+    public enum Kind {
+        BEGIN,
+        COMMIT,
+        ABORT
+    }
+
+    /** @param serial rises with each marker of a home group @param number of the transaction in its epoch */
+    public record Marker(long serial, Kind kind, TransactionStep.Writer writer, long number) {}
+
+    /** What the home group logs once that group has these markers. */
+    public MarkedCommand arrivedAt(long groupId) {
+        return new MarkedCommand(groupId, markers.get(markers.size() - 1).serial);
+    }
+
+    @Override
+    public CommandType type() {
+        return CommandType.MARK;
+    }
+
+    @Override
+    public int layout() {
+        return FormatFeature.KAFKA_TRANSACTIONS.since();
+    }
+
+    @Override
+    public void write(PayloadWriter out) {
+        out.u16(markers.size());
+        for (Marker each : markers) {
+            out.i64(each.serial).u8(each.kind.ordinal());
+            out.i64(each.writer.producerId()).i32(each.writer.epoch()).i64(each.number);
+        }
+    }
+
+    public static MarkCommand read(PayloadReader in) {
+        List<Marker> markers = new ArrayList<>();
+        for (int left = in.u16(); left > 0; left--) {
+            markers.add(new Marker(
+                    in.i64(), in.constant(Kind.values()), new TransactionStep.Writer(in.i64(), in.i32()), in.i64()));
+        }
+        return in.whole(new MarkCommand(markers));
+    }
+}

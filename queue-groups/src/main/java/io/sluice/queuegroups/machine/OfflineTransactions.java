@@ -1,0 +1,37 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.transaction.GroupTransactions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Finishes Kafka's transactions after a restore or a recovery. It changes the machines without entries, so new
+ * snapshots must follow. <em>Confined to:</em> one thread, while no node runs.
+ */
+public record OfflineTransactions(List<ShardMachine> shards) {
+
+    /** Returns false, and changes nothing, if a group with transactions is moving. */
+    public boolean finishAll() {
+        Map<Long, GroupTransactions> byGroupId = new TreeMap<>();
+        List<Runnable> afterwards = new ArrayList<>();
+        for (ShardMachine shard : shards) {
+            for (GroupMachine group : shard.groupState().all()) {
+                GroupTransactions transactions = group.transactions();
+                if (transactions != null && group.held()) {
+                    return false;
+                }
+                if (transactions != null && !group.isStill()) {
+                    byGroupId.put(group.groupId(), transactions);
+                    afterwards.add(group::settleDue);
+                    afterwards.add(() -> shard.groupState().changed(group));
+                }
+            }
+        }
+        GroupTransactions.finishAll(byGroupId);
+        afterwards.forEach(Runnable::run);
+        return true;
+    }
+}

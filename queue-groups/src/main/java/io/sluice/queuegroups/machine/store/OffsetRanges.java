@@ -1,0 +1,91 @@
+package io.sluice.queuegroups.machine.store;
+
+import io.sluice.queuegroups.api.command.DropCommand;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import it.unimi.dsi.fastutil.longs.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The offsets that one transaction has written in one stream, in order. */
+public final class OffsetRanges {
+    /** The runs that one {@link #cut} looks at. */
+    public static final int CUT_RUNS = 256;
+
+    private static final DropCommand.Step NO_ROUND = new DropCommand.Step(0, 0, 0);
+
+    /** The start and the end of each range. */
+    private final LongArrayList bounds = new LongArrayList(2);
+
+    public void add(long start, long end) {
+        if (!isEmpty() && bounds.topLong() == start) {
+            bounds.set(bounds.size() - 1, end);
+        } else {
+            bounds.add(start);
+            bounds.add(end);
+        }
+    }
+
+    public boolean isEmpty() {
+        return bounds.isEmpty();
+    }
+
+    /** With the spare room of a list that grows. */
+    public long heapBytes() {
+        return 10L * bounds.size();
+    }
+
+    /** Removes the messages of the first ranges from the line, and forgets these ranges. */
+    public void cut(Line line, List<LineReader> readers) {
+        long start = Math.max(line.front(), bounds.getLong(0));
+        List<Run> runs = new ArrayList<>();
+        line.visit(start, run -> run.position() < bounds.topLong() && runs.add(run) && runs.size() < CUT_RUNS);
+        long end = runs.size() < CUT_RUNS
+                ? bounds.topLong()
+                : Math.min(bounds.topLong(), runs.get(CUT_RUNS - 1).endPosition());
+        if (start < end) {
+            line.remove(new DropCommand(0, NO_ROUND, start, end, between(runs), null), readers);
+        }
+        int done = 0;
+        while (done < bounds.size() && bounds.getLong(done + 1) <= end) {
+            done += 2;
+        }
+        bounds.removeElements(0, done);
+        if (!isEmpty()) {
+            bounds.set(0, Math.max(end, bounds.getLong(0)));
+        }
+    }
+
+    /** The parts of these runs that lie between two ranges. */
+    private List<DropCommand.Kept> between(List<Run> runs) {
+        List<DropCommand.Kept> kept = new ArrayList<>();
+        int gap = 1;
+        for (Run run : runs) {
+            for (; gap + 1 < bounds.size(); gap += 2) {
+                long from = Math.max(run.position(), bounds.getLong(gap));
+                long to = Math.min(run.endPosition(), bounds.getLong(gap + 1));
+                if (from < to) {
+                    Run part = run.part((int) (from - run.position()), (int) (to - from));
+                    kept.add(new DropCommand.Kept(from, part.count(), Math.toIntExact(part.bytes())));
+                }
+                if (bounds.getLong(gap + 1) > run.endPosition()) {
+                    break;
+                }
+            }
+        }
+        return kept;
+    }
+
+    public void write(StateWriter out) {
+        out.varint(bounds.size());
+        bounds.forEach(out::varint);
+    }
+
+    public static OffsetRanges read(StateReader in) {
+        OffsetRanges ranges = new OffsetRanges();
+        for (int left = in.count(); left > 0; left--) {
+            ranges.bounds.add(in.varint());
+        }
+        return ranges;
+    }
+}

@@ -1,0 +1,119 @@
+package io.sluice.queuegroups.machine.transaction;
+
+import io.sluice.queuegroups.api.command.MarkCommand;
+import io.sluice.queuegroups.api.command.MarkedCommand;
+import io.sluice.queuegroups.api.command.TransactCommand;
+import io.sluice.queuegroups.api.transaction.TransactionPhase;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.queue.UnstableStreams;
+import io.sluice.queuegroups.machine.state.StateHeap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of one group that serve Kafka's transactions. A group has them from its first such command on. */
+public final class GroupTransactions {
+    private static final int HEAP_BYTES = 1_200;
+
+    private final Branches branches;
+    private final MarkerOutboxes markers;
+    private final TransactionRows rows;
+    private final TransactionCoordinator coordinator;
+
+    public GroupTransactions(GroupContext context, UnstableStreams streams, OffsetStage offsets) {
+        this.branches = new Branches(streams);
+        this.markers = new MarkerOutboxes(context, branches);
+        this.rows = new TransactionRows(context.idle());
+        this.coordinator = new TransactionCoordinator(context, rows, markers, offsets);
+    }
+
+    public Branches branches() {
+        return branches;
+    }
+
+    public MarkerOutboxes markers() {
+        return markers;
+    }
+
+    public void apply(CommandReader command) {
+        switch (command.type()) {
+            case MARK -> MarkCommand.read(command.payload()).markers().forEach(branches::apply);
+            case MARKED -> coordinator.release(MarkedCommand.read(command.payload()));
+            default ->
+                coordinator.apply(
+                        ClientKey.of(command),
+                        TransactCommand.read(command.payload()).step());
+        }
+    }
+
+    public void tick(WorkBudget budget) {
+        coordinator.tick(budget);
+    }
+
+    public long nextDueMs() {
+        return rows.nextDueMs();
+    }
+
+    /**
+     * For a copy from a backup or an export: aborts what is open, and fences every producer. One that still runs would
+     * commit a transaction of which the copy has only a part.
+     */
+    public void fenceAll() {
+        coordinator.fenceAll();
+    }
+
+    /**
+     * Finishes all transactions of these groups, whose logs may end at different moments. A branch is committed only if
+     * its home group still knows of that commit. Only while no node runs.
+     */
+    public static void finishAll(Map<Long, GroupTransactions> byGroupId) {
+        Map<TransactionStep.Writer, Long> committed = new LinkedHashMap<>();
+        for (GroupTransactions home : byGroupId.values()) {
+            home.fenceAll();
+            home.markers.ids().forEach(id -> home.deliver(id.toGroupId(), byGroupId.get(id.toGroupId())));
+            home.rows.all().stream()
+                    .filter(row -> row.phase == TransactionPhase.COMMITTED)
+                    .forEach(row -> committed.put(row.writer, row.number));
+        }
+        for (GroupTransactions group : byGroupId.values()) {
+            group.branches.endAll(begin -> committed.getOrDefault(begin.writer(), 0L) == begin.number());
+        }
+    }
+
+    private void deliver(long toGroupId, @Nullable GroupTransactions target) {
+        for (MarkCommand head = markers.head(toGroupId); head != null; head = markers.head(toGroupId)) {
+            if (target != null) {
+                head.markers().forEach(target.branches::apply);
+            }
+            coordinator.release(head.arrivedAt(toGroupId));
+        }
+    }
+
+    public StateHeap heap() {
+        return StateHeap.ofSubscriptions(HEAP_BYTES + rows.heapBytes() + markers.heapBytes())
+                .plus(StateHeap.ofBacklog(branches.heapBytes()));
+    }
+
+    public void verify() {
+        rows.verify(markers.count());
+        branches.verify();
+    }
+
+    public void write(StateWriter out) {
+        rows.write(out);
+        markers.write(out);
+        branches.write(out);
+    }
+
+    public void read(StateReader in) {
+        rows.read(in);
+        markers.read(in);
+        branches.read(in);
+    }
+}

@@ -1,0 +1,125 @@
+package io.sluice.queuegroups.machine.transaction;
+
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.command.MarkCommand;
+import io.sluice.queuegroups.api.command.MarkedCommand;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Brings the markers of a home group to the groups of its transactions. Those for sibling groups wait here. */
+public final class MarkerOutboxes {
+    private static final ClientKey NODE = new ClientKey(Origin.INTERNAL.pack(), 0);
+    private static final int MOST_IN_COMMAND = 256;
+    private static final int MARKER_HEAP_BYTES = 100;
+    private static final int SERIALS_PER_MS = 1_024;
+
+    private final GroupContext context;
+    private final Branches own;
+    private final TreeMap<Long, ArrayDeque<Queued>> byGroup = new TreeMap<>();
+    private long lastSerial;
+    private long count;
+
+    private record Queued(long rowId, MarkCommand.Marker marker) {}
+
+    MarkerOutboxes(GroupContext context, Branches own) {
+        this.context = context;
+        this.own = own;
+    }
+
+    void send(TransactionRow row, MarkCommand.Kind kind, long toGroupId) {
+        // With the time in them, serials also rise after a home group has lost its state in a memory shard.
+        lastSerial = Math.max(lastSerial + 1, context.nowMs() * SERIALS_PER_MS);
+        MarkCommand.Marker marker = new MarkCommand.Marker(lastSerial, kind, row.writer, row.number);
+        if (toGroupId == context.groupId()) {
+            own.apply(marker);
+            return;
+        }
+        if (!byGroup.containsKey(toGroupId)) {
+            context.emit(NODE, new Effect.OutboxOpened(idOf(toGroupId)));
+        }
+        add(toGroupId, new Queued(row.id, marker));
+        row.markerCount++;
+    }
+
+    private void add(long toGroupId, Queued queued) {
+        byGroup.computeIfAbsent(toGroupId, any -> new ArrayDeque<>(2)).add(queued);
+        count++;
+    }
+
+    /** @param arrived gets the id of each marker's row */
+    void release(MarkedCommand marked, LongConsumer arrived) {
+        ArrayDeque<Queued> outbox = byGroup.getOrDefault(marked.toGroupId(), new ArrayDeque<>(0));
+        while (!outbox.isEmpty() && outbox.element().marker.serial() <= marked.lastSerial()) {
+            count--;
+            arrived.accept(outbox.remove().rowId);
+        }
+        if (outbox.isEmpty()) {
+            byGroup.remove(marked.toGroupId());
+        }
+    }
+
+    private OutboxId idOf(long toGroupId) {
+        return new OutboxId(context.tenantId(), context.groupId(), toGroupId, OutboxId.MARKERS);
+    }
+
+    public List<OutboxId> ids() {
+        return byGroup.keySet().stream().map(this::idOf).toList();
+    }
+
+    /** The oldest markers for that group; null if none waits. */
+    public @Nullable MarkCommand head(long toGroupId) {
+        ArrayDeque<Queued> outbox = byGroup.get(toGroupId);
+        return outbox == null
+                ? null
+                : new MarkCommand(outbox.stream()
+                        .limit(MOST_IN_COMMAND)
+                        .map(Queued::marker)
+                        .toList());
+    }
+
+    public long count() {
+        return count;
+    }
+
+    long heapBytes() {
+        return MARKER_HEAP_BYTES * (count + byGroup.size());
+    }
+
+    void write(StateWriter out) {
+        out.varint(lastSerial);
+        out.varint(count);
+        byGroup.forEach((toGroupId, outbox) -> outbox.forEach(queued -> {
+            out.varint(toGroupId);
+            out.varint(queued.rowId);
+            writeMarker(queued.marker, out);
+        }));
+    }
+
+    void read(StateReader in) {
+        lastSerial = in.varint();
+        for (int left = in.count(); left > 0; left--) {
+            add(in.groupId(in.varint()), new Queued(in.varint(), readMarker(in)));
+        }
+    }
+
+    static void writeMarker(MarkCommand.Marker marker, StateWriter out) {
+        out.varint(marker.serial());
+        out.u8(marker.kind().ordinal());
+        TransactionRow.writeWriter(marker.writer(), out);
+        out.varint(marker.number());
+    }
+
+    static MarkCommand.Marker readMarker(StateReader in) {
+        return new MarkCommand.Marker(
+                in.varint(), MarkCommand.Kind.values()[in.u8()], TransactionRow.readWriter(in), in.varint());
+    }
+}

@@ -1,0 +1,262 @@
+package io.sluice.queuegroups.machine.transaction;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Partitions;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.MarkCommand;
+import io.sluice.queuegroups.api.command.MarkedCommand;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.StepOutcome.Status;
+import io.sluice.queuegroups.api.transaction.TransactionPhase;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
+import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import java.util.BitSet;
+import java.util.function.BiFunction;
+
+/**
+ * Decides the transactions of one home group.
+ *
+ * <p><em>Invariants:</em> one command records an outcome, stores or forgets the staged offsets, and sends a marker to
+ * each group that has got a BEGIN. No later command changes that outcome.
+ */
+final class TransactionCoordinator {
+    static final int MAX_OPEN = 5_000;
+
+    private static final int MAX_CONSUMER_GROUPS = 64;
+
+    /** An id with more markers on their way begins no transaction. */
+    private static final int MAX_MARKERS = 2 * Partitions.MAX_COUNT;
+
+    private static final int STAGED_BYTES_A_UNIT = 128;
+
+    private final GroupContext context;
+    private final TransactionRows rows;
+    private final MarkerOutboxes markers;
+    private final OffsetStage offsets;
+
+    TransactionCoordinator(GroupContext context, TransactionRows rows, MarkerOutboxes markers, OffsetStage offsets) {
+        this.context = context;
+        this.rows = rows;
+        this.markers = markers;
+        this.offsets = offsets;
+    }
+
+    void apply(ClientKey client, TransactionStep step) {
+        switch (step.kind()) {
+            case READ_OFFSETS -> tell(client, new StepOutcome(Status.DONE, Writer.NONE, 0, offsets.read(step)));
+            case FORCE_ABORT -> forceAbort(client, step);
+            case INIT -> init(client, step);
+            case ADD -> asWriter(client, step, this::add);
+            case STAGE -> asWriter(client, step, this::stage);
+            case COMMIT, ABORT -> asWriter(client, step, this::end);
+        }
+    }
+
+    private void init(ClientKey client, TransactionStep step) {
+        TransactionRow known = rows.find(step.name());
+        TransactionRow row = known == null ? rows.make(step.name(), lacksHeap()) : known;
+        if (row == null) {
+            tell(client, StepOutcome.of(lacksHeap() ? Status.NO_HEAP : Status.TOO_MANY_IDS));
+            return;
+        }
+        boolean takesOver = known == null || step.writer().equals(Writer.NONE);
+        boolean repeats = known != null
+                && (step.number() == row.initId || !takesOver && step.writer().equals(row.former));
+        if (!takesOver && (row.restored || !repeats && !step.writer().equals(row.writer))) {
+            tell(client, StepOutcome.of(Status.FENCED));
+            return;
+        }
+        if (!repeats) {
+            finish(row, TransactionPhase.EMPTY);
+            int epoch = (row.writer.epoch() + 1) % Short.MAX_VALUE;
+            row.writer = new Writer(epoch == 0 || row.restored ? step.number() : row.writer.producerId(), epoch);
+            row.former = step.writer();
+            row.initId = step.number();
+            row.timeoutMs = step.timeoutMs();
+            row.number = 0;
+            row.restored = false;
+            rows.changed(row);
+        }
+        tellAfterMarkers(client, row);
+    }
+
+    /** Applies a step that only the present producer of its transactional id may take. */
+    private void asWriter(
+            ClientKey client, TransactionStep step, BiFunction<TransactionRow, TransactionStep, Status> change) {
+        TransactionRow row = rows.find(step.name());
+        if (row == null || row.writer.producerId() != step.writer().producerId()) {
+            tell(client, StepOutcome.of(Status.UNKNOWN_PRODUCER));
+        } else if (!row.writer.equals(step.writer()) || isFenced(row, step)) {
+            tell(client, StepOutcome.of(Status.FENCED));
+        } else {
+            Status status = change.apply(row, step);
+            rows.changed(row);
+            if (status == Status.DONE
+                    && step.partitions().stream().anyMatch(each -> each.groupId() != context.groupId())) {
+                tellAfterMarkers(client, row);
+            } else {
+                tell(client, row.outcome(status));
+            }
+        }
+    }
+
+    /** When Flink starts from a checkpoint, it repeats the commit of an epoch's only transaction. */
+    private static boolean isFenced(TransactionRow row, TransactionStep step) {
+        boolean repeatsOnlyCommit = step.kind() == TransactionStep.Kind.COMMIT
+                && row.phase == TransactionPhase.COMMITTED
+                && row.number == 1;
+        return row.phase == TransactionPhase.FENCED || row.restored && !repeatsOnlyCommit;
+    }
+
+    private Status add(TransactionRow row, TransactionStep step) {
+        String consumerGroup = step.consumerGroup();
+        if (lacksHeap()) {
+            return Status.NO_HEAP;
+        } else if (!row.isOpen()) {
+            if (rows.openCount() >= MAX_OPEN) {
+                return Status.TOO_MANY_OPEN;
+            }
+            if (row.markerCount > MAX_MARKERS) {
+                return Status.AGAIN;
+            }
+            enter(row, TransactionPhase.OPEN);
+            row.number++;
+            row.beganMs = context.nowMs();
+        }
+        // A consumer group beyond the limit is refused with its offsets, where clients know an error for that.
+        if (!consumerGroup.isEmpty() && row.consumerGroups.size() < MAX_CONSUMER_GROUPS) {
+            row.consumerGroups.add(consumerGroup);
+        }
+        for (TransactionStep.Partition partition : step.partitions()) {
+            row.partitions
+                    .computeIfAbsent(partition.queue(), any -> new BitSet())
+                    .set(partition.index());
+            if (row.groupIds.add(partition.groupId())) {
+                markers.send(row, MarkCommand.Kind.BEGIN, partition.groupId());
+            }
+        }
+        return Status.DONE;
+    }
+
+    private Status stage(TransactionRow row, TransactionStep step) {
+        if (!row.consumerGroups.contains(step.consumerGroup())) {
+            return row.consumerGroups.size() < MAX_CONSUMER_GROUPS ? Status.WRONG_STATE : Status.TOO_MANY_OFFSETS;
+        }
+        long moreBytes = offsets.growth(step);
+        if (row.stagedBytes + moreBytes > TransactionStep.MAX_STAGED_BYTES) {
+            return Status.TOO_MANY_OFFSETS;
+        }
+        Status status = moreBytes > 0 && lacksHeap() ? Status.NO_HEAP : offsets.stage(step);
+        row.stagedBytes += status == Status.DONE ? moreBytes : 0;
+        return status;
+    }
+
+    /**
+     * A request does not name its transaction, so a delayed one could end the next. Only a connection that was told the
+     * number may end it. Any other is told now, and a client that still uses that connection asks again.
+     */
+    private Status end(TransactionRow row, TransactionStep step) {
+        TransactionPhase wanted =
+                step.kind() == TransactionStep.Kind.COMMIT ? TransactionPhase.COMMITTED : TransactionPhase.ABORTED;
+        if (!row.isOpen()) {
+            return row.phase == wanted ? Status.DONE : Status.WRONG_STATE;
+        }
+        if (row.number > 1 && step.number() != row.number) {
+            return Status.AGAIN;
+        }
+        finish(row, wanted);
+        return Status.DONE;
+    }
+
+    private void forceAbort(ClientKey client, TransactionStep step) {
+        TransactionRow row = rows.find(step.name());
+        if (row == null
+                || !row.writer.equals(step.writer())
+                || row.number != step.number()
+                || !row.isOpen() && row.phase != TransactionPhase.FENCED) {
+            context.fail(client, CommandType.TRANSACT, ErrorCode.NOT_FOUND, "the transaction has ended already");
+        } else {
+            finish(row, TransactionPhase.FENCED);
+        }
+    }
+
+    /** Ends the open transaction, if there is one. */
+    private void finish(TransactionRow row, TransactionPhase outcome) {
+        boolean commit = outcome == TransactionPhase.COMMITTED;
+        row.consumerGroups.forEach(group -> offsets.end(group, row.writer.producerId(), commit));
+        row.groupIds.forEach(id -> markers.send(row, commit ? MarkCommand.Kind.COMMIT : MarkCommand.Kind.ABORT, id));
+        row.consumerGroups.clear();
+        row.groupIds.clear();
+        row.partitions.clear();
+        row.stagedBytes = 0;
+        enter(row, outcome);
+        rows.changed(row);
+    }
+
+    private void enter(TransactionRow row, TransactionPhase phase) {
+        tellWaiter(row, StepOutcome.of(Status.AGAIN));
+        row.phase = phase;
+        row.phaseMs = context.idle().nowMs();
+    }
+
+    void release(MarkedCommand marked) {
+        markers.release(marked, rowId -> {
+            TransactionRow row = rows.get(rowId);
+            if (--row.markerCount == 0) {
+                tellWaiter(row, row.outcome(Status.DONE));
+                rows.changed(row);
+            }
+        });
+    }
+
+    void tick(WorkBudget budget) {
+        TransactionRow row = rows.overdue();
+        while (row != null
+                && budget.take(1
+                        + row.groupIds.size()
+                        + row.partitions.size()
+                        + (int) row.stagedBytes / STAGED_BYTES_A_UNIT)) {
+            finish(row, TransactionPhase.FENCED);
+            row = rows.overdue();
+        }
+        rows.expire(budget);
+    }
+
+    void fenceAll() {
+        for (TransactionRow row : rows.all()) {
+            row.waiter = null;
+            row.restored = true;
+            if (row.isOpen()) {
+                finish(row, TransactionPhase.FENCED);
+            }
+        }
+    }
+
+    private boolean lacksHeap() {
+        return context.shard().isOverLimit();
+    }
+
+    private void tellAfterMarkers(ClientKey client, TransactionRow row) {
+        if (row.markerCount == 0) {
+            tell(client, row.outcome(Status.DONE));
+        } else if (!client.equals(row.waiter)) {
+            tellWaiter(row, StepOutcome.of(Status.AGAIN));
+            row.waiter = client;
+        }
+    }
+
+    private void tellWaiter(TransactionRow row, StepOutcome outcome) {
+        if (row.waiter != null) {
+            tell(row.waiter, outcome);
+            row.waiter = null;
+        }
+    }
+
+    private void tell(ClientKey client, StepOutcome outcome) {
+        context.emit(client, new ShardEvent.Transacted(client.sender(), outcome));
+    }
+}

@@ -1,0 +1,160 @@
+package io.sluice.queuegroups.machine.transaction;
+
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionPhase;
+import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** One transactional id with its latest transaction. {@link TransactionRows#changed} must follow each change. */
+final class TransactionRow {
+    private static final int HEAP_BYTES = 640;
+    private static final int TOPIC_HEAP_BYTES = 160;
+    private static final int ITEM_HEAP_BYTES = 64;
+
+    final long id;
+    final String name;
+
+    /** The groups that have a branch of the open transaction. */
+    final TreeSet<Long> groupIds = new TreeSet<>();
+
+    /** By queue. They are only shown. */
+    final TreeMap<String, BitSet> partitions = new TreeMap<>();
+
+    /** The client ids of their presences. */
+    final TreeSet<String> consumerGroups = new TreeSet<>();
+
+    Writer writer = Writer.NONE;
+
+    /** The producer that asked for this epoch as its next one, and may ask again. */
+    Writer former = Writer.NONE;
+
+    /** The fresh id of the step that began this epoch. */
+    long initId = -1;
+
+    int timeoutMs;
+    TransactionPhase phase = TransactionPhase.EMPTY;
+
+    /** Of the latest transaction in this epoch. */
+    long number;
+
+    /** When that began, in machine time. */
+    long beganMs;
+
+    /** When the phase began, on the group's idle clock. */
+    long phaseMs;
+
+    long stagedBytes;
+
+    /** Its markers that wait in outboxes. */
+    int markerCount;
+
+    /** Gets its answer when they have arrived. */
+    @Nullable
+    ClientKey waiter;
+
+    /** Whether it stems from a backup or an export, so that its producer may be ahead of it. */
+    boolean restored;
+
+    /** As {@link TransactionRows} has counted it. Not state. */
+    long countedBytes;
+
+    TransactionRow(long id, String name) {
+        this.id = id;
+        this.name = name;
+    }
+
+    boolean isOpen() {
+        return phase == TransactionPhase.OPEN;
+    }
+
+    /** Whether it may hold readers back. */
+    boolean isUnfinished() {
+        return isOpen() || markerCount > 0;
+    }
+
+    StepOutcome outcome(StepOutcome.Status status) {
+        return new StepOutcome(status, writer, number, Collections.emptyMap());
+    }
+
+    long heapBytes() {
+        long bytes = HEAP_BYTES
+                + name.length()
+                + (long) TOPIC_HEAP_BYTES * partitions.size()
+                + (long) ITEM_HEAP_BYTES * groupIds.size();
+        for (String group : consumerGroups) {
+            bytes += ITEM_HEAP_BYTES + group.length();
+        }
+        return bytes;
+    }
+
+    void write(StateWriter out) {
+        out.varint(id);
+        out.string(name);
+        writeWriter(writer, out);
+        writeWriter(former, out);
+        out.i64(initId);
+        out.i32(timeoutMs);
+        out.u8(phase.ordinal());
+        out.varint(number);
+        out.varint(beganMs);
+        out.varint(phaseMs);
+        out.varint(stagedBytes);
+        out.i32(markerCount);
+        out.bool(restored);
+        out.bool(waiter != null);
+        if (waiter != null) {
+            waiter.write(out);
+        }
+        out.varint(groupIds.size());
+        groupIds.forEach(out::varint);
+        out.varint(consumerGroups.size());
+        consumerGroups.forEach(out::string);
+        out.varint(partitions.size());
+        partitions.forEach((queue, indexes) -> {
+            out.string(queue);
+            out.bytes(indexes.toByteArray());
+        });
+    }
+
+    static TransactionRow read(StateReader in) {
+        TransactionRow row = new TransactionRow(in.varint(), in.string());
+        row.writer = readWriter(in);
+        row.former = readWriter(in);
+        row.initId = in.i64();
+        row.timeoutMs = in.i32();
+        row.phase = TransactionPhase.values()[in.u8()];
+        row.number = in.varint();
+        row.beganMs = in.varint();
+        row.phaseMs = in.varint();
+        row.stagedBytes = in.varint();
+        row.markerCount = in.i32();
+        row.restored = in.bool();
+        row.waiter = in.bool() ? ClientKey.read(in) : null;
+        for (int left = in.count(); left > 0; left--) {
+            row.groupIds.add(in.groupId(in.varint()));
+        }
+        for (int left = in.count(); left > 0; left--) {
+            row.consumerGroups.add(in.string());
+        }
+        for (int left = in.count(); left > 0; left--) {
+            row.partitions.put(in.string(), BitSet.valueOf(in.bytes(in.count())));
+        }
+        return row;
+    }
+
+    static void writeWriter(Writer writer, StateWriter out) {
+        out.i64(writer.producerId());
+        out.i32(writer.epoch());
+    }
+
+    static Writer readWriter(StateReader in) {
+        return new Writer(in.i64(), in.i32());
+    }
+}

@@ -1,0 +1,141 @@
+package io.sluice.queuegroups.machine.transaction;
+
+import io.sluice.queuegroups.machine.context.IdleClock;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.DueTimes;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import it.unimi.dsi.fastutil.longs.LongArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The transactional ids of one home group: finds them by name and by time, and bounds their number. */
+final class TransactionRows {
+    static final int MAX_COUNT = 20_000;
+
+    private static final long EXPIRY_MS = 7 * 86_400_000L;
+
+    /** No row goes earlier for lack of room. */
+    private static final long LEAST_MS = 60_000;
+
+    private final IdleClock clock;
+    private final StateMap<TransactionRow> byId = new StateMap<>();
+    private final TreeMap<String, Long> byName = new TreeMap<>();
+
+    /** The timeouts of the open ones. */
+    private final DueTimes open = new DueTimes();
+
+    /**
+     * The expiries of finished ones. Flink takes a new id for each transaction, and these must not push out the ids of
+     * quiet producers. So the two kinds are kept apart.
+     */
+    private final DueTimes usedOnce = new DueTimes();
+
+    private final DueTimes usedOften = new DueTimes();
+    private long lastId;
+    private long heapBytes;
+
+    TransactionRows(IdleClock clock) {
+        this.clock = clock;
+    }
+
+    @Nullable
+    TransactionRow find(String name) {
+        return byId.find(byName.getOrDefault(name, 0L));
+    }
+
+    TransactionRow get(long id) {
+        return byId.get(id);
+    }
+
+    Collection<TransactionRow> all() {
+        return byId.all();
+    }
+
+    int openCount() {
+        return open.size();
+    }
+
+    /** Null without room. @param lacksHeap whether it must take the place of another one */
+    @Nullable
+    TransactionRow make(String name, boolean lacksHeap) {
+        if ((lacksHeap || byId.size() >= MAX_COUNT)
+                && !expireFirst(usedOnce.size() >= usedOften.size() ? usedOnce : usedOften, EXPIRY_MS - LEAST_MS)) {
+            return null;
+        }
+        return add(new TransactionRow(++lastId, name));
+    }
+
+    private TransactionRow add(TransactionRow row) {
+        byId.put(row.id, row);
+        byName.put(row.name, row.id);
+        return row;
+    }
+
+    void changed(TransactionRow row) {
+        heapBytes += row.heapBytes() - row.countedBytes;
+        row.countedBytes = row.heapBytes();
+        long expiryMs = row.isUnfinished() ? DueTimes.NEVER : row.phaseMs + EXPIRY_MS;
+        open.set(row.id, row.isOpen() ? row.phaseMs + row.timeoutMs : DueTimes.NEVER);
+        usedOnce.set(row.id, row.number <= 1 ? expiryMs : DueTimes.NEVER);
+        usedOften.set(row.id, row.number > 1 ? expiryMs : DueTimes.NEVER);
+    }
+
+    /** Returns false if none of them expires within that time. */
+    private boolean expireFirst(DueTimes expiries, long withinMs) {
+        LongArrayList ids = expiries.dueBy(clock.nowMs() + withinMs, 1);
+        ids.forEach(id -> {
+            TransactionRow row = Objects.requireNonNull(byId.remove(id));
+            byName.remove(row.name);
+            expiries.set(id, DueTimes.NEVER);
+            heapBytes -= row.countedBytes;
+        });
+        return !ids.isEmpty();
+    }
+
+    void expire(WorkBudget budget) {
+        for (DueTimes expiries : List.of(usedOnce, usedOften)) {
+            while (expiries.nextMs() <= clock.nowMs() && budget.take(1)) {
+                expireFirst(expiries, 0);
+            }
+        }
+    }
+
+    /** The open one whose timeout has been over for longest, or null. */
+    @Nullable
+    TransactionRow overdue() {
+        return open.nextMs() <= clock.nowMs() ? get(open.dueBy(clock.nowMs(), 1).getLong(0)) : null;
+    }
+
+    long nextDueMs() {
+        return clock.dueMs(Math.min(open.nextMs(), Math.min(usedOnce.nextMs(), usedOften.nextMs())));
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    void verify(long markerCount) {
+        Collection<TransactionRow> all = byId.readOnly();
+        Check.same(all.stream().mapToLong(TransactionRow::heapBytes).sum(), heapBytes, "memory of transactional ids");
+        Check.same(all.stream().mapToLong(row -> row.markerCount).sum(), markerCount, "markers of transactions");
+        Check.same(all.stream().filter(TransactionRow::isOpen).count(), openCount(), "open transactions");
+    }
+
+    void write(StateWriter out) {
+        out.varint(lastId);
+        byId.write(out, TransactionRow::write);
+    }
+
+    void read(StateReader in) {
+        lastId = in.varint();
+        for (int left = in.count(); left > 0; left--) {
+            changed(add(TransactionRow.read(in)));
+        }
+    }
+}
