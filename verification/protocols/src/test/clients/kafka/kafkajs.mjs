@@ -63,10 +63,22 @@ async function features(admin, producer) {
   assert.deepEqual([group.state, group.members.length], ["Stable", 2]);
 }
 
-async function transaction() {
-  const begin = async () => (await connected(kafka.producer({ transactionalId: "t", idempotent: true }))).transaction();
-  // KafkaJS logs the error of the broker, and throws its own.
-  await assert.rejects(begin, { name: "KafkaJSGroupCoordinatorNotFound" });
+async function transaction(admin) {
+  await admin.createTopics({ topics: [{ topic, numPartitions: 4 }] });
+  const producer = await connected(kafka.producer({ transactionalId: "t", idempotent: true }));
+  const send = async (first, end) => {
+    const open = await producer.transaction();
+    await open.send({ topic, messages: numbers(first, 20).map(record) });
+    await open[end]();
+  };
+  await send(0, "commit");
+  await send(100, "abort");
+  const { received } = await member();
+  // The consumer must get over the gap that no record follows.
+  await until(async () => (await committed(admin)) >= 20);
+  await send(20, "commit");
+  await until(() => received.length >= 40);
+  assert.deepEqual(sorted(received), numbers(0, 40));
 }
 
 /** Sends twice the burst of the plan at once. KafkaJS is not idempotent, so a timeout would double records. */

@@ -2,7 +2,7 @@
 
 import os
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
 LOGIN = {
@@ -50,14 +50,27 @@ def rebalance():
     second.close()
 
 
-def refusal_of_transactions():
-    try:
-        Producer({**LOGIN, "transactional.id": "t"}).init_transactions(60)
-    except KafkaException as refusal:
-        return refusal.args[0].code()
-    return None
+def transactions():
+    producer, consumer = Producer({**LOGIN, "transactional.id": "t"}), member()
+    producer.init_transactions(60)
+    for first, end in ((200, producer.abort_transaction), (300, producer.commit_transaction)):
+        producer.begin_transaction()
+        for number in range(first, first + 20):
+            producer.produce("orders", str(number), partition=number % 4)
+        producer.flush()
+        end(60)
+    received = []
+    while len(received) < 20:
+        received += poll(consumer)
+    assert sorted(received) == list(range(300, 320)), received
+    consumer.close()
+    other = Consumer({**LOGIN, "group.id": "other"})
+    producer.begin_transaction()
+    producer.send_offsets_to_transaction([TopicPartition("orders", 1, 7)], other.consumer_group_metadata(), 60)
+    producer.commit_transaction(60)
+    assert other.committed([TopicPartition("orders", 1)], 60)[0].offset == 7
 
 
 rebalance()
-assert refusal_of_transactions() == KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+transactions()
 print("passed")

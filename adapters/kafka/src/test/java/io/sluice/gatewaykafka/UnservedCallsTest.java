@@ -48,7 +48,7 @@ final class UnservedCallsTest {
         }
         assertThat(count).isGreaterThan(60);
         assertThat(rig.events())
-                .contains("EndTxn is", "DeleteAcls is", "ShareFetch is")
+                .contains("CreateAcls is", "DeleteAcls is", "ShareFetch is")
                 .doesNotContain("further reasons");
         assertThat(client.isClosed()).isFalse();
     }

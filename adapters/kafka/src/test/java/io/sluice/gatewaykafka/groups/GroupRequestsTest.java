@@ -41,7 +41,7 @@ class GroupRequestsTest {
     }
 
     @Test
-    void findsTheCoordinatorOfANewQueueGroupAndRefusesTransactions() {
+    void findsTheCoordinatorOfANewQueueGroupAndOfItsTransactions() {
         KafkaRig.Client client = rig.logIn("acme/fresh", AdapterRig.KEY);
         FindCoordinatorRequestData find = new FindCoordinatorRequestData().setKey("g");
         assertThat(rig.logIn("acme/fresh", "key-of-acme")
@@ -54,8 +54,8 @@ class GroupRequestsTest {
                     .isEqualTo(FixedCluster.SELF.port());
         }
         assertThat(client.ask(find.setKeyType((byte) 1), 3, FindCoordinatorResponseData.class)
-                        .errorCode())
-                .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+                        .port())
+                .isEqualTo(FixedCluster.SELF.port());
     }
 
     @Test
@@ -118,7 +118,7 @@ class GroupRequestsTest {
         assertThat(a.link.ask(find.setKeyType((byte) 1), FindCoordinatorResponseData.class)
                         .coordinators())
                 .hasSize(2)
-                .allMatch(each -> each.errorCode() == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+                .allMatch(each -> each.errorCode() == 0 && each.port() == FixedCluster.SELF.port());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import java.util.ArrayList;
@@ -42,7 +43,8 @@ class ProduceHandlerTest extends ProduceFixture {
     }
 
     @Test
-    void idsDifferAndTransactionsAreRefused() {
+    void idsDifferAndTransactionsAreRefusedBeforeTheirFormat() {
+        rig.node.tenants.version = FormatFeature.KAFKA.since();
         List<Long> ids = new ArrayList<>();
         for (int version : KafkaRig.versions(KafkaApi.INIT_PRODUCER_ID)) {
             ids.add(client.ask(
@@ -51,14 +53,18 @@ class ProduceHandlerTest extends ProduceFixture {
                             InitProducerIdResponseData.class)
                     .producerId());
             assertThat(client.ask(
-                                    new InitProducerIdRequestData().setTransactionalId("x"),
+                                    new InitProducerIdRequestData()
+                                            .setTransactionalId("x")
+                                            .setTransactionTimeoutMs(1_000),
                                     version,
                                     InitProducerIdResponseData.class)
                             .errorCode())
                     .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
         }
         assertThat(ids).doesNotHaveDuplicates().allMatch(id -> id >= 0);
-        client.send(request(records(7, 0, 0, 1)).setTransactionalId("x"));
+        client.send(request(MemoryRecords.withTransactionalRecords(
+                        Compression.NONE, 7, (short) 0, 0, new SimpleRecord(new byte[1])))
+                .setTransactionalId("x"));
         assertThat(outcomes()).containsExactly("TRANSACTIONAL_ID_AUTHORIZATION_FAILED");
     }
 

@@ -190,7 +190,7 @@ class RecordDecoderTest {
     void refusesWithKafkasErrors() {
         int attributes = BatchLayout.ATTRIBUTES_AT + 1;
         assertRefused(changed(attributes, BatchLayout.CONTROL), KafkaError.INVALID_RECORD);
-        assertRefused(changed(attributes, BatchLayout.TRANSACTIONAL), KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        assertRefused(changed(attributes, BatchLayout.TRANSACTIONAL), KafkaError.INVALID_RECORD);
         assertRefused(changed(attributes, 5), KafkaError.UNSUPPORTED_COMPRESSION_TYPE);
         assertRefused(changed(BatchLayout.MAGIC_AT, 1), KafkaError.INVALID_RECORD);
         assertRefused(changed(BatchLayout.COUNT_AT, 1), KafkaError.INVALID_RECORD);

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -74,16 +74,25 @@ class KafkaLibrariesIT {
     }
 
     @Test
-    void kafkaJsIsRefusedTransactionsAndDoesNotRetry() throws Exception {
+    void kafkaJsCommitsAndAborts() throws Exception {
         assertThat(ClientScript.node(account, "kafka/kafkajs.mjs", "transaction")
                         .finish())
-                .containsOnlyOnce("Transactional Id authorization failed");
+                .contains("passed");
     }
 
     @Test
-    void javaClientIsRefusedTransactions() {
-        try (var producer = KafkaClients.producer(account, "transactional.id=t")) {
-            assertThatThrownBy(producer::initTransactions).isInstanceOf(TransactionalIdAuthorizationException.class);
+    void javaClientIsFencedByItsSuccessor() throws Exception {
+        try (var producer = KafkaClients.producer(account, "transactional.id=t");
+                var successor = KafkaClients.producer(account, "transactional.id=t")) {
+            for (var each : List.of(producer, successor)) {
+                each.initTransactions();
+                each.beginTransaction();
+                each.send(new ProducerRecord<>("orders", each == producer ? "zombie" : "successor"))
+                        .get();
+            }
+            assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
+            successor.commitTransaction();
+            assertThat(kcat("-C", "-t", "orders", "-c", "1", "-q").lines()).containsExactly("successor");
         }
     }
 
