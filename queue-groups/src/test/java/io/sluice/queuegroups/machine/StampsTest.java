@@ -50,7 +50,7 @@ class StampsTest {
         return batch(epoch, firstSequence, stamp, Harness.plain(1, count));
     }
 
-    private static PublishCommand batch(int epoch, long firstSequence, Stamp stamp, List<Messages.Spec> specs) {
+    static PublishCommand batch(int epoch, long firstSequence, Stamp stamp, List<Messages.Spec> specs) {
         ByteBuffer messages = Messages.encode(specs);
         return new PublishCommand(
                 epoch,

@@ -38,7 +38,9 @@ import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.TickCommand;
+import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.figures.DroppedMessages;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
@@ -125,6 +127,26 @@ final class StateHeapTest {
                 kind("producer", 5_000, WORK, (t, i) -> t.apply(i, new OpenProducerCommand("producer" + i, "key"))));
     }
 
+    static Stream<Arguments> transactions() {
+        return Stream.of(
+                kind("transactional id", 4_000, STREAM, StateHeapTest::initTransactions),
+                kind("open transaction", 3_000, STREAM, (t, i) -> {
+                    t.initTransactions(i);
+                    var partitions = List.of(
+                            new TransactionStep.Partition("orders", 0, Harness.GROUP),
+                            new TransactionStep.Partition("orders", 1, 1_000));
+                    t.apply(
+                            i,
+                            new TransactCommand(
+                                    TransactionStep.add("id" + i, new TransactionStep.Writer(i, 0), partitions, "")));
+                    t.apply(PRODUCER, StampsTest.batch(t.epoch, t.sequence++, new Stamp(i, 0, 0, true, true), 1));
+                }));
+    }
+
+    private void initTransactions(int i) {
+        apply(i, new TransactCommand(TransactionStep.init("id" + i, TransactionStep.Writer.NONE, i, 60_000)));
+    }
+
     static Stream<Arguments> subscriptions() {
         String where = "customer = 'c%d' AND amount > 100 AND region IN ('eu', 'us') AND note LIKE 'a%%b'";
         return Stream.of(
@@ -195,7 +217,7 @@ final class StateHeapTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"definitions", "subscriptions", "messages"})
+    @MethodSource({"definitions", "transactions", "subscriptions", "messages"})
     void theChargeIsWithinThirtyPercent(
             String name, int count, Map<String, ?> options, ObjIntConsumer<StateHeapTest> make) {
         h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());

@@ -32,6 +32,7 @@ import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.HoldGroupCommand.Step;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.machine.CommandCheck;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import java.nio.ByteBuffer;
@@ -150,6 +151,18 @@ class CommandLayoutsTest {
                 new KeepDeletedCommand(1, 2));
     }
 
+    static Stream<Payload> ofKafkasTransactions() {
+        var writer = new TransactionStep.Writer(1, 2);
+        var partitions = List.of(new TransactionStep.Partition("q", 5, 6));
+        var sections = List.of(new PublishCommand.Section(3, 1, 9, 1));
+        return Stream.of(
+                new TransactCommand(new TransactionStep(
+                        TransactionStep.Kind.READ_OFFSETS, "t", writer, 3, 4, partitions, "g", Map.of("a", "b"))),
+                new MarkCommand(List.of(new MarkCommand.Marker(3, MarkCommand.Kind.ABORT, writer, 4))),
+                new MarkedCommand(1, 2),
+                new PublishCommand(1, 2, true, sections, List.of(), bytes(9), null, new Stamp(4, 5, 6, true, true)));
+    }
+
     static Stream<Payload> ofLockouts() {
         return Stream.of(
                 new OutageCommand(1),
@@ -192,7 +205,15 @@ class CommandLayoutsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"payloads", "ofVersionTwo", "ofVersionThree", "ofConsumers", "ofDeletions", "ofLockouts"})
+    @MethodSource({
+        "payloads",
+        "ofVersionTwo",
+        "ofVersionThree",
+        "ofConsumers",
+        "ofDeletions",
+        "ofLockouts",
+        "ofKafkasTransactions"
+    })
     void eachPayloadReadsWhatItWrites(Payload payload) throws ReflectiveOperationException {
         ShardCommand command = payload.from(1, 2, 3, 4);
         assertThat(command.type().knows(command.layout(), command.flags())).isTrue();
@@ -315,6 +336,7 @@ class CommandLayoutsTest {
                         ofVersionThree(),
                         ofDeletions(),
                         ofLockouts(),
+                        ofKafkasTransactions(),
                         ofHeldMessages(),
                         ofAddedPartitions(),
                         Stream.<Payload>of(keepingASubscription()))

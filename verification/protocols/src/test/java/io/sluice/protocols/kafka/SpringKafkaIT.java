@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.kafka.config.TopicBuilder;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
@@ -31,6 +36,7 @@ import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.support.KafkaHeaders;
+import org.springframework.kafka.transaction.KafkaTransactionManager;
 import org.springframework.util.backoff.FixedBackOff;
 
 /** Spring Kafka on the default plan. */
@@ -44,7 +50,7 @@ class SpringKafkaIT {
     @BeforeEach
     void connect(Account account) throws IOException {
         account.admin("PATCH", "", "{\"plan\":\"standard\"}");
-        KafkaClients.properties(account, "auto.offset.reset=earliest")
+        KafkaClients.properties(account, "auto.offset.reset=earliest", "isolation.level=read_committed")
                 .forEach((name, value) -> settings.put((String) name, value));
         template = new KafkaTemplate<>(
                 new DefaultKafkaProducerFactory<>(settings, new StringSerializer(), new StringSerializer()));
@@ -100,6 +106,47 @@ class SpringKafkaIT {
                         .value())
                 .asString(StandardCharsets.UTF_8)
                 .contains("cannot be billed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aListenerThatFailsInATransactionSendsItsResultOnce(String protocol) throws Exception {
+        new KafkaAdmin(settings)
+                .createOrModifyTopics(TopicBuilder.name("bills").partitions(2).build());
+        settings.put("group.protocol", protocol);
+        var factory = new DefaultKafkaProducerFactory<>(settings, new StringSerializer(), new StringSerializer());
+        factory.setTransactionIdPrefix("billing-");
+        template = new KafkaTemplate<>(factory);
+        template.executeInTransaction(open -> Stream.of("a", "b", "c")
+                .map(value -> open.send("orders", value))
+                .toList());
+        AtomicBoolean failed = new AtomicBoolean();
+        ContainerProperties properties = new ContainerProperties("orders");
+        properties.setGroupId("billing");
+        properties.setKafkaAwareTransactionManager(new KafkaTransactionManager<>(factory));
+        properties.setMessageListener((MessageListener<String, String>) record -> {
+            template.send("bills", 1, null, record.value()).join();
+            if (record.value().equals("b") && !failed.getAndSet(true)) {
+                throw new IllegalStateException("cannot be billed yet");
+            }
+        });
+        containers.add(new KafkaMessageListenerContainer<>(
+                new DefaultKafkaConsumerFactory<>(settings, new StringDeserializer(), new StringDeserializer()),
+                properties));
+        containers.get(0).start();
+        listen("bills", record -> received.add(record.value()));
+
+        Account.eventually(() -> received.contains("c"));
+        assertThat(received).containsExactly("a", "b", "c");
+        assertThat(failed).isTrue();
+        try (Admin admin = Admin.create(settings)) {
+            assertThat(admin.listConsumerGroupOffsets("billing")
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .values())
+                    .extracting("offset")
+                    .containsExactly(3L);
+        }
     }
 
     private void listen(String topic, MessageListener<String, String> listener) {

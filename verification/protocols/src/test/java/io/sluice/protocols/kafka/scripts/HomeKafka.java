@@ -24,6 +24,9 @@ final class HomeKafka implements AutoCloseable {
         broker.heartbeat.interval.ms=200
         offsets.topic.replication.factor=1
         offsets.topic.num.partitions=1
+            transaction.state.log.replication.factor=1
+            transaction.state.log.min.isr=1
+            transaction.state.log.num.partitions=1
         group.initial.rebalance.delay.ms=500
         log.initial.task.delay.ms=0
         log.retention.check.interval.ms=200

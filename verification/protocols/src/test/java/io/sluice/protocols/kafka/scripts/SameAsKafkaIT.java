@@ -93,6 +93,9 @@ final class SameAsKafkaIT {
 
     private void addSeed(long seed) {
         add("partitions-" + seed, (broker, name, notes) -> new PartitionScript(broker, name, new Random(seed), notes));
+        add(
+                "transactions-" + seed,
+                (broker, name, notes) -> new TransactionScript(broker, name, new Random(seed), notes));
         for (MembersScript.Style style : MembersScript.Style.values()) {
             for (MembersScript.Mishap mishap : MembersScript.Mishap.values()) {
                 add(

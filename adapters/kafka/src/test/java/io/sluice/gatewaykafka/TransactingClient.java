@@ -1,0 +1,133 @@
+package io.sluice.gatewaykafka;
+
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/** A producer with the transactional id {@code id} on a {@link KafkaRig}. It writes to partition 0 of {@code t}. */
+public final class TransactingClient {
+    public KafkaRig.Client link;
+
+    /** Of each request, as far as that has it. */
+    public int version = Integer.MAX_VALUE;
+
+    public long producerId;
+    public short epoch;
+    private int sequence;
+
+    public TransactingClient(KafkaRig rig) {
+        link = rig.logIn();
+        init("id", 60_000);
+    }
+
+    private <T> T ask(ApiMessage request, Class<T> answer) {
+        return link.ask(request, Math.min(version, KafkaApi.find(request.apiKey()).maxVersion), answer);
+    }
+
+    public Errors init(String name, int timeoutMs) {
+        var answer = ask(
+                new InitProducerIdRequestData().setTransactionalId(name).setTransactionTimeoutMs(timeoutMs),
+                InitProducerIdResponseData.class);
+        producerId = answer.producerId();
+        epoch = answer.producerEpoch();
+        sequence = 0;
+        return Errors.forCode(answer.errorCode());
+    }
+
+    public List<Errors> add(String... topics) {
+        var request = new AddPartitionsToTxnRequestData()
+                .setV3AndBelowTransactionalId("id")
+                .setV3AndBelowProducerId(producerId)
+                .setV3AndBelowProducerEpoch(epoch);
+        for (String topic : topics) {
+            request.v3AndBelowTopics()
+                    .add(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic()
+                            .setName(topic)
+                            .setPartitions(List.of(0)));
+        }
+        return ask(request, AddPartitionsToTxnResponseData.class).resultsByTopicV3AndBelow().stream()
+                .map(topic -> Errors.forCode(topic.resultsByPartition().find(0).partitionErrorCode()))
+                .toList();
+    }
+
+    /** Adds the partition, and sends one record with the timestamp 5. */
+    public ProduceResponseData.PartitionProduceResponse write() {
+        add("t");
+        var records = MemoryRecords.withTransactionalRecords(
+                Compression.NONE, producerId, epoch, sequence++, new SimpleRecord(5, new byte[100]));
+        var request = new ProduceRequestData()
+                .setTransactionalId("id")
+                .setAcks((short) -1)
+                .setTimeoutMs(30_000);
+        request.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setName("t")
+                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData().setRecords(records))));
+        return link.ask(request, 11, ProduceResponseData.class)
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0);
+    }
+
+    public Errors addGroup() {
+        return Errors.forCode(ask(
+                        new AddOffsetsToTxnRequestData()
+                                .setTransactionalId("id")
+                                .setProducerId(producerId)
+                                .setProducerEpoch(epoch)
+                                .setGroupId("g"),
+                        AddOffsetsToTxnResponseData.class)
+                .errorCode());
+    }
+
+    public TxnOffsetCommitRequestData staging(long offset) {
+        var partition = new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition().setCommittedOffset(offset);
+        return new TxnOffsetCommitRequestData()
+                .setTransactionalId("id")
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch)
+                .setGroupId("g")
+                .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
+                        .setName("t")
+                        .setPartitions(List.of(partition))));
+    }
+
+    public Errors stage(TxnOffsetCommitRequestData request) {
+        return Errors.forCode(ask(request, TxnOffsetCommitResponseData.class)
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0)
+                .errorCode());
+    }
+
+    public EndTxnRequestData ending(boolean commit) {
+        return new EndTxnRequestData()
+                .setTransactionalId("id")
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch)
+                .setCommitted(commit);
+    }
+
+    public Errors end(boolean commit) {
+        return Errors.forCode(ask(ending(commit), EndTxnResponseData.class).errorCode());
+    }
+}
