@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -113,6 +114,14 @@ final class KafkaFuzzTest {
                 left > 0 && !client.hasAnswer() && !client.socket.isClosedByNode();
                 left--) {
             rig.node.time.pass(1_000);
+        }
+        // A Fetch that chooses to wait beyond the idle timeout loses its connection.
+        if (request instanceof FetchRequestData fetch
+                && fetch.maxWaitMs() > KafkaLogin.IDLE_MS
+                && client.socket.isClosedByNode()
+                && failures.removeIf(failure -> "the session has ended".equals(failure.getMessage()))) {
+            client.socket.close();
+            return;
         }
         for (Throwable failure : failures) {
             if (!call.damaged || !(failure instanceof MalformedRequest)) {

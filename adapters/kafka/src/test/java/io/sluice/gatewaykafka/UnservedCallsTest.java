@@ -12,8 +12,8 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
-import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -46,7 +46,7 @@ final class UnservedCallsTest {
                 }
             }
         }
-        assertThat(count).isGreaterThan(60);
+        assertThat(count).isGreaterThanOrEqualTo(59);
         assertThat(rig.events())
                 .contains("CreateAcls is", "DeleteAcls is", "ShareFetch is")
                 .doesNotContain("further reasons");
@@ -55,18 +55,17 @@ final class UnservedCallsTest {
 
     @Test
     void eachEntryGetsTheErrorAndAnEventNamesTheCall() {
-        DescribeProducersRequestData request = new DescribeProducersRequestData()
-                .setTopics(List.of(new DescribeProducersRequestData.TopicRequest()
-                        .setName("t")
-                        .setPartitionIndexes(List.of(3, 5))));
-        var topic = client.ask(request, 0, DescribeProducersResponseData.class)
-                .topics()
+        ElectLeadersRequestData request = new ElectLeadersRequestData();
+        request.topicPartitions()
+                .add(new ElectLeadersRequestData.TopicPartitions().setTopic("t").setPartitions(List.of(3, 5)));
+        var topic = client.ask(request, 0, ElectLeadersResponseData.class)
+                .replicaElectionResults()
                 .get(0);
-        assertThat(topic.name()).isEqualTo("t");
-        assertThat(topic.partitions())
+        assertThat(topic.topic()).isEqualTo("t");
+        assertThat(topic.partitionResult())
                 .allMatch(each ->
                         each.errorCode() == REFUSED && each.errorMessage().contains("not served"))
-                .extracting(DescribeProducersResponseData.PartitionResponse::partitionIndex)
+                .extracting(ElectLeadersResponseData.PartitionResult::partitionId)
                 .containsExactly(3, 5);
 
         CreateAclsRequestData acls = new CreateAclsRequestData()
@@ -75,7 +74,7 @@ final class UnservedCallsTest {
         assertThat(client.ask(acls, 1, CreateAclsResponseData.class).results())
                 .hasSize(2)
                 .allMatch(each -> each.errorCode() == REFUSED);
-        assertThat(rig.events()).contains("DescribeProducers is not served", "CreateAcls is not served");
+        assertThat(rig.events()).contains("ElectLeaders is not served", "CreateAcls is not served");
     }
 
     @Test

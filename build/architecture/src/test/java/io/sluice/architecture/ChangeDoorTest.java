@@ -47,9 +47,11 @@ final class ChangeDoorTest {
             "ROUTE",
             "ROUTING",
             "STATS",
+            "STREAM_PRODUCERS",
             "SUBSCRIPTIONS",
             "SUBSCRIPTION_SURVEY",
             "SURVEY",
+            "TRANSACTIONS",
             "USAGE",
             "USE");
 

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.api;
 
+import io.sluice.queuegroups.api.transaction.StreamProducers;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +102,14 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     /** What is in use. From format version 5 on. */
     public static final ShardQuestion<UsePage.Query, UsePage> USE =
             new ShardQuestion<>(60, UsePage.Query.class, UsePage.class, "use-page", Retry.BRIEF);
+
+    /** Kafka's transactions in a home group. From format version 5 on. */
+    public static final ShardQuestion<TransactionPage.Query, TransactionPage> TRANSACTIONS = new ShardQuestion<>(
+            61, TransactionPage.Query.class, TransactionPage.class, "transaction-page", Retry.BRIEF);
+
+    /** Kafka's producers of some streams. From format version 5 on. */
+    public static final ShardQuestion<StreamProducers.Query, StreamProducers> STREAM_PRODUCERS = new ShardQuestion<>(
+            62, StreamProducers.Query.class, StreamProducers.class, "stream-producers", Retry.BRIEF);
 
     /** Messages of streams by offset. From format version 4 on. */
     public static final ShardQuestion<StreamRead, StreamPage> STREAMS =

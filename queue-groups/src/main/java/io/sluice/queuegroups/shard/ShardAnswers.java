@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Answers each {@link ShardQuestion} while this replica leads. <em>Confined to:</em> the shard's context. */
 final class ShardAnswers {
@@ -80,9 +81,19 @@ final class ShardAnswers {
         RecentReaders recent = readers.streams.recent();
         add(ShardQuestion.USE, query -> use(query).compose(found -> recent.complete(found, leader.ledMs())));
         add(ShardQuestion.USAGE, this::usage);
+        add(
+                ShardQuestion.TRANSACTIONS,
+                query -> ofGroup(machine -> machine.groups().transactions(query, nowMs(machine))));
+        add(
+                ShardQuestion.STREAM_PRODUCERS,
+                query -> ofGroup(machine -> machine.groups().producers(query)));
         add(ShardQuestion.PEEK, query -> peek(query, readers.peeks));
         add(ShardQuestion.STREAMS, readers.streams::answer);
         add(ShardQuestion.EXPORT, exports::answer);
+        requireAll();
+    }
+
+    private void requireAll() {
         for (ShardQuestion<?, ?> question : ShardQuestion.all()) {
             if (!answerers.containsKey(question)) {
                 throw new IllegalStateException("ShardAnswers needs a line for " + question);
@@ -148,7 +159,12 @@ final class ShardAnswers {
     }
 
     private Future<UsePage> use(UsePage.Query query) {
-        return look(machine -> Optional.ofNullable(machine.groups().use(query, nowMs(machine))))
+        return ofGroup(machine -> machine.groups().use(query, nowMs(machine)));
+    }
+
+    /** @param look returns null if the group is not in this shard */
+    private <T> Future<T> ofGroup(Function<ShardMachine, @Nullable T> look) {
+        return look(machine -> Optional.ofNullable(look.apply(machine)))
                 .compose(found -> found.isPresent()
                         ? Future.succeededFuture(found.get())
                         : Future.failedFuture(ShardRequests.refusal(ErrorCode.NOT_FOUND, "no such group")));

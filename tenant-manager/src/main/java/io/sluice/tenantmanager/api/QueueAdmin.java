@@ -4,7 +4,10 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.RedriveState;
+import io.sluice.queuegroups.api.transaction.StreamProducers;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.vertx.core.Future;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -119,5 +122,20 @@ public interface QueueAdmin {
     /** Lists all consumer groups of a queue group, which need not exist. The caller checks permissions. */
     default Future<ConsumerGroupList> consumerGroups(Caller caller, String group) {
         return Future.succeededFuture(new ConsumerGroupList(Verdict.ADMITTED, List.of()));
+    }
+
+    /** A shard's answer. @param page null unless the verdict is {@link Verdict#ADMITTED} */
+    record Paged<P>(Verdict verdict, @Nullable P page) {}
+
+    /** Kafka's transactions in a group of the caller's tenant. The caller checks permissions. */
+    default Future<Paged<TransactionPage>> transactions(Caller caller, int shard, TransactionPage.Query query) {
+        return Future.succeededFuture(new Paged<>(Verdict.ADMITTED, TransactionPage.EMPTY));
+    }
+
+    /** Kafka's producers in a group of the caller's tenant. The caller checks permissions. */
+    default Future<Paged<StreamProducers>> producers(Caller caller, int shard, StreamProducers.Query query) {
+        return Future.succeededFuture(new Paged<>(
+                Verdict.ADMITTED,
+                new StreamProducers(Collections.nCopies(query.queueIds().size(), List.of()))));
     }
 }

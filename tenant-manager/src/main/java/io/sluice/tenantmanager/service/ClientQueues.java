@@ -3,12 +3,15 @@ package io.sluice.tenantmanager.service;
 import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.NotLeaderException;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.transaction.StreamProducers;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.tenantmanager.admission.OpenOperations;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -266,6 +269,31 @@ public final class ClientQueues implements QueueAdmin {
                             ? Future.succeededFuture(new ConsumerGroupList(Verdict.ADMITTED, rows))
                             : consumerGroupsAfter(home, page.next(), rows);
                 });
+    }
+
+    @Override
+    public Future<Paged<TransactionPage>> transactions(Caller caller, int shard, TransactionPage.Query query) {
+        return state.has(FormatFeature.KAFKA_TRANSACTIONS)
+                ? page(caller, () -> shards.ask(shard, ShardQuestion.TRANSACTIONS, query))
+                : QueueAdmin.super.transactions(caller, shard, query);
+    }
+
+    @Override
+    public Future<Paged<StreamProducers>> producers(Caller caller, int shard, StreamProducers.Query query) {
+        return state.has(FormatFeature.KAFKA_TRANSACTIONS)
+                ? page(caller, () -> shards.ask(shard, ShardQuestion.STREAM_PRODUCERS, query))
+                : QueueAdmin.super.producers(caller, shard, query);
+    }
+
+    private <P> Future<Paged<P>> page(Caller caller, Supplier<Future<P>> question) {
+        Function<Verdict, Paged<P>> none = refused -> new Paged<>(refused, null);
+        return charged(
+                caller,
+                none,
+                () -> Surveys.inTime(question.get())
+                        .map(page -> new Paged<>(Verdict.ADMITTED, page))
+                        .otherwise(silent ->
+                                none.apply(refused(ErrorCode.UNAVAILABLE, "the group's shard did not answer"))));
     }
 
     private static Counts none(Verdict refused) {

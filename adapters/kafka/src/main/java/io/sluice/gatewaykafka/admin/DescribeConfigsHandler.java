@@ -9,6 +9,7 @@ import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.RequestFields;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +84,10 @@ final class DescribeConfigsHandler implements KafkaHandler {
         configs.add(ShownConfig.fixed("log.cleaner.enable", ConfigKind.flag(), "true"));
         configs.add(ShownConfig.fixed("log.retention.hours", number, "168"));
         configs.add(ShownConfig.fixed("offsets.retention.minutes", number, "10080"));
+        configs.add(ShownConfig.fixed(
+                "transaction.max.timeout.ms", number, Integer.toString(TransactionStep.MAX_TIMEOUT_MS)));
+        configs.add(ShownConfig.fixed(
+                "transactional.id.expiration.ms", number, Integer.toString(TransactionStep.ID_EXPIRY_MS)));
         return AdminOutcome.DONE;
     }
 }

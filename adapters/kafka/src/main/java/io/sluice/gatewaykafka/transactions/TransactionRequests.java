@@ -44,10 +44,20 @@ public final class TransactionRequests {
     /** @param ids makes producer ids */
     public static Map<KafkaApi, KafkaHandler> open(LongSupplier ids) {
         return Map.of(
-                KafkaApi.INIT_PRODUCER_ID, request -> init(request, ids.getAsLong()),
-                KafkaApi.ADD_PARTITIONS_TO_TXN, TransactionRequests::addPartitions,
-                KafkaApi.ADD_OFFSETS_TO_TXN, TransactionRequests::addOffsets,
-                KafkaApi.END_TXN, TransactionRequests::end);
+                KafkaApi.INIT_PRODUCER_ID,
+                request -> init(request, ids.getAsLong()),
+                KafkaApi.ADD_PARTITIONS_TO_TXN,
+                TransactionRequests::addPartitions,
+                KafkaApi.ADD_OFFSETS_TO_TXN,
+                TransactionRequests::addOffsets,
+                KafkaApi.END_TXN,
+                TransactionRequests::end,
+                KafkaApi.LIST_TRANSACTIONS,
+                ListTransactionsCall::handle,
+                KafkaApi.DESCRIBE_TRANSACTIONS,
+                DescribeTransactionsCall::handle,
+                KafkaApi.DESCRIBE_PRODUCERS,
+                DescribeProducersCall::handle);
     }
 
     public static Writer readWriter(RequestFields in) {

@@ -82,6 +82,10 @@ public final class RequestFields {
         return entries(field, () -> (int) in.number(field.type().bytes));
     }
 
+    public List<Long> longs(String name) {
+        return orEmpty(entries(cursor.seek(name), in::int64));
+    }
+
     public List<String> strings(String name) {
         return orEmpty(nullableStrings(name));
     }

@@ -23,6 +23,9 @@ public record TransactionStep(
     public static final int MAX_NAME_BYTES = 1_000;
     public static final int MAX_TIMEOUT_MS = 900_000;
 
+    /** How long an unused transactional id is kept, unless its group lacks room. */
+    public static final int ID_EXPIRY_MS = 7 * 86_400_000;
+
     /** Of the entries of one transaction's offsets. */
     public static final int MAX_STAGED_BYTES = 1 << 20;
 

@@ -14,11 +14,14 @@ import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.UsePage;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
+import io.sluice.queuegroups.api.transaction.StreamProducers;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -160,6 +163,22 @@ public final class GroupQueries {
     public ConsumerGroupPage consumerGroups(ConsumerGroupPage.Query query) {
         GroupMachine group = groups.find(query.groupId());
         return group == null ? ConsumerGroupPage.EMPTY : ConsumerGroupPages.of(group, query);
+    }
+
+    /** Null while the group is elsewhere, since an empty page would say that no transaction is open. */
+    public @Nullable TransactionPage transactions(TransactionPage.Query query, long nowMs) {
+        GroupMachine group = groups.find(query.groupId());
+        if (group == null || group.left()) {
+            return null;
+        }
+        GroupTransactions transactions = group.transactions();
+        return transactions == null ? TransactionPage.EMPTY : transactions.page(query, nowMs);
+    }
+
+    /** Null while the group is elsewhere. */
+    public @Nullable StreamProducers producers(StreamProducers.Query query) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null || group.left() ? null : new ProducerPages(group).answer(query);
     }
 
     /** Rises with each group that comes. Not state. */

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +59,21 @@ final class Stamps implements IdleProducers {
 
     @Nullable
     StampHistory find(long queueId, Stamp stamp) {
-        return histories.get(new Key(queueId, stamp.producerId()));
+        return find(queueId, stamp.producerId());
+    }
+
+    @Nullable
+    StampHistory find(long queueId, long producerId) {
+        return histories.get(new Key(queueId, producerId));
+    }
+
+    /** Searches at most so many histories for those of one stream, and returns how many it searched. */
+    int visit(long queueId, int most, ObjLongConsumer<StampHistory> withProducerId) {
+        histories.entrySet().stream()
+                .limit(most)
+                .filter(each -> each.getKey().queueId == queueId)
+                .forEach(each -> withProducerId.accept(each.getValue(), each.getKey().producerId));
+        return Math.min(most, histories.size());
     }
 
     /** A sealed entry has none: its checksums are encrypted, and differ in each attempt. */

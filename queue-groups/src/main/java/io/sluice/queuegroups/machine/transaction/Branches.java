@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.transaction;
 
 import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.api.command.MarkCommand;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.machine.queue.UnstableStreams;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
@@ -11,6 +12,7 @@ import it.unimi.dsi.fastutil.longs.Long2LongAVLTreeMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -88,6 +90,16 @@ public final class Branches {
             heapBytes += STREAM_HEAP_BYTES;
         }
         streams.add(queueId, firstOffsets.get(queueId), offset, count);
+    }
+
+    /** Visits those with records in that stream, and returns how many branches it searched. */
+    public int visit(long queueId, ObjLongConsumer<TransactionStep.Writer> withFirstOffset) {
+        for (Branch branch : byProducer.readOnly()) {
+            if (branch.firstOffsets.containsKey(queueId)) {
+                withFirstOffset.accept(branch.begin.writer(), branch.firstOffsets.get(queueId));
+            }
+        }
+        return byProducer.size();
     }
 
     /** Ends all without markers, and takes any serial next. @param committed gets the marker that began each */

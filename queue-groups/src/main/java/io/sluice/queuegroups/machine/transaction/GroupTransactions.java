@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.transaction;
 import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.command.MarkedCommand;
 import io.sluice.queuegroups.api.command.TransactCommand;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.api.transaction.TransactionPhase;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.machine.context.ClientKey;
@@ -50,6 +51,10 @@ public final class GroupTransactions {
                         ClientKey.of(command),
                         TransactCommand.read(command.payload()).step());
         }
+    }
+
+    public TransactionPage page(TransactionPage.Query query, long nowMs) {
+        return TransactionPages.of(rows, query, nowMs);
     }
 
     public void tick(WorkBudget budget) {

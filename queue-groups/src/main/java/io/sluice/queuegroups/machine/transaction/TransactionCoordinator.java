@@ -125,6 +125,7 @@ final class TransactionCoordinator {
             }
             enter(row, TransactionPhase.OPEN);
             row.number++;
+            row.partitions.clear();
             row.beganMs = context.nowMs();
         }
         // A consumer group beyond the limit is refused with its offsets, where clients know an error for that.
@@ -191,7 +192,6 @@ final class TransactionCoordinator {
         row.groupIds.forEach(id -> markers.send(row, commit ? MarkCommand.Kind.COMMIT : MarkCommand.Kind.ABORT, id));
         row.consumerGroups.clear();
         row.groupIds.clear();
-        row.partitions.clear();
         row.stagedBytes = 0;
         enter(row, outcome);
         rows.changed(row);

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.transaction;
 
 import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.api.transaction.TransactionPhase;
 import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
 import io.sluice.queuegroups.machine.context.ClientKey;
@@ -24,7 +25,7 @@ final class TransactionRow {
     /** The groups that have a branch of the open transaction. */
     final TreeSet<Long> groupIds = new TreeSet<>();
 
-    /** By queue. They are only shown. */
+    /** By queue. They are only shown, until the transaction is finished or the next one begins. */
     final TreeMap<String, BitSet> partitions = new TreeMap<>();
 
     /** The client ids of their presences. */
@@ -65,6 +66,9 @@ final class TransactionRow {
     /** As {@link TransactionRows} has counted it. Not state. */
     long countedBytes;
 
+    /** Its place among the unfinished rows, if it has one. Not state. */
+    TransactionPage.Cursor listedAt = TransactionPage.Cursor.NONE;
+
     TransactionRow(long id, String name) {
         this.id = id;
         this.name = name;
@@ -77,6 +81,10 @@ final class TransactionRow {
     /** Whether it may hold readers back. */
     boolean isUnfinished() {
         return isOpen() || markerCount > 0;
+    }
+
+    TransactionPage.Cursor cursor() {
+        return new TransactionPage.Cursor(beganMs, id);
     }
 
     StepOutcome outcome(StepOutcome.Status status) {

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.transaction;
 
+import io.sluice.queuegroups.api.transaction.TransactionPage;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.machine.context.IdleClock;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
@@ -9,16 +11,18 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The transactional ids of one home group: finds them by name and by time, and bounds their number. */
 final class TransactionRows {
     static final int MAX_COUNT = 20_000;
 
-    private static final long EXPIRY_MS = 7 * 86_400_000L;
+    private static final long EXPIRY_MS = TransactionStep.ID_EXPIRY_MS;
 
     /** No row goes earlier for lack of room. */
     private static final long LEAST_MS = 60_000;
@@ -37,6 +41,8 @@ final class TransactionRows {
     private final DueTimes usedOnce = new DueTimes();
 
     private final DueTimes usedOften = new DueTimes();
+    private final TreeSet<TransactionPage.Cursor> unfinished = new TreeSet<>(
+            Comparator.comparingLong(TransactionPage.Cursor::beganMs).thenComparingLong(TransactionPage.Cursor::rowId));
     private long lastId;
     private long heapBytes;
 
@@ -55,6 +61,20 @@ final class TransactionRows {
 
     Collection<TransactionRow> all() {
         return byId.all();
+    }
+
+    /** Unfinished rows are ordered by age, and all rows by id. */
+    @Nullable
+    TransactionRow after(TransactionPage.Cursor cursor, boolean onlyUnfinished) {
+        if (!onlyUnfinished) {
+            return byId.after(cursor.rowId());
+        }
+        TransactionPage.Cursor next = unfinished.higher(cursor);
+        return next == null ? null : get(next.rowId());
+    }
+
+    int unfinishedCount() {
+        return unfinished.size();
     }
 
     int openCount() {
@@ -78,6 +98,13 @@ final class TransactionRows {
     }
 
     void changed(TransactionRow row) {
+        unfinished.remove(row.listedAt);
+        row.listedAt = row.isUnfinished() ? row.cursor() : TransactionPage.Cursor.NONE;
+        if (row.isUnfinished()) {
+            unfinished.add(row.listedAt);
+        } else {
+            row.partitions.clear();
+        }
         heapBytes += row.heapBytes() - row.countedBytes;
         row.countedBytes = row.heapBytes();
         long expiryMs = row.isUnfinished() ? DueTimes.NEVER : row.phaseMs + EXPIRY_MS;
@@ -125,6 +152,10 @@ final class TransactionRows {
         Check.same(all.stream().mapToLong(TransactionRow::heapBytes).sum(), heapBytes, "memory of transactional ids");
         Check.same(all.stream().mapToLong(row -> row.markerCount).sum(), markerCount, "markers of transactions");
         Check.same(all.stream().filter(TransactionRow::isOpen).count(), openCount(), "open transactions");
+        Check.same(
+                all.stream().filter(TransactionRow::isUnfinished).count(),
+                unfinishedCount(),
+                "unfinished transactions");
     }
 
     void write(StateWriter out) {

@@ -1,0 +1,65 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.Stamp;
+import io.sluice.queuegroups.api.transaction.StreamProducers;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
+import io.sluice.queuegroups.machine.transaction.GroupTransactions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Answers one {@link StreamProducers.Query} in bounded time. Changes no state. */
+final class ProducerPages {
+    /** Histories have no index by stream, so each stream takes a search. */
+    private static final int MOST_VISITS = 10_000;
+
+    private static final int VISITS_PER_ROW = 10;
+    private static final int MOST_WITHOUT_TRANSACTION = 1_000;
+
+    private final Stamps stamps;
+    private final @Nullable GroupTransactions transactions;
+    private int visitCount;
+
+    ProducerPages(GroupMachine group) {
+        this.stamps = group.producers().stamps;
+        this.transactions = group.transactions();
+    }
+
+    StreamProducers answer(StreamProducers.Query query) {
+        List<List<StreamProducers.Row>> streams = new ArrayList<>();
+        while (streams.size() < query.queueIds().size() && visitCount < MOST_VISITS) {
+            streams.add(producersOf(query.queueIds().get(streams.size())));
+        }
+        return new StreamProducers(streams);
+    }
+
+    private List<StreamProducers.Row> producersOf(long queueId) {
+        Map<Long, StreamProducers.Row> rows = new TreeMap<>();
+        visitCount += stamps.visit(queueId, MOST_VISITS, (history, id) -> {
+            if (rows.size() < MOST_WITHOUT_TRANSACTION) {
+                rows.put(id, row(new TransactionStep.Writer(id, history.epoch), history, 0));
+            }
+        });
+        if (transactions != null) {
+            visitCount += transactions
+                    .branches()
+                    .visit(
+                            queueId,
+                            (writer, firstOffset) -> rows.put(
+                                    writer.producerId(),
+                                    row(writer, stamps.find(queueId, writer.producerId()), firstOffset)));
+        }
+        visitCount += VISITS_PER_ROW * (1 + rows.size());
+        return List.copyOf(rows.values());
+    }
+
+    private static StreamProducers.Row row(
+            TransactionStep.Writer writer, @Nullable StampHistory history, long firstOffset) {
+        return history == null
+                ? new StreamProducers.Row(writer, -1, -1, firstOffset)
+                : new StreamProducers.Row(
+                        writer, Stamp.next(history.nextSequence(), -1), history.lastUsedMs(), firstOffset);
+    }
+}

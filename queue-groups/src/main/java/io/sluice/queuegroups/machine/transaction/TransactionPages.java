@@ -1,0 +1,51 @@
+package io.sluice.queuegroups.machine.transaction;
+
+import io.sluice.queuegroups.api.transaction.TransactionPage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Answers a {@link TransactionPage.Query} in bounded time. Changes no state. */
+final class TransactionPages {
+    /** By the rows' heap: at most 400 of them. */
+    private static final int MOST_BYTES = 256 * 1024;
+
+    private TransactionPages() {}
+
+    static TransactionPage of(TransactionRows rows, TransactionPage.Query query, long nowMs) {
+        if (!query.onlyName().isEmpty()) {
+            TransactionRow row = rows.find(query.onlyName());
+            return new TransactionPage(
+                    row == null ? List.of() : List.of(show(row, nowMs)),
+                    TransactionPage.Cursor.NONE,
+                    rows.unfinishedCount());
+        }
+        List<TransactionPage.Row> shown = new ArrayList<>();
+        TransactionPage.Cursor at = query.after();
+        TransactionRow row = rows.after(at, query.onlyUnfinished());
+        long bytes = 0;
+        while (row != null && shown.size() < query.most() && bytes < MOST_BYTES) {
+            shown.add(show(row, nowMs));
+            bytes += row.countedBytes;
+            at = row.cursor();
+            row = rows.after(at, query.onlyUnfinished());
+        }
+        return new TransactionPage(shown, row == null ? TransactionPage.Cursor.NONE : at, rows.unfinishedCount());
+    }
+
+    private static TransactionPage.Row show(TransactionRow row, long nowMs) {
+        List<TransactionPage.Topic> topics = new ArrayList<>();
+        row.partitions.forEach((queue, indexes) ->
+                topics.add(new TransactionPage.Topic(queue, ByteBuffer.wrap(indexes.toByteArray()))));
+        return new TransactionPage.Row(
+                row.name,
+                row.writer,
+                row.number,
+                row.phase,
+                row.isUnfinished(),
+                row.beganMs,
+                Math.max(0, nowMs - row.beganMs),
+                row.timeoutMs,
+                topics);
+    }
+}
