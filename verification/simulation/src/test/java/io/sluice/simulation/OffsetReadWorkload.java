@@ -140,9 +140,9 @@ final class OffsetReadWorkload implements Workload {
         public void lost() {}
     }
 
-    private record Taken(QueueAddress stream, long offset, String body) {}
+    record Taken(QueueAddress stream, long offset, String body) {}
 
-    private static final class Bodies implements StreamReader.Sink {
+    static final class Bodies implements StreamReader.Sink {
         final List<Taken> taken = new ArrayList<>();
 
         @Override

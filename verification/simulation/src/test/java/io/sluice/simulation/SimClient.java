@@ -1,5 +1,6 @@
 package io.sluice.simulation;
 
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
@@ -16,6 +17,7 @@ import io.sluice.protocol.frame.PresenceChanged;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.RoutingChanged;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,6 +43,7 @@ final class SimClient implements Socket.Receiver {
     private final Map<Integer, Consumer<Frame>> requests = new LinkedHashMap<>();
     private int lastRequest;
     private SimNode only;
+    private String key = "key";
     private boolean sentSinceHeard;
     private int unansweredProbes;
     private int idleProbes;
@@ -79,6 +82,11 @@ final class SimClient implements Socket.Receiver {
         return this;
     }
 
+    SimClient withKey(String name) {
+        key = name;
+        return this;
+    }
+
     void send(Frame frame) {
         if (socket != null) {
             sentSinceHeard = true;
@@ -89,6 +97,19 @@ final class SimClient implements Socket.Receiver {
     /** No answer comes if the connection ends first. */
     <T> void read(Function<StreamReader, Future<T>> request, Consumer<T> answer) {
         socket.read(request, answer);
+    }
+
+    /** No answer comes if the connection ends first. */
+    <T> void ask(Function<Operations, Future<T>> request, Consumer<AsyncResult<T>> answer) {
+        socket.ask(request, answer);
+    }
+
+    /** Abandons the connection. The request reaches the node up to 3 s later, and the close after it. */
+    void sendLate(Runnable request) {
+        socket.stall(cluster.world.drawNs(1_000, 3_000_000));
+        request.run();
+        socket.stall(cluster.world.drawNs(0, 500_000));
+        drop();
     }
 
     int nextRequest() {
@@ -152,7 +173,7 @@ final class SimClient implements Socket.Receiver {
         node = to.id;
         heard();
         socket = Socket.connect(cluster.world, to, this);
-        send(new Connect(1, 1, Features.inVersion(FormatVersion.NEWEST), 0, group.tenant, "key", "test", token));
+        send(new Connect(1, 1, Features.inVersion(FormatVersion.NEWEST), 0, group.tenant, key, "test", token));
     }
 
     private void heard() {

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What one node has learned from {@link SimControl}. Every key has all permissions in its tenant. */
+/** What one node has learned from {@link SimControl}. A key is its own name, and has all permissions in its tenant. */
 final class SimDirectory implements Directory {
     private static final Limits UNLIMITED = new Limits(null, null, null, null, null, -1, -1, -1, -1, -1, -1, false);
 
@@ -46,9 +46,10 @@ final class SimDirectory implements Directory {
 
     @Override
     public AuthResult authenticate(Credential credential) {
-        TenantView tenant = tenant(((Credential.Key) credential).tenant());
+        Credential.Key key = (Credential.Key) credential;
+        TenantView tenant = tenant(key.tenant());
         return new AuthResult.Granted(
-                new Principal(tenant.tenantId(), tenant.name(), "key", new Everything()), 1, "key");
+                new Principal(tenant.tenantId(), tenant.name(), key.secret(), new Everything()), 1, "key");
     }
 
     @Override

@@ -32,6 +32,10 @@ final class SimPartitions {
         return groups.get(0);
     }
 
+    SimGroup group(int partition) {
+        return groups.get(partition);
+    }
+
     int count() {
         return groups.size();
     }

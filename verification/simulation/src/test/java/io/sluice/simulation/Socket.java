@@ -6,6 +6,7 @@ import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.session.Loop;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.testkit.OpenLink;
 import io.sluice.protocol.frame.Confirm;
@@ -14,6 +15,7 @@ import io.sluice.protocol.frame.FrameDecoder;
 import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.Publish;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -101,6 +103,20 @@ final class Socket {
     /** Reads by offset, as an adapter does for its client. */
     <T> void read(Function<StreamReader, Future<T>> request, Consumer<T> answer) {
         toNode(() -> request.apply(connection.streams()).onSuccess(result -> toClient(() -> answer.accept(result))));
+    }
+
+    /** Calls the session, as an adapter does for its client. */
+    <T> void ask(Function<Operations, Future<T>> request, Consumer<AsyncResult<T>> answer) {
+        toNode(() -> {
+            if (!closedByNode) {
+                connection.ask(request).onComplete(result -> toClient(() -> answer.accept(result)));
+            }
+        });
+    }
+
+    /** Delays all that the client sends from now on. */
+    void stall(long delayNs) {
+        toNodeNs = Math.max(toNodeNs, world.nowNs()) + delayNs;
     }
 
     /** The client gives the connection up; the node sees it later. */
