@@ -53,7 +53,8 @@ def rebalance():
 def transactions():
     producer, consumer = Producer({**LOGIN, "transactional.id": "t"}), member()
     producer.init_transactions(60)
-    for first, end in ((200, producer.abort_transaction), (300, producer.commit_transaction)):
+    abort, commit = producer.abort_transaction, producer.commit_transaction
+    for first, end in ((200, abort), (300, commit), (400, abort)):
         producer.begin_transaction()
         for number in range(first, first + 20):
             producer.produce("orders", str(number), partition=number % 4)
@@ -63,6 +64,9 @@ def transactions():
     while len(received) < 20:
         received += poll(consumer)
     assert sorted(received) == list(range(300, 320)), received
+    # The position passes the aborted records at the end. Otherwise the consumer group would keep a lag.
+    while sum(each.offset for each in consumer.position(consumer.assignment())) < 260:
+        assert not poll(consumer)
     consumer.close()
     other = Consumer({**LOGIN, "group.id": "other"})
     producer.begin_transaction()

@@ -112,9 +112,14 @@ final class FetchedRecords implements StreamReader.Sink {
         if (buffer.maxCapacity() == 0) {
             expect(0);
         }
-        if (!buffer.isReadable() || buffer.writerIndex() + RecordEncoder.BATCH_HEADER_BYTES <= maxBytes) {
+        if (!buffer.isReadable() || buffer.writerIndex() + RecordEncoder.GAP_BYTES <= maxBytes) {
             turnTo(stream).nextOffset = endOffset;
-            encoder.skipTo(endOffset);
+            // Only a client that asks for committed records is sure to hide markers from its application.
+            if (stream.uncommitted()) {
+                encoder.skipTo(endOffset);
+            } else {
+                encoder.markTo(endOffset);
+            }
             endSpan();
         }
     }

@@ -19,6 +19,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordEncoder {
     public static final int BATCH_HEADER_BYTES = BatchLayout.HEADER_BYTES;
+
+    /** A marker's key has a version and a type, and its value a version and the coordinator's epoch. */
+    private static final int MARKER_VALUE_BYTES = Short.BYTES + Integer.BYTES;
+
+    private static final int COMMIT_KEY = 1;
+
+    /** Each of the six other fields behind the record's length takes one byte. */
+    private static final int MARKER_BYTES = Integer.BYTES + MARKER_VALUE_BYTES + 6;
+
+    /** The most that {@link #skipTo} or {@link #markTo} writes. */
+    public static final int GAP_BYTES = BATCH_HEADER_BYTES + 1 + MARKER_BYTES;
     /** The most for a record's length, attributes, two deltas, the lengths of key and value, and the header count. */
     private static final int FRAMING_BYTES = 5 + 1 + 10 + 5 + 5 + 5 + 3;
 
@@ -39,7 +50,7 @@ public final class RecordEncoder {
     private long lastOffset;
     private long baseMs;
     private long maxMs;
-    private boolean appendTime;
+    private int attributes;
 
     /** An upper bound of the message's size as a record. Any record may also begin a batch. */
     public static int maxBytes(ByteBuffer messages, int position) {
@@ -69,9 +80,10 @@ public final class RecordEncoder {
         int metadata = KafkaOrigin.metadataPosition(messages, position);
         long timestampMs = metadata < 0 ? publishedMs : messages.getLong(metadata + 1);
         boolean appended = KafkaOrigin.has(messages, metadata, KafkaOrigin.APPEND_TIME);
+        int wanted = appended ? BatchLayout.APPEND_TIME : 0;
         // Clients take an append time from the batch, not from the record.
-        if (!reaches(offset) || appended != appendTime || (appended && timestampMs != baseMs)) {
-            openBatch(offset, timestampMs, appended);
+        if (!reaches(offset) || wanted != attributes || (appended && timestampMs != baseMs)) {
+            openBatch(offset, timestampMs, wanted);
         }
         count++;
         lastOffset = offset;
@@ -82,9 +94,24 @@ public final class RecordEncoder {
     /** Tells the consumer that no further record lies before that offset. Only {@link #end} may follow. */
     public void skipTo(long nextOffset) {
         if (!reaches(nextOffset - 1)) {
-            openBatch(nextOffset - 1, NONE, false);
+            openBatch(nextOffset - 1, NONE, 0);
         }
         lastOffset = Math.max(lastOffset, nextOffset - 1);
+    }
+
+    /**
+     * As {@link #skipTo}, but puts a commit marker of no producer at the gap's last offset. librdkafka commits its
+     * position behind a marker, but not behind an empty batch.
+     */
+    public void markTo(long nextOffset) {
+        openBatch(nextOffset - 1, NONE, BatchLayout.TRANSACTIONAL | BatchLayout.CONTROL);
+        count = 1;
+        RecordFields.writeNumber(MARKER_BYTES, out);
+        out.writeZero(3); // the attributes and both deltas
+        RecordFields.writeNumber(Integer.BYTES, out);
+        out.writeInt(COMMIT_KEY);
+        RecordFields.writeNumber(MARKER_VALUE_BYTES, out);
+        out.writeZero(MARKER_VALUE_BYTES + 1); // and no headers
     }
 
     /** Completes the last batch. */
@@ -97,7 +124,7 @@ public final class RecordEncoder {
         return batchAt != NONE && offset - baseOffset <= Integer.MAX_VALUE;
     }
 
-    private void openBatch(long offset, long timestampMs, boolean appended) {
+    private void openBatch(long offset, long timestampMs, int batchAttributes) {
         closeBatch();
         batchAt = out.writerIndex();
         makeRoom(BATCH_HEADER_BYTES);
@@ -107,7 +134,7 @@ public final class RecordEncoder {
         lastOffset = offset;
         baseMs = timestampMs;
         maxMs = timestampMs;
-        appendTime = appended;
+        attributes = batchAttributes;
     }
 
     private void makeRoom(int bytes) {
@@ -125,7 +152,7 @@ public final class RecordEncoder {
                 .setInt(batchAt + BatchLayout.LENGTH_AT, bytes - BatchLayout.LEADER_EPOCH_AT)
                 .setInt(batchAt + BatchLayout.LEADER_EPOCH_AT, NONE)
                 .setByte(batchAt + BatchLayout.MAGIC_AT, BatchLayout.MAGIC)
-                .setShort(batchAt + BatchLayout.ATTRIBUTES_AT, appendTime ? BatchLayout.APPEND_TIME : 0)
+                .setShort(batchAt + BatchLayout.ATTRIBUTES_AT, attributes)
                 .setInt(batchAt + BatchLayout.LAST_DELTA_AT, (int) (lastOffset - baseOffset))
                 .setLong(batchAt + BatchLayout.BASE_TIMESTAMP_AT, baseMs)
                 .setLong(batchAt + BatchLayout.MAX_TIMESTAMP_AT, maxMs)

@@ -199,7 +199,9 @@ final class FetchRig {
                         answer.responses().get(0).partitions().get(partition).records())
                 .batches()) {
             batch.ensureValid();
-            batch.forEach(each -> offsets.add(each.offset()));
+            if (!batch.isControlBatch()) {
+                batch.forEach(each -> offsets.add(each.offset()));
+            }
         }
         return offsets;
     }

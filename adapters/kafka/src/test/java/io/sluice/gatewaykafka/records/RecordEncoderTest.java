@@ -22,6 +22,8 @@ import net.jpountz.lz4.LZ4Factory;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -64,6 +66,18 @@ class RecordEncoderTest {
         encoder.begin(out);
         encoder.skipTo(8);
         assertThat(written()).containsExactly("CreateTime [] next 8");
+    }
+
+    @Test
+    void aMarkerLeadsOverAGap() {
+        encoder.begin(out);
+        encoder.markTo(8);
+        assertThat(written()).containsExactly("CreateTime [7@-1] next 8");
+        assertThat(out.readableBytes()).isEqualTo(RecordEncoder.GAP_BYTES);
+        RecordBatch batch = MemoryRecords.readableRecords(out.nioBuffer()).firstBatch();
+        assertThat(batch.isControlBatch()).isTrue();
+        assertThat(EndTransactionMarker.deserialize(batch.iterator().next()).controlType())
+                .isEqualTo(ControlRecordType.COMMIT);
     }
 
     @Test
