@@ -127,6 +127,11 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
         return change;
     }
 
+    /** Replaces only the head of a group that has one. */
+    public static Map<String, String> newHead(Head head) {
+        return Map.of(ConsumerGroupEntries.HEAD, head.value());
+    }
+
     public static String memberName(String memberId) {
         return ConsumerGroupEntries.MEMBER_PREFIX + memberId;
     }

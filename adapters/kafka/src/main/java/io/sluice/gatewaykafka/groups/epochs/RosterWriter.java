@@ -3,6 +3,7 @@ package io.sluice.gatewaykafka.groups.epochs;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.PresenceState;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashMap;
@@ -117,7 +118,7 @@ final class RosterWriter {
             // With an older head, a part of the members could pass for all.
             case ONLY_HEAD, TORN -> host.replace(head, Map.of()).compose(done -> host.write(entries));
             case MEMBERS -> {
-                entries.put(ConsumerGroupEntries.HEAD, head.value());
+                entries.putAll(StoredConsumerGroup.newHead(head));
                 yield host.write(entries);
             }
         };
@@ -149,7 +150,7 @@ final class RosterWriter {
     private Future<Void> voidEntries(ConsumerGroupEntries.Head head) {
         ConsumerGroupEntries.Head unmatched = new ConsumerGroupEntries.Head(
                 head.generation(), 2 * GroupMembership.MAX_MEMBERS + 1, head.protocolType());
-        return host.write(Map.of(ConsumerGroupEntries.HEAD, unmatched.value()));
+        return host.write(StoredConsumerGroup.newHead(unmatched));
     }
 
     private Future<Void> writeOnlyHead(ConsumerGroupEntries.Head head) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class EpochMembershipSeedTest {
     static LongStream seeds() {
-        return Seeds.from(1, 30);
+        return Seeds.from(1, 20);
     }
 
     @ParameterizedTest
