@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Stamp;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ForeignImage;
@@ -58,6 +59,11 @@ class KafkaTransactionsTest extends TransactedStreams {
         a.write(SIBLING, 2);
         b.write(SIBLING, 1);
         List<Long> late = subscribe(SIBLING, SubscriptionSpec.NONE);
+        List<Long> timed = subscribe(
+                SIBLING,
+                SubscriptionSpec.NONE.withStart(new StartPosition(StartPosition.Kind.TIME, two.of(SIBLING).nowMs + 1)));
+        assertThat(append(SIBLING, new Stamp(a.writer.producerId(), 0, 2, true), 1))
+                .isEqualTo(ErrorCode.FORBIDDEN);
         b.write(SIBLING, 1);
         a.write(SIBLING, 1);
         b.end(true);
@@ -71,7 +77,7 @@ class KafkaTransactionsTest extends TransactedStreams {
 
         pass(0);
         assertThat(read(SIBLING, false)).isEqualTo(early).containsExactly(1L, 4L, 5L);
-        assertThat(late).containsExactly(4L, 5L);
+        assertThat(late).isEqualTo(timed).containsExactly(4L, 5L);
         assertThat(subscribe(SIBLING, SubscriptionSpec.NONE.withStart(StartPosition.LAST)))
                 .containsExactly(5L);
         assertThat(stream(SIBLING).subscriptions("", 1).get(0).missed()).isZero();
@@ -309,19 +315,21 @@ class KafkaTransactionsTest extends TransactedStreams {
         applyMany(5_000, i -> TransactionStep.add("n" + i, new Writer(1_000 + i, 0), List.of(), "g"));
         pass(60_000);
         applyMany(100, i -> TransactionStep.init("m" + i, Writer.NONE, i, 1));
-        assertThat(List.of(ask(a.adding(HOME)).status(), b.end(true)))
-                .containsExactly(Status.TOO_MANY_OPEN, Status.UNKNOWN_PRODUCER);
+        assertThat(List.of(ask(a.adding(HOME)).status(), b.end(false), b.end(true)))
+                .containsExactly(Status.TOO_MANY_OPEN, Status.UNKNOWN_PRODUCER, Status.WRONG_STATE);
     }
 
     @Test
     void withoutHeapATransactionEndsButNoneBegins() {
+        pass(120_000);
         a.writeBoth();
         assertThat(Stream.of(
                                 b.adding(HOME),
                                 TransactionStep.init("c", Writer.NONE, 1, 1),
+                                TransactionStep.add("a", a.writer, List.of(), "g"),
                                 TransactionStep.end("a", a.writer, 1, true))
                         .map(step -> ask(command(step).overLimit()).status()))
-                .containsExactly(Status.NO_HEAP, Status.NO_HEAP, Status.DONE);
+                .containsExactly(Status.NO_HEAP, Status.NO_HEAP, Status.DONE, Status.DONE);
     }
 
     @Test

@@ -81,7 +81,9 @@ record OffsetChanges(GroupCoordinators coordinators) {
         } else if (offsets.isEmpty()) {
             staged = Future.succeededFuture(StepOutcome.Status.DONE);
         } else {
-            staged = coordinators.call(client, groupId, group -> group.stage(name, writer, who, generation, offsets));
+            ClientName sender = ClientName.of(client);
+            staged = coordinators.call(
+                    client, groupId, group -> group.stage(sender, name, writer, who, generation, offsets));
         }
         return staged.map(status -> StepErrors.of(client, status, KafkaError.INVALID_PRODUCER_EPOCH))
                 .recover(GroupRefusal.as(error -> error))

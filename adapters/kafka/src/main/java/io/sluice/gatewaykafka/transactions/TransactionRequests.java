@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Serves InitProducerId, AddPartitionsToTxn, AddOffsetsToTxn and EndTxn. */
 public final class TransactionRequests {
@@ -144,8 +145,16 @@ public final class TransactionRequests {
         RequestFields in = request.body();
         String name = in.string("transactionalId");
         Writer writer = readWriter(in);
-        long number = KnownTransactions.of(request.client()).numberOf(writer);
-        return onlyError(send(request, TransactionStep.end(name, writer, number, in.bool("committed"))));
+        boolean commit = in.bool("committed");
+        KnownTransactions known = KnownTransactions.of(request.client());
+        Supplier<Future<Stepped>> attempt =
+                () -> send(request, TransactionStep.end(name, writer, known.numberOf(writer), commit));
+        // KafkaJS, which gives no name, never repeats an EndTxn. So the node does that for it.
+        boolean unnamed = "".equals(request.client().software());
+        return onlyError(attempt.get()
+                .compose(first -> unnamed && first.error == KafkaError.CONCURRENT_TRANSACTIONS
+                        ? attempt.get()
+                        : Future.succeededFuture(first)));
     }
 
     private static Future<KafkaAnswer> onlyError(Future<Stepped> stepped) {

@@ -3,6 +3,7 @@ package io.sluice.gatewaykafka.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.ShardNumbers;
+import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.TransactingClient;
 import io.sluice.gatewaykafka.wire.KafkaApi;
@@ -11,6 +12,8 @@ import io.sluice.queuegroups.api.ShardEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -134,11 +137,22 @@ class TransactedRecordsTest {
                 .containsOnly(Errors.INVALID_TRANSACTION_TIMEOUT);
         assertThat(List.of(producer.init("", 1), producer.init("ü".repeat(501), 1)))
                 .containsOnly(Errors.INVALID_REQUEST);
-        assertThat(producer.end(true)).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
+        assertThat(producer.end(false)).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
         rig.node.shards.flagOverLimit(CommandType.TRANSACT);
         assertThat(producer.init("other", 1)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
         rig.place(0, ShardNumbers.COUNT - 1);
         assertThat(producer.init("id", 1)).isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         assertThat(rig.kafka.events()).contains("1 to 1000 bytes", "SLUICE_HEAP", "is in memory");
+    }
+
+    @Test
+    void aClientWithoutANameNeedNotRepeatItsCommit() {
+        producer.write();
+        producer.end(true);
+        producer.write();
+        producer.link = rig.kafka.connect();
+        producer.link.ask(new ApiVersionsRequestData(), 2, ApiVersionsResponseData.class);
+        producer.link.authenticate("acme", AdapterRig.KEY);
+        assertThat(producer.end(true)).isEqualTo(Errors.NONE);
     }
 }

@@ -113,4 +113,20 @@ class TransactedOffsetsTest {
         producer.end(true);
         assertThat(member.offset()).isEqualTo(6);
     }
+
+    @Test
+    void anOpenTransactionStagesItsOffsetsWithoutHeap() {
+        producer.write();
+        node.shards.flagOverLimit(CommandType.TRANSACT);
+        stage(5);
+        assertThat(List.of(producer.end(true), member.offset())).containsExactly(Errors.NONE, 5L);
+    }
+
+    @Test
+    void aMemberFromBeforeARestoreStagesNothingOutsideItsGroup() {
+        producer.addGroup();
+        assertThat(producer.stage(producer.staging(5).setMemberId("old").setGenerationId(7)))
+                .isEqualTo(Errors.ILLEGAL_GENERATION);
+        assertThat(producer.stage(producer.staging(5))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    }
 }

@@ -26,7 +26,8 @@ public record MarkCommand(List<Marker> markers) implements Payload {
 
     /** What the home group logs once that group has these markers. */
     public MarkedCommand arrivedAt(long groupId) {
-        return new MarkedCommand(groupId, markers.get(markers.size() - 1).serial);
+        return new MarkedCommand(
+                groupId, markers.stream().mapToLong(Marker::serial).max().orElse(0));
     }
 
     @Override

@@ -105,13 +105,16 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
                 .collect(Collectors.toSet());
     }
 
-    /** A copy of the committed and the staged offsets with these names, or of all if none is named. */
+    /** A copy of the offsets with these names, or of all if none is named. Staged ones have no values. */
     public Map<String, String> offsetEntries(Set<String> names) {
-        Map<String, String> found = new TreeMap<>(under(STAGED_PREFIX));
+        Map<String, String> found = new TreeMap<>();
+        under(STAGED_PREFIX).keySet().stream()
+                .filter(name -> names.isEmpty() || names.contains(unstagedName(name)))
+                .forEach(name -> found.put(name, ""));
         if (names.isEmpty()) {
             found.putAll(under(ConsumerGroupEntries.OFFSET_PREFIX));
         } else {
-            found.keySet().removeIf(name -> !names.contains(unstagedName(name)));
+
             names.forEach(name -> found.compute(name, (same, absent) -> entries.get(name)));
         }
         return found;

@@ -40,9 +40,17 @@ final class StampedBatches {
             return;
         }
         long queueId = queue.definition().queueId();
-        GroupTransactions transactions = stamp.transactional() ? group.transactions() : null;
-        Branches branches = transactions == null ? null : transactions.branches();
-        if (stamp.transactional() && (branches == null || !branches.isOpen(stamp))) {
+        GroupTransactions transactions = group.transactions();
+        Branches branches =
+                transactions != null && transactions.branches().isOpen(stamp) ? transactions.branches() : null;
+        if (!stamp.transactional() && branches != null) {
+            outcomes.reject(
+                    count,
+                    ErrorCode.FORBIDDEN,
+                    "the producer has an open transaction: mark its batches as transactional");
+            return;
+        }
+        if (stamp.transactional() && branches == null) {
             outcomes.reject(
                     count,
                     ErrorCode.ALREADY_EXISTS,

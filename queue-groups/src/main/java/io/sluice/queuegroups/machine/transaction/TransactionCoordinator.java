@@ -31,6 +31,9 @@ final class TransactionCoordinator {
     /** An id with more markers on their way begins no transaction. */
     private static final int MAX_MARKERS = 2 * Partitions.MAX_COUNT;
 
+    /** An open transaction may stage so much also without heap. */
+    private static final int SMALL_STAGED_BYTES = 8 << 10;
+
     private static final int STAGED_BYTES_A_UNIT = 128;
 
     private final GroupContext context;
@@ -89,7 +92,9 @@ final class TransactionCoordinator {
             ClientKey client, TransactionStep step, BiFunction<TransactionRow, TransactionStep, Status> change) {
         TransactionRow row = rows.find(step.name());
         if (row == null || row.writer.producerId() != step.writer().producerId()) {
-            tell(client, StepOutcome.of(Status.UNKNOWN_PRODUCER));
+            // Flink repeats old commits at each start from a checkpoint. It could never start with the other error.
+            boolean commits = step.kind() == TransactionStep.Kind.COMMIT;
+            tell(client, StepOutcome.of(commits ? Status.WRONG_STATE : Status.UNKNOWN_PRODUCER));
         } else if (!row.writer.equals(step.writer()) || isFenced(row, step)) {
             tell(client, StepOutcome.of(Status.FENCED));
         } else {
@@ -114,7 +119,8 @@ final class TransactionCoordinator {
 
     private Status add(TransactionRow row, TransactionStep step) {
         String consumerGroup = step.consumerGroup();
-        if (lacksHeap()) {
+        // Without heap no batch is taken either. But a transaction that has all its records must be able to finish.
+        if (lacksHeap() && (!row.isOpen() || !step.partitions().isEmpty())) {
             return Status.NO_HEAP;
         } else if (!row.isOpen()) {
             if (rows.openCount() >= MAX_OPEN) {
@@ -151,7 +157,9 @@ final class TransactionCoordinator {
         if (row.stagedBytes + moreBytes > TransactionStep.MAX_STAGED_BYTES) {
             return Status.TOO_MANY_OFFSETS;
         }
-        Status status = moreBytes > 0 && lacksHeap() ? Status.NO_HEAP : offsets.stage(step);
+        Status status = moreBytes > 0 && lacksHeap() && row.stagedBytes + moreBytes > SMALL_STAGED_BYTES
+                ? Status.NO_HEAP
+                : offsets.stage(step);
         row.stagedBytes += status == Status.DONE ? moreBytes : 0;
         return status;
     }

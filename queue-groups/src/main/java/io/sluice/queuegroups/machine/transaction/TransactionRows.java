@@ -24,7 +24,7 @@ final class TransactionRows {
 
     private static final long EXPIRY_MS = TransactionStep.ID_EXPIRY_MS;
 
-    /** No row goes earlier for lack of room. */
+    /** No row goes earlier from a full table. A lack of heap may be brief, so it takes only much older ones. */
     private static final long LEAST_MS = 60_000;
 
     private final IdleClock clock;
@@ -85,7 +85,9 @@ final class TransactionRows {
     @Nullable
     TransactionRow make(String name, boolean lacksHeap) {
         if ((lacksHeap || byId.size() >= MAX_COUNT)
-                && !expireFirst(usedOnce.size() >= usedOften.size() ? usedOnce : usedOften, EXPIRY_MS - LEAST_MS)) {
+                && !expireFirst(
+                        usedOnce.size() >= usedOften.size() ? usedOnce : usedOften,
+                        EXPIRY_MS - (lacksHeap ? TransactionStep.MAX_TIMEOUT_MS : LEAST_MS))) {
             return null;
         }
         return add(new TransactionRow(++lastId, name));

@@ -148,8 +148,7 @@ public final class CoordinatedGroup {
     }
 
     public Future<Void> commit(ClientName client, MemberIdentity who, int generation, List<CommittedOffset> offsets) {
-        noteIfOutdated(client, who, generation);
-        if (generation < 0 && outdated.contains(client)) {
+        if (isOutdated(client, who, generation)) {
             return GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID);
         }
         KafkaError error = admit(who, generation);
@@ -161,12 +160,16 @@ public final class CoordinatedGroup {
 
     /** As in Kafka, a transaction need not name a member, and one that does may commit during a rebalance. */
     public Future<StepOutcome.Status> stage(
+            ClientName client,
             String name,
             TransactionStep.Writer writer,
             MemberIdentity who,
             int generation,
             List<CommittedOffset> offsets) {
         boolean anonymous = generation < 0 && who.memberId().isEmpty() && who.instanceId() == null;
+        if (isOutdated(client, who, generation)) {
+            return GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID);
+        }
         KafkaError error = anonymous ? KafkaError.NONE : admit(who, generation);
         return switch (error) {
             case NONE, REBALANCE_IN_PROGRESS ->
@@ -175,6 +178,11 @@ public final class CoordinatedGroup {
                 GroupRefusal.of(KafkaError.ILLEGAL_GENERATION);
             default -> GroupRefusal.of(error);
         };
+    }
+
+    private boolean isOutdated(ClientName client, MemberIdentity who, int generation) {
+        noteIfOutdated(client, who, generation);
+        return generation < 0 && outdated.contains(client);
     }
 
     private KafkaError admit(MemberIdentity who, int generation) {
@@ -229,7 +237,7 @@ public final class CoordinatedGroup {
     /** @param names of their entries; null for all */
     public Future<ReadOffsets> offsets(@Nullable Set<String> names) {
         Map<String, String> entries = stored.entries();
-        long storedBytes = names == null
+        long storedBytes = names == null || transacted.copiesAll(names)
                 ? presence.offsetBytes()
                 : names.stream()
                         .mapToLong(name -> entries.getOrDefault(name, "").length())
@@ -281,7 +289,9 @@ public final class CoordinatedGroup {
         lingerMs -= elapsedMs;
         mayPrune = true;
         if (members.isIdle() && lingerMs <= 0 && outdated.isEmpty() && !presence.isBusy()) {
-            long retentionMs = presence.offsetBytes() > 0 ? GroupPresence.RETENTION_MS : RETENTION_WITHOUT_OFFSETS_MS;
+            long retentionMs = presence.offsetBytes() > 0 || !presence.isExact()
+                    ? GroupPresence.RETENTION_MS
+                    : RETENTION_WITHOUT_OFFSETS_MS;
             presence.release(stored.entries().isEmpty() ? 0 : retentionMs);
         } else if (key.homeIfCoordinatedBy(node) == null) {
             presence.close();

@@ -57,10 +57,15 @@ final class TransactedOffsets {
         return staged.onComplete(ended -> stagings.remove(staged));
     }
 
+    /** Whether a {@link #read} of these names may copy all offsets. */
+    boolean copiesAll(Set<String> names) {
+        return names.size() > MOST_NAMED && (!presence.isExact() || !stagings.isEmpty());
+    }
+
     /** @param names of their entries; null for all */
     Future<ReadOffsets> read(@Nullable Set<String> names) {
         return Future.join(List.copyOf(stagings)).transform(ended -> {
-            if (presence.isExact() && !presence.hasEnded()) {
+            if ((presence.isExact() || names != null && names.isEmpty()) && !presence.hasEnded()) {
                 return Future.succeededFuture(ReadOffsets.of(presence.stored(), names));
             }
             Map<String, String> wanted = new HashMap<>();

@@ -40,7 +40,7 @@ final class StreamPlaces {
                         ? line.stable().lastPosition()
                         : Math.max(line.front(), line.end() - 1);
             case OFFSET -> Math.max(1, to.value());
-            case TIME -> line.positionAt(to.value());
+            case TIME -> Math.min(line.positionAt(to.value()), line.stable().end());
         };
     }
 }
