@@ -224,6 +224,19 @@ groups:
         annotations:
           summary: "{{ $labels.consumer_group }} of {{ $labels.tenant }} makes no progress in {{ $labels.queue }}"
           runbook: protocols/kafka.md#lag
+      - record: sluice:transaction_old
+        expr: max by (tenant, group, transactional_id) (sluice_transaction_age_seconds) > 300
+      - alert: SluiceTransactionHoldsReaders
+        expr: |
+          sluice:transaction_old * on (tenant) group_left (owner, contact) sluice:owners
+          or on (tenant) sluice:transaction_old
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Transaction {{ $labels.transactional_id | printf "%q" }} of {{ $labels.tenant }} holds readers back in
+            group {{ $labels.group }}
+          runbook: operations/runbooks.md#a-transaction-holds-readers-back
       - alert: SluiceExpiryHeld
         expr: |
           (sum by (tenant) (max_over_time(sluice_expiry_holds[10m])) > 0)

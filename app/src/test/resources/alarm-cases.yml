@@ -42,6 +42,18 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{alertname="SluiceConsumerGroupStalled",consumer_group="stuck"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'sluice_transaction_age_seconds{tenant="a",group="g",transactional_id="x\ny"}', values: 180+60x9}
+      - {series: 'sluice_transaction_age_seconds{tenant="a",group="g",transactional_id="slow"}', values: 240x9}
+    alert_rule_test:
+      - alertname: SluiceTransactionHoldsReaders
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: ticket, tenant: a, group: g, transactional_id: "x\ny"}
+            exp_annotations:
+              summary: 'Transaction "x\ny" of a holds readers back in group g'
+              runbook: operations/runbooks.md#a-transaction-holds-readers-back
   # The shard of g/stuck changes its leader after 6 minutes, and g/parts has partitions on two nodes.
   - interval: 1m
     input_series:

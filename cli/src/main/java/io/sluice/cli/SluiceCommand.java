@@ -30,6 +30,7 @@ import io.sluice.cli.queues.ConsumerGroupCommand;
 import io.sluice.cli.queues.DeletedCommand;
 import io.sluice.cli.queues.ExchangeCommand;
 import io.sluice.cli.queues.GroupCommand;
+import io.sluice.cli.queues.KafkaTransactionCommand;
 import io.sluice.cli.queues.LocalQueueCommand;
 import io.sluice.cli.queues.PolicyCommand;
 import io.sluice.cli.queues.PresenceCommand;
@@ -68,6 +69,7 @@ final class SluiceCommand implements Runnable {
             ConnectionCommand.class,
             PresenceCommand.class,
             ConsumerGroupCommand.class,
+            KafkaTransactionCommand.class,
             LocalQueueCommand.class,
             DeletedCommand.class,
             LimitsCommand.class,

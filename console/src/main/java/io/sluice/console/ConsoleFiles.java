@@ -83,6 +83,7 @@ public final class ConsoleFiles {
             "pages/secret.js",
             "pages/sessions.js",
             "pages/consumer-groups.js",
+            "pages/transactions.js",
             "pages/sign-on.js",
             "pages/subscriptions.js",
             "pages/tenant.js",

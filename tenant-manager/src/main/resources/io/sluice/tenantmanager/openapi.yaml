@@ -1317,6 +1317,40 @@ paths:
           $ref: "#/components/responses/ConsumerGroupPage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/transactions:
+    get:
+      operationId: listTransactions
+      x-permission: tenant
+      summary: Unfinished transactions of Kafka's clients, the oldest first, a page at a time
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/AfterTransaction"
+      responses:
+        "200":
+          $ref: "#/components/responses/TransactionPage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/transactions/abort:
+    post:
+      operationId: abortTransaction
+      x-permission: manage
+      summary: Abort an open transaction as its timeout would, which drops its records and fences its producer
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TransactionChoice"
+      responses:
+        "200":
+          $ref: "#/components/responses/TransactionAborted"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/presences:
     get:
       operationId: listPresences
@@ -2678,6 +2712,12 @@ components:
       schema:
         type: string
         minLength: 1
+    AfterTransaction:
+      name: after
+      in: query
+      description: The `next` of the page before.
+      schema:
+        type: string
     AfterPresence:
       name: after
       in: query
@@ -3191,6 +3231,18 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/ConsumerGroupPage"
+    TransactionPage:
+      description: One page.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/TransactionPage"
+    TransactionAborted:
+      description: It is aborted. Its partitions follow within moments.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/TransactionAborted"
     PresencePage:
       description: One page.
       content:
@@ -5405,6 +5457,9 @@ components:
         nextOffset:
           type: integer
           description: Of a stream, the offset that its next message gets.
+        stableOffset:
+          type: integer
+          description: Of a stream, the offset at which an unfinished transaction stops readers. Absent if none does.
         gaps:
           type: integer
           description: Of a stream, the offsets between these two that have no message. Absent if none.
@@ -5511,6 +5566,8 @@ components:
         outPerSecond:
           type: number
         firstOffset:
+          type: integer
+        stableOffset:
           type: integer
         nextOffset:
           type: integer
@@ -6087,6 +6144,78 @@ components:
         next:
           description: For `after`; null on the last page. Other pages may also have fewer items than `limit`.
           type: ["string", "null"]
+    TransactionPage:
+      type: object
+      required: [transactions, total, next]
+      properties:
+        transactions:
+          type: array
+          items:
+            $ref: "#/components/schemas/TransactionView"
+        total:
+          description: Unfinished transactions in the group.
+          type: integer
+        next:
+          description: For `after`; null on the last page. Other pages may also have fewer items than `limit`.
+          type: ["string", "null"]
+    TransactionView:
+      type: object
+      required: [id, instance, state, ageMs, timeoutMs, topics]
+      properties:
+        id:
+          description: The producer's `transactional.id`, which may be any text.
+          type: string
+        instance:
+          description: Tells this transaction from the earlier and later ones of its id.
+          type: string
+        state:
+          description: >-
+            In any state but `open`, the outcome is decided and has yet to reach some partitions. With `ending`, a new
+            producer has taken the id meanwhile.
+          type: string
+          enum: [open, committing, aborting, ending]
+        ageMs:
+          type: integer
+        timeoutMs:
+          type: integer
+        topics:
+          type: array
+          items:
+            $ref: "#/components/schemas/TransactionTopic"
+    TransactionTopic:
+      type: object
+      required: [topic, queue, partitions]
+      properties:
+        topic:
+          type: string
+        queue:
+          description: The name of its stream.
+          type: string
+        partitions:
+          type: array
+          items:
+            type: integer
+    TransactionChoice:
+      type: object
+      required: [id]
+      additionalProperties: false
+      properties:
+        id:
+          type: string
+          minLength: 1
+          maxLength: 1000
+        instance:
+          description: As the list shows it. Without it, the transaction that is open now is aborted.
+          type: string
+          maxLength: 64
+    TransactionAborted:
+      type: object
+      required: [aborted]
+      properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
+        aborted:
+          type: boolean
     LagFigures:
       description: Over the partitions with a committed offset; missing if there is none.
       type: object

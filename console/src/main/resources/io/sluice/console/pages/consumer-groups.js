@@ -27,7 +27,7 @@ const FIGURES = [
  */
 export function consumerGroups({ tenant, groups }, query) {
   const names = groups.map(({ name }) => name);
-  const group = [query.get("group") ?? "", "kafka", ...names].find((name) => names.includes(name));
+  const group = chosenGroup(names, query);
   if (!group) return html`<p class="empty">It has no queue group.</p>`;
   const page = `tenant/${tenant}/consumer-groups`;
   const id = query.get("id");
@@ -58,13 +58,29 @@ export function consumerGroups({ tenant, groups }, query) {
   const view = ({ consumerGroups: rows, next }) => html`
     ${ui.table(columns, rows, id ? "There is no such consumer group." : "Kafka's clients have no consumer group here.")}
     ${id ? rows.map(partitions) : ui.pages(page, { group }, after, next)}`;
+  return html`${groupChoice(page, names, group)} ${ui.loaded(entry, view)}`;
+}
+
+/**
+ * The queue group that a page about Kafka's clients shows.
+ * @param {string[]} names
+ * @param {URLSearchParams} query
+ */
+export const chosenGroup = (names, query) =>
+  [query.get("group") ?? "", "kafka", ...names].find((name) => names.includes(name));
+
+/**
+ * @param {string} page
+ * @param {string[]} names
+ * @param {string} group
+ */
+export function groupChoice(page, names, group) {
   const show = ui.act("groups", (/** @type {Record<string, string>} */ fields) => {
     location.hash = withQuery(page, fields);
   });
-  return html`${names.length > 1 ? html`<form class="row" @submit=${show}>
+  return names.length > 1 ? html`<form class="row" @submit=${show}>
       <label>Queue group <select name="group">
         ${names.map((name) => html`<option ?selected=${name === group}>${name}</option>`)}</select></label>
       <button>Show</button>
-    </form>` : nothing}
-    ${ui.loaded(entry, view)}`;
+    </form>` : nothing;
 }

@@ -19,6 +19,7 @@ import { limits } from "./limits.js";
 import { ownership } from "./ownership.js";
 import { placement } from "./placement.js";
 import { sessions } from "./sessions.js";
+import { transactions } from "./transactions.js";
 import { definition } from "./definition.js";
 import { queuePage } from "./queue.js";
 import { isUnattended, queues } from "./queues.js";
@@ -31,14 +32,14 @@ import { askFirst } from "./redeploy.js";
 const TABS = [
   ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"], ["policies", "Policies"],
   ["connections", "Connections"], ["sessions", "Sessions"], ["consumer-groups", "Consumer groups"],
-  ["limits", "Limits"], ["usage", "Usage"], ["keys", "Keys"],
+  ["transactions", "Transactions"], ["limits", "Limits"], ["usage", "Usage"], ["keys", "Keys"],
   ["shards", "Shards"], ["definition", "Definition"], ["history", "History"],
 ];
 
 export function tenant({ path: [name, tab = "", group, queue], query }) {
   const entry = use(`tenants/${name}`, 10_000);
   const { kafka, kafkas } = entry.data?.endpoints ?? {};
-  const hidden = { shards: !isOperator(), "consumer-groups": !kafka && !kafkas };
+  const hidden = { shards: !isOperator(), "consumer-groups": !kafka && !kafkas, transactions: !kafka && !kafkas };
   const tabs = TABS.filter(([key]) => !hidden[key]);
   const page = tabs.some(([key]) => key === tab) ? PAGES[tab] : missing;
   return ui.loaded(entry, (data) => html`
@@ -112,6 +113,7 @@ const PAGES = {
   exchanges,
   policies,
   "consumer-groups": consumerGroups,
+  transactions,
   "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,
 };
 

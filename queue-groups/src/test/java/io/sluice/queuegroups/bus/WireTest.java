@@ -51,6 +51,10 @@ import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
+import io.sluice.queuegroups.api.transaction.StreamProducers;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
+import io.sluice.queuegroups.api.transaction.TransactionPhase;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -184,6 +188,20 @@ class WireTest {
         var page = new ConsumerGroupPage(List.of(new ConsumerGroupPage.Row("é", "consumer", 2, List.of(commit))), ":é");
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
         assertThat(roundTrip(registered("sluice.consumer-groups"), page)).isEqualTo(page);
+    }
+
+    @Test
+    void transactionsAndProducersArriveAsTheyWereSent() {
+        var writer = new TransactionStep.Writer(1, 2);
+        var topic = new TransactionPage.Topic("q", ByteBuffer.wrap(new byte[] {5}));
+        var row = new TransactionPage.Row("é", writer, 3, TransactionPhase.OPEN, true, 4, 5, 6, List.of(topic));
+        var page = new TransactionPage(List.of(row), new TransactionPage.Cursor(7, 8), 9);
+        var producers = new StreamProducers(List.of(List.of(), List.of(new StreamProducers.Row(writer, 3, 4, 5))));
+        ShardAsk sent = new ShardAsk.Asking(ShardQuestion.TRANSACTIONS, TransactionPage.Query.all(1, page.next()));
+
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        assertThat(roundTrip(registered("sluice.transaction-page"), page)).isEqualTo(page);
+        assertThat(roundTrip(registered("sluice.stream-producers"), producers)).isEqualTo(producers);
     }
 
     @Test

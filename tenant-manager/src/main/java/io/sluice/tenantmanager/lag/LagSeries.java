@@ -33,7 +33,7 @@ public record LagSeries(String tenant, List<String> labels, List<Double> values)
     }
 
     /** Two equal labels would fail a whole scrape, so a shortened id ends with a hash. */
-    private static String label(String id) {
+    static String label(String id) {
         return id.codePointCount(0, id.length()) <= MOST_ID_CHARS
                 ? id
                 : id.substring(0, id.offsetByCodePoints(0, MOST_ID_CHARS)) + "~"

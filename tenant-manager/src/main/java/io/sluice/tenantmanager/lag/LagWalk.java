@@ -42,8 +42,7 @@ public final class LagWalk {
     public Future<Result> run() {
         while (homes.hasNext() && pageCount < MOST_PAGES) {
             GroupRecord home = homes.next();
-            if (!silentShards.contains(home.shard())
-                    && home.queues().values().stream().anyMatch(queue -> queue.form() == GroupForm.STREAM)) {
+            if (!silentShards.contains(home.shard()) && hasStreams(home)) {
                 return ask(home, "");
             }
         }
@@ -71,5 +70,9 @@ public final class LagWalk {
         }
         series = LagSeries.furthestBehind(all, most);
         cost += page.cost();
+    }
+
+    static boolean hasStreams(GroupRecord home) {
+        return home.queues().values().stream().anyMatch(queue -> queue.form() == GroupForm.STREAM);
     }
 }

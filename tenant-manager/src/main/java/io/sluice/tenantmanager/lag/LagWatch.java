@@ -2,19 +2,23 @@ package io.sluice.tenantmanager.lag;
 
 import io.sluice.metrics.Meters;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.TransactionReader;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps the series of all tenants' consumer groups for {@code /metrics}, while this node leads the control shard.
- * Rounds run on one context; the series may be read on any thread.
+ * Keeps the series of all tenants' consumer groups and transactions for {@code /metrics}, while this node leads the
+ * control shard. Rounds run on one context; the series may be read on any thread.
  */
 public final class LagWatch implements AutoCloseable {
     private static final long PAUSE_MS = 5_000;
@@ -28,6 +32,7 @@ public final class LagWatch implements AutoCloseable {
     private final BooleanSupplier leads;
     private final int most;
     private volatile List<LagSeries> shown = List.of();
+    private volatile List<TransactionSeries> shownTransactions = List.of();
     private volatile boolean closed;
 
     /** @param most series of each name */
@@ -39,14 +44,20 @@ public final class LagWatch implements AutoCloseable {
     }
 
     public LagWatch start(Meters meters) {
-        meters.table(
-                LagSeries.COLUMNS,
-                limit -> shown.stream()
-                        .limit(leads.getAsBoolean() ? limit : 0)
-                        .map(LagSeries::row)
-                        .toList());
+        show(meters, LagSeries.COLUMNS, () -> shown.stream().map(LagSeries::row));
+        show(
+                meters,
+                TransactionSeries.OF_TENANT,
+                () -> shownTransactions.stream().map(TransactionSeries::row));
+        show(meters, TransactionSeries.OF_NAMED, () -> TransactionSeries.namedRows(shownTransactions));
         pause(PAUSE_MS);
         return this;
+    }
+
+    private void show(Meters meters, List<Meters.Column> columns, Supplier<Stream<Meters.Row>> rows) {
+        meters.table(
+                columns,
+                limit -> rows.get().limit(leads.getAsBoolean() ? limit : 0).toList());
     }
 
     private void pause(long ms) {
@@ -63,6 +74,7 @@ public final class LagWatch implements AutoCloseable {
         private final long startNs = System.nanoTime();
         private final Set<Integer> silentShards = new HashSet<>();
         private List<LagSeries> found = List.of();
+        private List<TransactionSeries> transactions = List.of();
 
         void after(String tenant) {
             if (closed) {
@@ -71,20 +83,33 @@ public final class LagWatch implements AutoCloseable {
             Map.Entry<String, TenantRecord> next = lags.state().tenants().higherEntry(tenant);
             if (next == null || most == 0 || !leads.getAsBoolean()) {
                 shown = found;
+                shownTransactions = transactions;
                 // Many tenants make the rounds rarer.
                 long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
                 pause(Math.min(LONGEST_PAUSE_MS, PAUSE_MS + 10 * tookMs));
                 return;
             }
             Context context = vertx.getOrCreateContext();
-            new LagWalk(lags, next.getValue(), MOST_OF_A_TENANT, silentShards)
-                    .run()
+            Future<TransactionSeries> unfinished = TransactionSeries.collect(
+                    new TransactionReader(lags.state(), lags.shards()), next.getValue(), silentShards);
+            unfinished
+                    .compose(asked -> new LagWalk(lags, next.getValue(), MOST_OF_A_TENANT, silentShards).run())
                     .onComplete(walked -> context.runOnContext(turn -> {
                         if (walked.succeeded() && !walked.result().series().isEmpty()) {
                             add(walked.result().series());
                         }
+                        if (unfinished.succeeded() && unfinished.result().count() > 0) {
+                            add(unfinished.result());
+                        }
                         after(next.getKey());
                     }));
+        }
+
+        private void add(TransactionSeries more) {
+            transactions = Stream.concat(transactions.stream(), Stream.of(more))
+                    .sorted(Comparator.comparingLong(each -> -each.oldestAgeMs()))
+                    .limit(most)
+                    .toList();
         }
 
         private void add(List<LagSeries> more) {

@@ -38,6 +38,7 @@ import io.sluice.tenantmanager.rest.queues.RouteHandler;
 import io.sluice.tenantmanager.rest.queues.RoutingHandlers;
 import io.sluice.tenantmanager.rest.queues.SubscriptionHandlers;
 import io.sluice.tenantmanager.rest.queues.TraceHandlers;
+import io.sluice.tenantmanager.rest.queues.TransactionHandlers;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.GrowingBacklogs;
 import io.sluice.tenantmanager.rest.request.Problem;
@@ -338,6 +339,7 @@ public final class AdminRoutes {
         handlers.put("purgeSubscription", subscriptions::purge);
         handlers.put("seekSubscription", subscriptions::seek);
         new ExpiryHandlers(state, changes, shards).addTo(handlers);
+        new TransactionHandlers(state, changes, shards).addTo(handlers);
         new OffboardingHandlers(control, changes, shards).addTo(handlers);
         new DeletionHandlers(control, changes, shards).addTo(handlers);
         LocalsHandlers locals = new LocalsHandlers(state, changes, shards);

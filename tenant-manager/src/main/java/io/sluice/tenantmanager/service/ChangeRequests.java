@@ -39,6 +39,7 @@ public final class ChangeRequests {
     private final DeclaredFilters filters;
     private final PartitionPolicies policies;
     private final ReturnQuotas returns;
+    private final TransactionGuard transactions;
     private final Consequences consequences;
     private final Removals removals;
     private final ShardChanges inShards;
@@ -52,6 +53,7 @@ public final class ChangeRequests {
         this.filters = new DeclaredFilters(control, shards);
         this.policies = new PartitionPolicies(control, shards);
         this.returns = new ReturnQuotas(vertx, control, shards, storedBytes);
+        this.transactions = new TransactionGuard(control, shards);
         this.consequences = new Consequences(control, shards);
         this.removals = new Removals(control, consequences.uses(), keys);
         this.inShards = new ShardChanges(control.state(), shards, consequences, control.definitions());
@@ -228,6 +230,7 @@ public final class ChangeRequests {
                     () -> routes.check(command, requester),
                     () -> filters.check(command, requester),
                     () -> policies.check(command, requester),
+                    () -> transactions.check(command, requester),
                     () -> returns.check(command, requester));
             Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
             for (Supplier<Future<Optional<Refused>>> check : checks) {

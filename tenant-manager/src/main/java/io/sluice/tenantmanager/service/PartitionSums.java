@@ -38,6 +38,7 @@ public final class PartitionSums {
                 .forEach((name, figure) -> figures.merge(
                         name, figure, name.equals(QueueDetails.OLDEST_WAITING_MS) ? Math::max : Long::sum));
         figures.remove("firstOffset");
+        figures.remove("stableOffset");
         figures.remove("nextOffset");
         return new QueueDetails(
                 plus(one.stats(), other.stats()), List.of(), plus(one.redrive(), other.redrive()), figures);

@@ -12,7 +12,10 @@ import io.sluice.queuegroups.api.command.EndPresenceCommand;
 import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
+import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.Note;
@@ -239,6 +242,37 @@ public final class ShardChanges {
                                         group.id(),
                                         new TruncateCommand(part.queue().id(), offset))
                                 .map(first -> new Made(null, first > 0 && isDue.test(note), first))));
+    }
+
+    /**
+     * Aborts one of Kafka's transactions, as its timeout would.
+     *
+     * @param instance see {@link TransactionPage.Row#instance}; null for the one that is open now
+     */
+    public ChangeOrder abortTransaction(TenantRecord tenant, GroupRecord home, String id, @Nullable String instance) {
+        String quoted = TransactionReader.quote(id);
+        Made ended = Made.of(Refused.notFound("transaction " + quoted + " of group '" + home.name()
+                + "' is unknown or has ended: list the transactions again"));
+        Function<TransactionPage.Row, Future<Made>> abort = row -> {
+            var command = new TransactCommand(TransactionStep.forceAbort(id, row.writer(), row.number()));
+            return PartitionCalls.inTime(home, shards.tell(home.shard(), command.forGroup(tenant.id(), home.id())))
+                    .compose(refusal -> refusal.isPresent() && refusal.get().code() != ErrorCode.NOT_FOUND
+                            ? Future.failedFuture(refusal.get().message())
+                            : Future.succeededFuture(refusal.isPresent() ? ended : Made.CHANGED));
+        };
+        return new Direct(
+                new Note("abort transaction", tenant.name() + ":" + home.name(), "transactional id " + quoted),
+                key -> ChangePermissions.manage(key, home.name(), "*"),
+                null,
+                null,
+                answered(
+                        home,
+                        () -> new TransactionReader(state, shards)
+                                .open(home, id)
+                                .compose(found -> found.filter(
+                                                row -> instance == null || instance.equals(row.instance()))
+                                        .map(abort)
+                                        .orElse(Future.succeededFuture(ended)))));
     }
 
     public ChangeOrder endPresence(TenantRecord tenant, GroupRecord group, long presenceId) {

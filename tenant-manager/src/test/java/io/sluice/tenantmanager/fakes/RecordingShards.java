@@ -50,6 +50,7 @@ import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Context;
@@ -114,6 +115,7 @@ public final class RecordingShards implements DataShards {
     private volatile RedriveState redriveState = RedriveState.ENDED;
     private volatile int failingShard = -1;
 
+    public volatile TransactionPage transactions = TransactionPage.EMPTY;
     public volatile ConsumerGroupPage consumerGroups = ConsumerGroupPage.EMPTY;
 
     /** Further figures of every queue. */
@@ -347,8 +349,8 @@ public final class RecordingShards implements DataShards {
             return peek(peek);
         } else if (query instanceof UsagePage.Query usage) {
             return Future.succeededFuture(UsagePage.empty(usage));
-        } else if (query instanceof ConsumerGroupPage.Query) {
-            return unless(shard == failingShard, consumerGroups);
+        } else if (query instanceof ConsumerGroupPage.Query || query instanceof TransactionPage.Query) {
+            return unless(shard == failingShard, ofKafka(query));
         } else if (query instanceof ExpiryPage.Query) {
             return Future.succeededFuture(ExpiryPage.EMPTY);
         } else if (query instanceof OutboxLoads.Query) {
@@ -430,5 +432,9 @@ public final class RecordingShards implements DataShards {
     public Optional<Census> census(long tenantId) {
         censusThreads.add(Thread.currentThread().getName());
         return Optional.empty();
+    }
+
+    private Record ofKafka(Object query) {
+        return query instanceof TransactionPage.Query ? transactions : consumerGroups;
     }
 }

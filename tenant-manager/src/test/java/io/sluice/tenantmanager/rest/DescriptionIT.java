@@ -101,6 +101,8 @@ class DescriptionIT {
             "GET /tenants/acme/groups/orders/consumer-groups?id=billing",
             "GET /tenants/acme/groups/orders/presences",
             "DELETE /tenants/acme/groups/orders/presences/1",
+            "GET /tenants/acme/groups/orders/transactions",
+            "POST /tenants/acme/groups/orders/transactions/abort {'id':'a'}",
             "GET /tenants/acme/groups/orders/local-queues",
             "POST /tenants/acme/groups/orders/local-queues/replies/purge",
             "DELETE /tenants/acme/groups/orders/local-queues/replies",
@@ -180,6 +182,7 @@ class DescriptionIT {
             for (String node : nodes) {
                 server.manager.enter(node, nodes, 4, 3, false).await(60, TimeUnit.SECONDS);
             }
+            server.shards.transactions = TransactionRoutesIT.open("a");
             for (String request : REQUESTS) {
                 String[] words = request.split(" ", 3);
                 String body = words.length == 3 ? words[2] : null;

@@ -370,6 +370,23 @@ class ConsoleIT {
     }
 
     @Test
+    void aTenantAbortsATransaction(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("kafka/orders", "{\"form\": \"stream\"}");
+        String id = "<b>billing/eu?a=1&b#50%+" + "x".repeat(100);
+        KafkaCommit.leaveOpen(cluster.node(0), shop, id, "orders");
+
+        signIn(cluster.node(0), shop.name(), shop.managingKey());
+        browser.click("Transactions");
+        browser.sees(id);
+        browser.sees("orders: 0");
+        assertThat(browser.barriers()).isEmpty();
+        browser.fitsAPhone("transactions");
+        browser.click("Abort…");
+        browser.click("Abort");
+        browser.sees("no unfinished transaction");
+    }
+
+    @Test
     void everyPageCanBeUsedByPeopleWithADisability(LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("orders/dead");
         shop.createQueue("orders/created", "{\"deadLetterQueue\": \"dead\"}");

@@ -35,11 +35,13 @@ class SeriesNamesIT {
     /**
      * A node alone has no grid, this one has no TLS, and a young one may have had no garbage collection.
      * {@code KafkaLagIT} checks the series of consumer groups, and {@code StuckQueuesTest} what is left out.
+     * {@code TransactionRoutesIT} checks those of old transactions.
      */
     private static final Set<String> LATER = Set.of(
             "sluice_limits_grid_available",
             "sluice_grid_missing_nodes",
             "sluice_stuck_left_out",
+            "sluice_transaction_age_seconds",
             "sluice_consumer_group_lag",
             "sluice_consumer_group_offset",
             "sluice_certificate_expiry_timestamp_seconds",

@@ -50,7 +50,12 @@ public record TransactionPage(List<Row> rows, Cursor next, int unfinishedCount) 
             long beganMs,
             long ageMs,
             int timeoutMs,
-            List<Topic> topics) {}
+            List<Topic> topics) {
+        /** Tells this transaction from the earlier and later ones of its id. */
+        public String instance() {
+            return writer.producerId() + "-" + writer.epoch() + "-" + number;
+        }
+    }
 
     /** The partitions of one stream that a transaction has added. */
     public record Topic(String queue, ByteBuffer partitionBits) {

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lag.ConsumerLags;
 import io.sluice.tenantmanager.lag.LagSeries;
 import io.sluice.tenantmanager.lag.LagWalk;
+import io.sluice.tenantmanager.lag.TransactionSeries;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
@@ -14,6 +15,7 @@ import io.sluice.tenantmanager.rest.request.Responses;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.samples.TenantSample;
 import io.sluice.tenantmanager.service.PartitionFigures;
+import io.sluice.tenantmanager.service.TransactionReader;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -57,12 +59,14 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
             "queue_dead_lettered_total",
             "deadLettered");
 
+    private record OfKafka(List<LagSeries> lags, TransactionSeries transactions) {}
+
     public void scrape(Request request) {
         TenantRecord tenant = request.tenant(state);
         queues.rows(request, tenant, MOST_LOCAL_QUEUES)
                 .compose(rows -> subscriptions(request, rows)
-                        .compose(named -> lags(request, tenant, rows)
-                                .compose(lags -> request.offLoop(() -> text(tenant, rows.values(), named, lags)))))
+                        .compose(named -> ofKafka(request, tenant, rows)
+                                .compose(kafka -> request.offLoop(() -> text(tenant, rows.values(), named, kafka)))))
                 .onSuccess(text -> Responses.end(request.ctx(), 200, PrometheusText.TYPE, text))
                 .onFailure(request.ctx()::fail);
     }
@@ -90,7 +94,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
     }
 
     /** Does not wait again for a shard that has given no figures, since Prometheus would give up the scrape. */
-    private Future<List<LagSeries>> lags(Request request, TenantRecord tenant, Map<QueuePath, JsonObject> rows) {
+    private Future<OfKafka> ofKafka(Request request, TenantRecord tenant, Map<QueuePath, JsonObject> rows) {
         Set<Integer> silent = new HashSet<>();
         rows.forEach((at, row) -> {
             if (!hasFigures(row) && at.queue().ready()) {
@@ -100,14 +104,15 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         return new LagWalk(new ConsumerLags(state, shards), tenant, MOST_LAGS, silent)
                 .run()
                 .onSuccess(walked -> queues.charge(request.caller(), walked.cost()))
-                .map(LagWalk.Result::series);
+                .compose(walked -> TransactionSeries.collect(new TransactionReader(state, shards), tenant, silent)
+                        .map(transactions -> new OfKafka(walked.series(), transactions)));
     }
 
     private Buffer text(
             TenantRecord tenant,
             Collection<JsonObject> rows,
             Map<String, List<SubscriptionStats>> named,
-            List<LagSeries> lags) {
+            OfKafka kafka) {
         PrometheusText text = new PrometheusText(tenant.name());
         TenantSample now = samples.tenant(tenant.name());
         now.levels().forEach((series, value) -> text.add(series.substring("sluice_".length()), value));
@@ -125,8 +130,18 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         named.forEach((queue, all) -> all.stream()
                 .filter(each -> !each.name().isEmpty())
                 .forEach(each -> addSubscription(text, queue, each)));
-        lags.forEach(lag -> addLag(text, lag));
+        kafka.lags.forEach(lag -> addLag(text, lag));
+        addTransactions(text, kafka.transactions);
         return text.toBuffer();
+    }
+
+    private static void addTransactions(PrometheusText text, TransactionSeries series) {
+        text.add("transactions_open", series.count());
+        text.add("transactions_oldest_age_seconds", series.oldestAgeMs() / 1e3);
+        for (TransactionSeries.Named each : series.named()) {
+            text.add(
+                    "transaction_age_seconds", each.ageMs() / 1e3, each.labels().toArray(String[]::new));
+        }
     }
 
     private static void addLag(PrometheusText text, LagSeries lag) {

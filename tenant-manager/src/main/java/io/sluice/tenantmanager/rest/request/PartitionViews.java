@@ -31,6 +31,7 @@ public final class PartitionViews {
             "inPerSecond",
             "outPerSecond",
             "firstOffset",
+            "stableOffset",
             "nextOffset");
 
     private PartitionViews() {}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
@@ -13,6 +14,7 @@ import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -59,6 +61,44 @@ class KafkaTransactionToolsIT {
                             .get()
                             .topicPartitions())
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void anOperatorFindsAndAbortsTheOldest(Account account) throws Exception {
+        String list = "/groups/kafka/transactions";
+        String stream = "/groups/kafka/queues/t";
+        withTopics(account).close();
+        try (var old = begin(account, ODD, SECOND);
+                var young = begin(account, "young", SECOND)) {
+            JsonObject page = account.admin("GET", list + "?limit=1", "");
+            JsonObject row = page.getJsonArray("transactions").getJsonObject(0);
+            assertThat(row.getString("id")).isEqualTo(ODD);
+            assertThat(page.encode()).contains("\"state\":\"open\"", "\"partitions\":[1]", "\"total\":2");
+            assertThat(account.admin("GET", list + "?after=" + page.getString("next"), "")
+                            .encode())
+                    .contains("young", "\"next\":null")
+                    .doesNotContain("<i>");
+            assertThat(account.admin("GET", stream, "").encode()).containsOnlyOnce("\"stableOffset\":1");
+            assertThatThrownBy(() -> account.admin("PATCH", stream, "{\"form\":\"topic\"}"))
+                    .hasMessageContaining("is unfinished");
+            String series = "sluice_transactions_open{tenant=\"" + account.name() + "\"} 2";
+            Account.eventually(() -> account.node().admin("GET", "/metrics", "").contains(series));
+
+            JsonObject choice = JsonObject.of("id", ODD, "instance", "1-1-1");
+            assertThatThrownBy(() -> account.admin("POST", list + "/abort", choice.encode()))
+                    .hasMessageContaining("has ended");
+            account.admin(
+                    "POST",
+                    list + "/abort",
+                    choice.put("instance", row.getString("instance")).encode());
+            assertThatThrownBy(old::commitTransaction).isInstanceOf(KafkaException.class);
+            assertThat(account.admin("GET", "/audit", "").encode()).containsOnlyOnce("abort transaction");
+
+            young.commitTransaction();
+            Account.eventually(() -> account.admin("GET", list, "").getInteger("total") == 0);
+            Account.eventually(() -> !account.admin("GET", stream, "").encode().contains("stableOffset"));
+            assertThat(account.admin("GET", stream, "").getInteger("depth")).isOne();
         }
     }
 

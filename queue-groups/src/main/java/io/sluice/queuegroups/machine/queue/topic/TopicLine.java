@@ -383,6 +383,8 @@ public final class TopicLine {
         long gaps = ready.end() - ready.front() - ready.messages();
         QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
         all = gaps == 0 ? all : all.with("gaps", gaps);
+        long stableOffset = ready.stable().end();
+        all = stableOffset < ready.end() ? all.with("stableOffset", stableOffset) : all;
         long older = unsettled.messagesBefore(ready.front());
         // Without compaction, a gap is a message that an earlier form gave out ahead of its turn.
         long inGaps = compaction == null ? Math.min(gaps, unsettled.messages() - older) : 0;

@@ -1,0 +1,93 @@
+package io.sluice.tenantmanager.lag;
+
+import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.transaction.TransactionPage;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.TransactionReader;
+import io.vertx.core.Future;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The series of one tenant's unfinished transactions. Immutable.
+ *
+ * @param named those that have held readers back for longest, the oldest first
+ */
+public record TransactionSeries(String tenant, int count, long oldestAgeMs, List<Named> named) {
+    static final List<Meters.Column> OF_TENANT = List.of(
+            new Meters.Column("sluice_transactions_open", "Unfinished transactions of Kafka's clients"),
+            new Meters.Column("sluice_transactions_oldest_age_seconds", "Age of the oldest one"));
+    static final List<Meters.Column> OF_NAMED = List.of(
+            new Meters.Column("sluice_transaction_age_seconds", "Age of a transaction that holds readers back"));
+
+    private static final int MOST_NAMED = 3;
+
+    /** Flink takes a new id for each transaction, and these must not all become series. */
+    private static final long NAMED_AGE_MS = 180_000;
+
+    private static final int ROWS_OF_A_GROUP = 20;
+    private static final int MOST_GROUPS = 100;
+
+    /** @param labels name, value, name, value …, without the tenant */
+    public record Named(List<String> labels, long ageMs) {}
+
+    /**
+     * Asks one group at a time, and never fails.
+     *
+     * @param silentShards their groups are left out; it adds to them
+     */
+    public static Future<TransactionSeries> collect(
+            TransactionReader reader, TenantRecord tenant, Set<Integer> silentShards) {
+        List<GroupRecord> homes = tenant.homeGroups().values().stream()
+                .filter(LagWalk::hasStreams)
+                .limit(MOST_GROUPS)
+                .toList();
+        Future<TransactionSeries> all = Future.succeededFuture(new TransactionSeries(tenant.name(), 0, 0, List.of()));
+        for (GroupRecord home : homes) {
+            all = all.compose(earlier -> silentShards.contains(home.shard())
+                    ? Future.succeededFuture(earlier)
+                    : reader.unfinished(home, TransactionPage.Cursor.NONE, ROWS_OF_A_GROUP)
+                            .map(page -> earlier.plus(home.name(), page))
+                            .onFailure(silent -> silentShards.add(home.shard()))
+                            .otherwise(earlier));
+        }
+        return all;
+    }
+
+    private TransactionSeries plus(String group, TransactionPage page) {
+        Stream<Named> more = page.rows().stream()
+                .filter(row -> row.ageMs() >= NAMED_AGE_MS && !row.topics().isEmpty())
+                .map(row -> new Named(
+                        List.of("group", group, "transactional_id", LagSeries.label(row.name())), row.ageMs()));
+        return new TransactionSeries(
+                tenant,
+                count + page.unfinishedCount(),
+                page.rows().stream().mapToLong(TransactionPage.Row::ageMs).reduce(oldestAgeMs, Math::max),
+                Stream.concat(named.stream(), more)
+                        .sorted(Comparator.comparingLong(each -> -each.ageMs))
+                        .limit(MOST_NAMED)
+                        .toList());
+    }
+
+    Meters.Row row() {
+        return new Meters.Row(List.of("tenant", tenant), List.of((double) count, oldestAgeMs / 1e3));
+    }
+
+    /** Each tenant's oldest transaction comes before any tenant's second. */
+    static Stream<Meters.Row> namedRows(List<TransactionSeries> tenants) {
+        return IntStream.range(0, MOST_NAMED)
+                .boxed()
+                .flatMap(rank -> tenants.stream()
+                        .filter(each -> rank < each.named.size())
+                        .map(each -> each.row(each.named.get(rank))));
+    }
+
+    private Meters.Row row(Named one) {
+        return new Meters.Row(
+                Stream.concat(Stream.of("tenant", tenant), one.labels.stream()).toList(), List.of(one.ageMs / 1e3));
+    }
+}
