@@ -8,10 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.client.Checkpoint;
+import io.sluice.client.ConsumerOptions;
+import io.sluice.client.Delivery;
 import io.sluice.client.SluiceClient;
 import io.sluice.connect.jdbc.SqlDialect;
+import io.sluice.connect.run.QueueProbes;
 import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.StreamExtent;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import java.net.URI;
@@ -20,11 +24,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -136,6 +144,49 @@ final class ConnectorsIT {
         try (ConnectorSet unused = rig.start(inserting.replace("mode:", "skipMissing: true, mode:"))) {
             awaitValues("a", "d", "e");
         }
+    }
+
+    @Test
+    void aSinkPassesAbortedRecordsAndWaitsBehindOpenOnes() throws Exception {
+        Map<String, Object> settings = rig.tenant().kafkaProperties();
+        String login = String.valueOf(settings.get("sasl.jaas.config"));
+        settings.put("sasl.jaas.config", login.replace("\" password", "/g\" password"));
+        settings.put("transactional.id", "writer");
+        settings.put("transaction.timeout.ms", 300_000);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            begin(producer, "x").abortTransaction();
+            begin(producer, "a");
+            assertThat(QueueProbes.extent(rig.client(), "g/rows").endsAt(0)).isTrue();
+            try (ConnectorSet sink = rig.start(inserting)) {
+                awaitStatus(sink, "active");
+                producer.commitTransaction();
+                begin(producer, "y").abortTransaction();
+                begin(producer, "b").commitTransaction();
+                begin(producer, "z").abortTransaction();
+                awaitValues("a", "b");
+            }
+        }
+        ConsumerOptions asJetAsks = ConsumerOptions.DEFAULT.withStart(StreamExtent.PROBE);
+        assertThatThrownBy(() -> rig.client().consumer("g/rows", asJetAsks, Delivery::ack))
+                .hasMessageContaining("(intact from 1, last readable 4)");
+        sql(jdbc, "UPDATE sluice_positions SET reached = '1'");
+        rig.tenant().createQueue("g/rows", "{\"form\": \"stream\", \"maxMessages\": 2}");
+        eventually(() -> {
+            rig.publish("g/rows", Message.of("c"));
+            return assertThat(QueueProbes.extent(rig.client(), "g/rows").isIntactFrom(2))
+                    .isFalse();
+        });
+        try (ConnectorSet sink = rig.start(inserting)) {
+            awaitStatus(sink, "no longer has the messages 2 to");
+        }
+    }
+
+    private static KafkaProducer<String, String> begin(KafkaProducer<String, String> producer, String value)
+            throws Exception {
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>("rows", value)).get();
+        return producer;
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.StreamExtent;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -142,11 +143,40 @@ final class ReadingProcessor extends AbstractProcessor {
     /** Each subscription begins with the last message that was emitted. */
     private void recognise(Delivery again) {
         if (lastChecksum != UNKNOWN && lastChecksum != checksum(again)) {
-            throw new JetException(queue + " has another message at offset " + lastOffset
-                    + " than before, so it was made again or went back in time: submit a new job");
+            throw replaced();
         }
         remember(again);
         again.ack();
+    }
+
+    private JetException replaced() {
+        return new JetException(queue + " has another message at offset " + lastOffset
+                + " than before, so it was made again or went back in time: submit a new job");
+    }
+
+    /** An aborted transaction leaves a gap that is no loss. */
+    private void checkGapBefore(long offset) {
+        StreamExtent extent = StreamExtent.parse(refusalOfProbe());
+        if (!extent.isIntactFrom(lastOffset + 1)) {
+            throw new JetException(queue + " no longer has the messages " + (lastOffset + 1) + " to " + (offset - 1)
+                    + ": raise its retention, and submit a new job");
+        } else if (lastTag == 0 && extent.isIntactFrom(lastOffset)) {
+            // The subscription should have begun with the last message that was emitted.
+            throw replaced();
+        }
+    }
+
+    private String refusalOfProbe() {
+        ConsumerOptions probe = ConsumerOptions.DEFAULT.withPrefetch(1, 1_024).withStart(StreamExtent.PROBE);
+        try {
+            client.get().consumer(queue, probe, Delivery::ack).close();
+            return "";
+        } catch (SluiceException e) {
+            if (e.code() != ErrorCode.FORBIDDEN) {
+                throw e;
+            }
+            return e.toString();
+        }
     }
 
     private void remember(Delivery last) {
@@ -165,8 +195,7 @@ final class ReadingProcessor extends AbstractProcessor {
         if (start != null && next.offset() == 0) {
             throw new JetException(queue + " is no stream: change its form, or use SluiceJet.queue for a work queue");
         } else if (start != null && lastOffset > 0 && next.offset() > lastOffset + 1) {
-            throw new JetException(queue + " no longer has the messages " + (lastOffset + 1) + " to "
-                    + (next.offset() - 1) + ": raise its retention, and submit a new job");
+            MemberClient.restartable(() -> checkGapBefore(next.offset()));
         }
         SluiceRecord record =
                 new SluiceRecord(next.key(), next.body(), next.headers(), next.timestampMs(), next.offset());

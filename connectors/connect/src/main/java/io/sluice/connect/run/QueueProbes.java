@@ -11,6 +11,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.StreamExtent;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,10 @@ public final class QueueProbes {
             throw refusal;
         }
         return refusal == null;
+    }
+
+    public static StreamExtent extent(SluiceClient client, String queue) {
+        return StreamExtent.parse(String.valueOf(refusal(client, queue, probe().withSeek(StreamExtent.PROBE))));
     }
 
     /** Throws the refusal of a consumer with this prefetch. @param queue a state queue */

@@ -7,6 +7,7 @@ import io.sluice.connect.run.Tenure;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.StreamExtent;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,8 +25,11 @@ final class StreamWatch {
     private long lastOffset;
     private long probeAtNs = System.nanoTime();
 
-    /** The stream has given out the next offset, and the message has not come. */
+    /** The stream has or had a further readable message, which has not come. */
     private boolean owed;
+
+    /** The message at the start mark has not come again. A person's mark may name an aborted offset. */
+    private boolean unverified;
 
     /** What a kind of sink does about it. */
     interface Policy {
@@ -42,6 +46,7 @@ final class StreamWatch {
         this.start = start;
         this.policy = policy;
         this.lastOffset = start.offset();
+        this.unverified = start.offset() > 0 && start.checksum() >= 0;
     }
 
     /** The last message is read again, to see whether it is still the same. */
@@ -54,18 +59,38 @@ final class StreamWatch {
         long offset = delivery.offset();
         if (offset == start.offset() && offset == lastOffset) {
             if (!start.names(delivery)) {
-                throw new ConnectorProblem(
-                        queue + " has another message at offset " + offset + " than before: " + policy.afterRestore());
+                throw replaced();
             }
+            unverified = false;
             return false;
         } else if (offset <= lastOffset) {
             throw new SluiceException(ErrorCode.UNAVAILABLE, "the subscription began anew; seeking to the position");
         } else if (offset > lastOffset + 1) {
-            policy.missing(queue + " no longer has the messages " + (lastOffset + 1) + " to " + (offset - 1));
+            checkGapBefore(offset);
         }
         lastOffset = offset;
         owed = false;
+        unverified = false;
         return true;
+    }
+
+    /** An aborted transaction leaves a gap that is no loss. */
+    private void checkGapBefore(long offset) {
+        StreamExtent extent = extent();
+        if (!extent.isIntactFrom(lastOffset + 1)) {
+            policy.missing(queue + " no longer has the messages " + (lastOffset + 1) + " to " + (offset - 1));
+        } else if (unverified && extent.isIntactFrom(lastOffset)) {
+            throw replaced();
+        }
+    }
+
+    private ConnectorProblem replaced() {
+        return new ConnectorProblem(
+                queue + " has another message at offset " + lastOffset + " than before: " + policy.afterRestore());
+    }
+
+    private StreamExtent extent() {
+        return QueueProbes.extent(tenure.client(), queue);
     }
 
     /** Called while nothing arrives, since a purge leaves no message that would show the gap. */
@@ -76,7 +101,7 @@ final class StreamWatch {
                 policy.missing(queue + " does not deliver message " + (lastOffset + 1)
                         + ". Unless it is paused or throttled, it no longer has that message");
             }
-            owed = !owed && hasGivenOut(lastOffset + 1);
+            owed = !owed && hasGivenOut(lastOffset + 1) && !extent().endsAt(lastOffset);
             probeAtNs = System.nanoTime() + (owed ? PATIENCE_NS : PROBE_NS);
         }
         return !owed;

@@ -114,6 +114,15 @@ public final class Compaction {
         return due ? new Plan(totals.definition().controlIndex(), start, end, count, tombstoneEnd) : null;
     }
 
+    /** No round, finished or not, has removed a message from this offset on. Changes nothing. */
+    long intactFrom(long nowMs) {
+        long reach = Math.max(cleanEnd, line.positionAt(nowMs - option(QueueOption.COMPACTION_LAG_MS) + 1));
+        // A replaced message lies before an old one that is still there, or before an expired tombstone.
+        long oldEnd = Math.min(
+                line.positionAt(nowMs - LEAST_LAG_MS + 1), line.stable().end());
+        return Math.max(Math.min(reach, oldEnd), Math.max(sweptEnd, tombstoneEnd(nowMs)));
+    }
+
     /** The last message always stays, so that readers reach the end. */
     private long tombstoneEnd(long nowMs) {
         long end = 0;

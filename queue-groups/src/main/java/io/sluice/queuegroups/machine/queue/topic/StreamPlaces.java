@@ -2,6 +2,8 @@ package io.sluice.queuegroups.machine.queue.topic;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.StreamExtent;
+import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.store.Line;
@@ -16,7 +18,8 @@ final class StreamPlaces {
      *
      * @param line that it reads; null if that does not exist yet
      */
-    static @Nullable String problem(QueueDefinition queue, @Nullable TopicLine line, StartPosition to) {
+    static @Nullable String problem(
+            QueueDefinition queue, @Nullable TopicLine line, StartPosition to, GroupContext context) {
         if (!queue.isStream()) {
             return "queue " + queue.name() + " has form " + queue.form()
                     + ", so a subscription cannot start at or seek to '" + to + "': use a queue of form stream";
@@ -28,7 +31,22 @@ final class StreamPlaces {
         return to.kind() != StartPosition.Kind.OFFSET || to.value() <= line.ready.end()
                 ? null
                 : "offset " + to + " is beyond the end of stream " + queue.name() + ": use " + line.ready.front()
-                        + " to " + line.ready.end() + ", earliest or latest";
+                        + " to " + line.ready.end() + ", earliest or latest" + extent(line, context);
+    }
+
+    /** Empty if each offset from the front to the end has a readable message. */
+    private static String extent(TopicLine line, GroupContext context) {
+        Line ready = line.ready;
+        long stableEnd = ready.stable().end();
+        if (!context.shard().has(FormatFeature.KAFKA_TRANSACTIONS)
+                || stableEnd == ready.end() && ready.messages() == ready.end() - ready.front()) {
+            return "";
+        }
+        Compaction compaction = line.compaction();
+        long intactFrom = compaction == null ? ready.front() : compaction.intactFrom(context.nowMs());
+        long last =
+                ready.stable().of(ready.first()) == null ? 0 : ready.stable().lastPosition();
+        return " " + new StreamExtent(intactFrom, last);
     }
 
     static long offset(Line line, StartPosition to, ShardScope shard) {

@@ -177,7 +177,7 @@ public final class TopicSubscriptions {
     }
 
     private boolean canSeek(@Nullable TopicLine line, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
-        String problem = StreamPlaces.problem(shared.topic().definition(), line, to);
+        String problem = StreamPlaces.problem(shared.topic().definition(), line, to, shared.context());
         if (problem != null) {
             refuse.accept(ErrorCode.FORBIDDEN, problem);
         }
