@@ -167,6 +167,73 @@ class EpochGroupsTest {
     }
 
     @Test
+    void aSuccessorWaitsWhileTheNewCoordinatorHasNotHeardItsInstance() {
+        EpochClient next = new EpochClient(rig, "next");
+        Stream.of(a, next).forEach(each -> each.request.setInstanceId("i"));
+        a.beat();
+        coordinateAt(3);
+        assertThat(next.beat()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        a.beat();
+        assertThat(next.beat()).isEqualTo(Errors.UNRELEASED_INSTANCE_ID);
+    }
+
+    @Test
+    void aLostMemberCannotCommitWithoutAnEpochUntilItHasJoinedAgain() {
+        assertThat(a.beat(7)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        node.time.pass(60_000);
+        a.shared.memberId = "a";
+        assertThat(tool.commit(1)).isEqualTo(Errors.NONE);
+        assertThat(a.shared.commit(9)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(List.of(a.beat(), a.beat(-1))).containsOnly(Errors.NONE);
+        a.shared.generation = -1;
+        assertThat(a.shared.commit(2)).isEqualTo(Errors.NONE);
+    }
+
+    /** The client has two partitions, and reports only these just when a grant of two more is revoked. */
+    private void revokeAnUnusedGrant() {
+        EpochClient.settle(a, b);
+        b.beat(-1);
+        a.request.setMemberEpoch(a.ask().memberEpoch());
+        b.beat(0);
+        a.ask();
+        b.beat();
+        assertThat(b.owned()).isEmpty();
+    }
+
+    @Test
+    void aGrantThatWasNeverUsedIsReleasedWithoutAFurtherReport() {
+        revokeAnUnusedGrant();
+        a.request.setTopicPartitions(null);
+        a.ask();
+        b.beat();
+        assertThat(b.owned()).hasSize(2);
+    }
+
+    @Test
+    void aGrantThatWasUsedLateWaitsForItsRelease() {
+        revokeAnUnusedGrant();
+        a.request.topicPartitions().get(0).setPartitions(List.of(0, 1, 2, 3));
+        a.ask();
+        a.request.setTopicPartitions(null);
+        a.ask();
+        b.beat();
+        assertThat(b.owned()).isEmpty();
+    }
+
+    @Test
+    void aDelayedAssignmentGrantsNoTopicOfAFormerSubscription() {
+        makeTopic("t", 100);
+        a.beat();
+        b.beat();
+        node.time.pass(100);
+        EpochClient.settle(a);
+        assertThat(a.owned()).hasSize(50);
+        b.request.setSubscribedTopicNames(List.of("other"));
+        b.beat();
+        assertThat(b.owned()).isEmpty();
+    }
+
+    @Test
     void aPatternFollowsTheTopicsThatItsKeyMayConsume() {
         Stream.of("secret", "tt").forEach(name -> makeTopic(name, 2));
         a.request.setSubscribedTopicNames(null).setSubscribedTopicRegex("(?i)T|s.*");

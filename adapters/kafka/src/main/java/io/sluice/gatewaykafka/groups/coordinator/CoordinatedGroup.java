@@ -45,6 +45,11 @@ public final class CoordinatedGroup {
     /** A group without members stays loaded so long after a commit, since the next one is likely. */
     private static final int LINGER_MS = 10_000;
 
+    private static final int OUTDATED_CLIENT_MS = 10_000;
+
+    /** The default of {@code max.poll.interval.ms}: an application notices the loss only when it polls. */
+    private static final int LOST_MEMBER_MS = 300_000;
+
     private final ConsumerGroupKey key;
     private final KafkaNode node;
     private final GroupPresence presence;
@@ -53,7 +58,8 @@ public final class CoordinatedGroup {
     private final MemberStore store = new MemberStore();
     private final EpochSurroundings surroundings;
     private final HeapCharge membersHeap;
-    private final OutdatedClients outdated = new OutdatedClients();
+    private final OutdatedClients<ClientName> outdated = new OutdatedClients<>(OUTDATED_CLIENT_MS);
+    private final OutdatedClients<String> lostMembers = new OutdatedClients<>(LOST_MEMBER_MS);
 
     /** Replaced only while it is idle, when a member of the other protocol joins. */
     private GroupMembers members;
@@ -113,6 +119,16 @@ public final class CoordinatedGroup {
 
     /** Serves ConsumerGroupHeartbeat. A member waits until the classic consumers have left. */
     public Future<BeatOutcome> heartbeat(MemberBeat beat, Permissions permissions) {
+        return serve(beat, permissions).andThen(answer -> {
+            if (beat.epoch() == MemberBeat.JOINS) {
+                lostMembers.remove(beat.who().memberId());
+            } else if (answer.succeeded() && answer.result().error() == KafkaError.UNKNOWN_MEMBER_ID) {
+                lostMembers.add(beat.who().memberId());
+            }
+        });
+    }
+
+    private Future<BeatOutcome> serve(MemberBeat beat, Permissions permissions) {
         ConsumerGroupEntries.Head head = members.head();
         if (members instanceof EpochMembership withEpochs) {
             return withEpochs.heartbeat(beat, surroundings.catalog(permissions));
@@ -182,7 +198,7 @@ public final class CoordinatedGroup {
 
     private boolean isOutdated(ClientName client, MemberIdentity who, int generation) {
         noteIfOutdated(client, who, generation);
-        return generation < 0 && outdated.contains(client);
+        return generation < 0 && (outdated.contains(client) || lostMembers.contains(who.memberId()));
     }
 
     private KafkaError admit(MemberIdentity who, int generation) {
@@ -285,10 +301,11 @@ public final class CoordinatedGroup {
     void pass(long elapsedMs) {
         members.pass(elapsedMs);
         outdated.pass(elapsedMs);
-        membersHeap.set(members.heapBytes() + outdated.heapBytes());
+        lostMembers.pass(elapsedMs);
+        membersHeap.set(members.heapBytes() + outdated.heapBytes() + lostMembers.heapBytes());
         lingerMs -= elapsedMs;
         mayPrune = true;
-        if (members.isIdle() && lingerMs <= 0 && outdated.isEmpty() && !presence.isBusy()) {
+        if (members.isIdle() && lingerMs <= 0 && outdated.isEmpty() && lostMembers.isEmpty() && !presence.isBusy()) {
             long retentionMs = presence.offsetBytes() > 0 || !presence.isExact()
                     ? GroupPresence.RETENTION_MS
                     : RETENTION_WITHOUT_OFFSETS_MS;

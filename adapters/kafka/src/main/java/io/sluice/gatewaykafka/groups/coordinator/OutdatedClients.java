@@ -6,24 +6,35 @@ import java.util.Map;
 
 /**
  * The clients that have lately named a generation which their consumer group has lost, as after a restore. aiokafka
- * then commits its former positions without a generation, like a tool (ADR 0209). <em>Confined to:</em> one thread.
+ * then commits its former positions without a generation, like a tool (ADR 0209). So does Java's client with member
+ * epochs. <em>Confined to:</em> one thread.
+ *
+ * @param <C> names a client
  */
-final class OutdatedClients {
-    private static final int REMEMBER_MS = 10_000;
+final class OutdatedClients<C> {
     private static final int ENTRY_BYTES = 80;
 
     /** By the hash of the client, since an id may be long. */
     private final Map<Integer, Long> untilMs = new HashMap<>();
 
+    private final int rememberMs;
     private long nowMs;
 
-    void add(ClientName client) {
+    OutdatedClients(int rememberMs) {
+        this.rememberMs = rememberMs;
+    }
+
+    void add(C client) {
         if (untilMs.size() < GroupMembership.MAX_MEMBERS || contains(client)) {
-            untilMs.put(client.hashCode(), nowMs + REMEMBER_MS);
+            untilMs.put(client.hashCode(), nowMs + rememberMs);
         }
     }
 
-    boolean contains(ClientName client) {
+    void remove(C client) {
+        untilMs.remove(client.hashCode());
+    }
+
+    boolean contains(C client) {
         return untilMs.containsKey(client.hashCode());
     }
 

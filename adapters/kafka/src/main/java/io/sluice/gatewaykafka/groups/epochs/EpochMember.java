@@ -1,7 +1,9 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import java.util.Collections;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One member. Its sets are replaced and never changed, so answers can share them. */
 final class EpochMember {
@@ -32,6 +34,12 @@ final class EpochMember {
     /** What it was told to release, and may still use. */
     Set<AssignedPartition> revoking = Set.of();
 
+    /** Its latest report since the revocation began has none of {@link #revoking}. This is not stored. */
+    boolean reportedRelease;
+
+    /** This coordinator has had a heartbeat of it. Otherwise it may have stopped long ago. */
+    boolean heard;
+
     long sessionEndMs;
     long revocationEndMs;
 
@@ -43,6 +51,13 @@ final class EpochMember {
 
     String id() {
         return identity.memberId();
+    }
+
+    /** @param owned null if the heartbeat has no report */
+    void noteReport(@Nullable Set<AssignedPartition> owned) {
+        if (owned != null) {
+            reportedRelease = Collections.disjoint(owned, revoking);
+        }
     }
 
     boolean isSettled() {

@@ -9,7 +9,6 @@ import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +102,7 @@ public final class EpochMembership implements GroupMembers {
             return known == null || same || known.paused
                     ? null
                     : BeatOutcome.refused(
-                            KafkaError.UNRELEASED_INSTANCE_ID,
+                            known.heard ? KafkaError.UNRELEASED_INSTANCE_ID : KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
                             "another member has this group.instance.id: close it, or wait until its session ends");
         } else if (known == null) {
             return BeatOutcome.ofStranger(beat);
@@ -159,9 +158,10 @@ public final class EpochMembership implements GroupMembers {
         boolean enters = known == null || known.paused;
         EpochMember member = known == null || enters ? admit(asked, known) : update(known, asked);
         member.sessionEndMs = nowMs + host.sessionTimeoutMs();
+        member.heard = true;
         resolve(interest, catalog);
         assignIfDue();
-        // Any other heartbeat is late, or its client has missed an answer. It only learns the present state.
+        // Any other heartbeat is late, or its client has missed an answer. It moves no partition.
         if (enters || beat.epoch() == member.epoch) {
             reconcile(member, beat);
         }
@@ -259,15 +259,17 @@ public final class EpochMembership implements GroupMembers {
 
     private void reconcile(EpochMember member, MemberBeat beat) {
         int epochBefore = member.epoch;
-        Set<AssignedPartition> owned = beat.owned();
+        member.noteReport(beat.owned());
         if (beat.epoch() == MemberBeat.JOINS && roster.revoke(member)
-                || !member.revoking.isEmpty() && owned != null && Collections.disjoint(owned, member.revoking)) {
+                || !member.revoking.isEmpty() && member.reportedRelease) {
             // A client that has just entered uses nothing of what its instance had.
             roster.release(member);
         }
         // After a release, further ones wait until the client has the new epoch: only then do its reports count.
         if (member.revoking.isEmpty() && member.epoch == epochBefore && roster.revoke(member)) {
             member.revocationEndMs = nowMs + member.details.rebalanceTimeoutMs();
+            // If librdkafka has not taken up these partitions, it sees no change, and reports nothing more.
+            member.noteReport(beat.owned());
         } else if (member.revoking.isEmpty() && member.interest.resolved) {
             roster.grant(member);
         }

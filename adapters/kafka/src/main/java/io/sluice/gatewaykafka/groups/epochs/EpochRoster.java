@@ -107,13 +107,15 @@ final class EpochRoster {
         }
         member.revoking = those(member.assigned, each -> !member.target.contains(each));
         member.assigned = those(member.assigned, member.target::contains);
+        member.reportedRelease = false;
         changedMembers.add(member.id());
         return true;
     }
 
-    /** Gives the member the free partitions of its target. */
+    /** Gives the member the free partitions of its target, which may be older than its subscription. */
     void grant(EpochMember member) {
-        Set<AssignedPartition> granted = those(member.target, each -> !held.contains(each));
+        Set<AssignedPartition> granted = those(
+                member.target, each -> !held.contains(each) && member.interest.topics.containsKey(each.topicId()));
         if (!granted.isEmpty() && !hasUnknownOwners) {
             held.addAll(granted);
             granted.addAll(member.assigned);
