@@ -1,5 +1,6 @@
 package io.sluice.benchmark;
 
+import io.sluice.benchmark.KafkaCommitLoad.Committed;
 import io.sluice.benchmark.KafkaLoad.Alone;
 import io.sluice.benchmark.KafkaLoad.Flooded;
 import io.sluice.benchmark.KafkaLoad.Side;
@@ -26,11 +27,11 @@ import picocli.CommandLine.Spec;
         name = "kafka",
         description = {
             "Compares Kafka's protocol with a Kafka that forces each batch to disk, and with one that does not:"
-                    + " the rates of a producer and of a consumer, and the latency beside four floods.",
+                    + " the rates of a producer, a consumer and transactions, and the latency beside four floods.",
             "Needs ./mvnw -f verification/benchmark/peers/kafka.xml."
         })
 final class KafkaBench implements Callable<Integer> {
-    private static final List<String> PARTS = List.of("alone", "zstd", "floods");
+    private static final List<String> PARTS = List.of("alone", "zstd", "transactions", "floods");
     private static final int WARMUP_SECONDS = 3;
     private static final String FLOODS_BYTES = "stored of them";
 
@@ -49,7 +50,7 @@ final class KafkaBench implements Callable<Integer> {
     @Option(names = "--only-sluice", description = "puts no load on Kafka, for example to take a profile")
     private boolean onlySluice;
 
-    @Option(names = "--only", split = ",", description = "of alone, zstd and floods (default: all)")
+    @Option(names = "--only", split = ",", description = "of alone, zstd, transactions and floods (default: all)")
     private List<String> parts = PARTS;
 
     @Option(names = "--no-forcing", description = "leaves out the Kafka that forces each batch")
@@ -161,6 +162,10 @@ final class KafkaBench implements Callable<Integer> {
         if (parts.contains("zstd")) {
             alone(medians, seconds, true);
         }
+        if (parts.contains("transactions")) {
+            transactions(medians, seconds, 1);
+            transactions(medians, seconds, KafkaLoad.PARTITIONS);
+        }
         if (parts.contains("floods")) {
             besideFloods(medians, seconds);
         }
@@ -179,6 +184,22 @@ final class KafkaBench implements Callable<Integer> {
         compare(medians, of + "server CPU a consumed record", alone, Alone::consumeCpuNs, Medians::micros);
         compare(medians, of + "bytes stored a record", alone, Alone::storedBytes, Medians::plain);
         compare(medians, of + "bytes sent a consumed record", alone, Alone::sentBytes, Medians::plain);
+    }
+
+    private void transactions(Medians medians, int seconds, int partitions) throws Exception {
+        List<Committed> committed = new ArrayList<>();
+        for (KafkaLoad load : loads) {
+            committed.add(load.transactions(seconds, partitions));
+        }
+        String of = partitions == 1 ? "1 partition, " : partitions + " partitions, ";
+        compare(
+                medians,
+                of + "transactions of " + KafkaCommitLoad.RECORD_COUNT,
+                committed,
+                Committed::perSecond,
+                Medians::rate);
+        compare(medians, of + "p50 of a transaction", committed, Committed::p50Ns, Medians::millis);
+        compare(medians, of + "server CPU a transaction", committed, Committed::cpuNs, Medians::millis);
     }
 
     private void besideFloods(Medians medians, int seconds) throws Exception {

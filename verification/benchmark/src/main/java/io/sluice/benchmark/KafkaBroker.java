@@ -27,6 +27,9 @@ final class KafkaBroker implements AutoCloseable {
         min.insync.replicas=%6$s
         offsets.topic.replication.factor=%5$s
         offsets.topic.num.partitions=1
+        transaction.state.log.replication.factor=%5$s
+        transaction.state.log.min.isr=%6$s
+        transaction.state.log.num.partitions=1
         group.initial.rebalance.delay.ms=0
         log.initial.task.delay.ms=0
         log.segment.delete.delay.ms=100

@@ -17,7 +17,7 @@ final class KafkaLoad {
     /** The names of all topics begin so. */
     static final String TOPICS = "bench-";
 
-    private static final int PARTITIONS = 6;
+    static final int PARTITIONS = 6;
     private static final int FIRST_PER_SECOND = 40_000;
 
     /** For new topics to open, and for the files of deleted ones to go. */
@@ -93,6 +93,16 @@ final class KafkaLoad {
         double sentBytes = (loopbackBytes() - sentBefore) / records;
         library.deleteTopic(login, topic);
         return new Alone(producedPerSecond, produceCpuNs, consumedPerSecond, consumeCpuNs, storedBytes, sentBytes);
+    }
+
+    /** One producer commits transactions for so long, and then one consumer checks them. */
+    KafkaCommitLoad.Committed transactions(int seconds, int partitions) throws Exception {
+        Map<String, String> login = side.logins.get(1);
+        String topic = newTopic(login, partitions);
+        Thread.sleep(SETTLE_MS);
+        KafkaCommitLoad.Committed committed = new KafkaCommitLoad(side, login, topic, partitions).run(seconds);
+        library.deleteTopic(login, topic);
+        return committed;
     }
 
     /** NaN outside Linux. */
