@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 HERE=verification/engines
 OUT=$PWD/target/engines
 BIN=${JAVA_HOME:+$JAVA_HOME/bin/}
-USAGE="usage: $HERE/run.sh [connect] [streams] [flink] [mirror]
+USAGE="usage: $HERE/run.sh [connect] [streams] [flink] [mirror] [connect-once] [streams-once] [flink-once]
 Runs the named engines, or all, against nodes on 127.0.0.1. LAUNCHER is the path of another ./sluice to try.
 Exit status: 0 passed, 1 failed, 2 usage."
 
@@ -23,10 +23,10 @@ prepare() {
     -d "$into/classes" "$2"/*.java
 }
 
-[ $# -gt 0 ] || set -- connect streams flink mirror
+[ $# -gt 0 ] || set -- connect streams flink mirror connect-once streams-once flink-once
 for name; do
   case $name in
-    connect | streams | flink | mirror) ;;
+    connect | streams | flink | mirror | connect-once | streams-once | flink-once) ;;
     -h | --help) echo "$USAGE" && exit 0 ;;
     *) printf "there is no engine '%s'\n%s\n" "$name" "$USAGE" >&2 && exit 2 ;;
   esac
@@ -40,7 +40,7 @@ if [ -z "${LAUNCHER:-}" ]; then
   "$LAUNCHER" config print >/dev/null
 fi
 prepare kafka "$HERE/src/main/java/io/sluice/engines"
-[[ " $* " != *' flink '* ]] || prepare flink "$HERE/src/main/java/io/sluice/engines/flink"
+[[ " $* " != *' flink'* ]] || prepare flink "$HERE/src/main/java/io/sluice/engines/flink"
 
 mkdir -p "$OUT/runs"
 RUN=$(mktemp -d "$OUT/runs/$(date +%Y%m%d-%H%M%S)-XXX")

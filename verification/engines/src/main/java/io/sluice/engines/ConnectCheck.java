@@ -8,8 +8,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -24,23 +22,23 @@ final class ConnectCheck {
         """;
 
     private final EngineRig rig;
-    private final EngineNode node;
+    private final EngineCluster cluster;
     private final EngineTopics sluice;
-    private final JsonEndpoint rest = new JsonEndpoint(EngineRig.freePort(), Map.of());
+    private final ConnectWorker worker;
     private final List<String> written = new ArrayList<>();
 
-    ConnectCheck(EngineRig rig, EngineNode node, EngineTopics sluice) throws IOException {
+    ConnectCheck(EngineRig rig, EngineCluster cluster, EngineTopics sluice) throws IOException {
         this.rig = rig;
-        this.node = node;
+        this.cluster = cluster;
         this.sluice = sluice;
+        this.worker = new ConnectWorker(rig, cluster.settings("client", "worker"));
     }
 
     void run() throws Exception {
         appendLines();
-        startWorker("worker-1", Map.of());
-        rig.await("the worker is healthy", this::isHealthy);
-        rest.put("/connectors/in/config", SOURCE);
-        rest.put("/connectors/out/config", SINK);
+        worker.start("worker-1");
+        worker.putConnector("in", SOURCE);
+        worker.putConnector("out", SINK);
         rig.await("source and sink have committed", this::hasCommitted);
 
         appendAndAwaitFirst();
@@ -48,12 +46,11 @@ final class ConnectCheck {
         rig.kill("worker-1");
         // The sink may have been killed within a line.
         Files.writeString(rig.file("out.txt"), "\n", StandardOpenOption.APPEND);
-        refuseExactlyOnce();
-        startWorker("worker-2", Map.of());
+        worker.start("worker-2");
         rig.await("a new worker has taken over (the old session lasts 45 s)", this::hasCopied);
 
         appendAndAwaitFirst();
-        node.crashAndRestart();
+        cluster.crashAndRestart();
         rig.await("the last line has arrived", this::hasCopied);
         rig.await("source and sink have committed", this::hasCommitted);
         compareFiles();
@@ -67,33 +64,6 @@ final class ConnectCheck {
                 copied.stream().filter(committed::contains).count() == STEP_LINE_COUNT,
                 "committed lines were repeated");
         rig.say(written.size() + " lines arrived in order, with " + (copied.size() - written.size()) + " repeats");
-    }
-
-    private void refuseExactlyOnce() throws Exception {
-        startWorker(
-                "exactly-once",
-                Map.of(
-                        "exactly.once.source.support",
-                        "enabled",
-                        "group.id",
-                        "once",
-                        "config.storage.topic",
-                        "once-configs",
-                        "offset.storage.topic",
-                        "once-offsets",
-                        "status.storage.topic",
-                        "once-status"));
-        rig.awaitRefusal("exactly-once");
-        require(sluice.writtenCount("once-configs") == 0, "the refused worker wrote records");
-    }
-
-    private void startWorker(String name, Map<String, String> more) throws IOException {
-        Properties settings = node.settings("client", "worker");
-        settings.put("listeners", rest.url());
-        // The default scans all classes of all jars, which is slow.
-        settings.put("plugin.discovery", "service_load");
-        settings.putAll(more);
-        rig.java(name, "kafka", "org.apache.kafka.connect.cli.ConnectDistributed", rig.store(name, settings));
     }
 
     private void appendAndAwaitFirst() throws Exception {
@@ -122,20 +92,8 @@ final class ConnectCheck {
 
     private boolean hasCommitted() throws Exception {
         return sluice.caughtUp("connect-out", "lines")
-                && sourcePosition() == Files.size(rig.file("in.txt"))
+                && worker.filePosition("in") == Files.size(rig.file("in.txt"))
                 // The source may have written more since the first look.
                 && sluice.caughtUp("connect-out", "lines");
-    }
-
-    private long sourcePosition() throws IOException, InterruptedException {
-        return rest.get("/connectors/in/offsets").findPath("position").asLong();
-    }
-
-    private boolean isHealthy() throws InterruptedException {
-        try {
-            return rest.get("/health").path("status").asText().equals("healthy");
-        } catch (IOException stillStarting) {
-            return false;
-        }
     }
 }

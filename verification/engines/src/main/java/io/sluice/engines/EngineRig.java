@@ -3,6 +3,7 @@ package io.sluice.engines;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -15,18 +16,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 
 /** The folder, the processes and the progress of one engine's run. A process logs to a file with its name. */
 final class EngineRig implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final long POLL_MS = 1000;
+    private static final long POLL_MS = 300;
 
     private final Path folder;
     private final Map<String, Process> running = new LinkedHashMap<>();
     private final long startNs = System.nanoTime();
+
+    /** Below the ports of outgoing connections, which could take a node's port while it restarts. */
+    private int nextPort = ThreadLocalRandom.current().nextInt(10_000, 15_000);
 
     EngineRig(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder);
@@ -38,15 +41,17 @@ final class EngineRig implements AutoCloseable {
         }
     }
 
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(nextPort++, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
+        } catch (BindException taken) {
+            return freePort();
         }
     }
 
     void say(String step) {
         System.out.printf(
-                "%-8s %3d s  %s%n",
+                "%-12s %3d s  %s%n",
                 folder.getFileName(),
                 Duration.ofNanos(System.nanoTime() - startNs).toSeconds(),
                 step);
@@ -118,13 +123,6 @@ final class EngineRig implements AutoCloseable {
             require(System.nanoTime() < endNs, "timed out before " + what);
             Thread.sleep(POLL_MS);
         }
-    }
-
-    /** Expects that a process is refused a transaction without a timeout, and ends it. */
-    void awaitRefusal(String name) throws Exception {
-        await("exactly once is refused", () -> logged(name, TransactionalIdAuthorizationException.class.getName()));
-        kill(name);
-        require(!logged(name, TimeoutException.class.getName()), "exactly once was refused only after a timeout");
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -58,10 +60,16 @@ final class EngineTopics implements AutoCloseable {
 
     /** Reads a topic from its start to its present end. */
     List<ConsumerRecord<String, String>> read(String topic) throws Exception {
-        try (var consumer = consumer(Map.of("auto.offset.reset", "earliest", "isolation.level", "read_committed"))) {
-            consumer.assign(partitions(topic));
+        try (var consumer = reader(topic)) {
             return drain(consumer, topic);
         }
+    }
+
+    /** Returns a consumer of committed records at the start of a topic. */
+    KafkaConsumer<String, String> reader(String topic) throws Exception {
+        var consumer = consumer(Map.of("auto.offset.reset", "earliest", "isolation.level", "read_committed"));
+        consumer.assign(partitions(topic));
+        return consumer;
     }
 
     /** Joins a group, and reads from its offsets to the present end. Fails if an offset is missing. */
@@ -83,9 +91,23 @@ final class EngineTopics implements AutoCloseable {
     }
 
     Map<TopicPartition, Long> offsets(String topic, OffsetSpec spec) throws Exception {
+        return offsets(topic, spec, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    /** Returns whether a transaction holds back readers of committed records. */
+    boolean hasOpenRecords(String topic) throws Exception {
+        Map<TopicPartition, Long> ends = ends(topic);
+        return offsets(topic, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED).entrySet().stream()
+                .anyMatch(stable -> stable.getValue() < ends.get(stable.getKey()));
+    }
+
+    private Map<TopicPartition, Long> offsets(String topic, OffsetSpec spec, IsolationLevel level) throws Exception {
         var asked = partitions(topic).stream().collect(Collectors.toMap(partition -> partition, partition -> spec));
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        admin.listOffsets(asked).all().get().forEach((partition, info) -> offsets.put(partition, info.offset()));
+        admin.listOffsets(asked, new ListOffsetsOptions(level))
+                .all()
+                .get()
+                .forEach((partition, info) -> offsets.put(partition, info.offset()));
         return offsets;
     }
 

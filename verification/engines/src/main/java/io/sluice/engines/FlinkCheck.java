@@ -2,7 +2,6 @@ package io.sluice.engines;
 
 import static io.sluice.engines.EngineRig.require;
 
-import java.io.IOException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** A Flink job fails, and continues from its checkpoint. Then the node crashes. */
@@ -11,30 +10,27 @@ final class FlinkCheck {
     private static final String FAILING_RECORD = "w1000 7";
 
     private final EngineRig rig;
-    private final EngineNode node;
+    private final EngineCluster cluster;
     private final EngineTopics sluice;
 
-    FlinkCheck(EngineRig rig, EngineNode node, EngineTopics sluice) {
+    FlinkCheck(EngineRig rig, EngineCluster cluster, EngineTopics sluice) {
         this.rig = rig;
-        this.node = node;
+        this.cluster = cluster;
         this.sluice = sluice;
     }
 
     void run() throws Exception {
         WordRounds words = new WordRounds(sluice);
         words.write(STEP_ROUND_COUNT);
-        start("exactly-once", "EXACTLY_ONCE");
-        rig.awaitRefusal("exactly-once");
-        require(sluice.writtenCount(WordRounds.OUTPUT) == 0, "the refused job wrote records");
-
-        start("job", "AT_LEAST_ONCE");
+        String client = rig.store("client", cluster.settings("client"));
+        rig.java("job", "flink", "io.sluice.engines.flink.FlinkTally", client, FAILING_RECORD);
         rig.await("a checkpoint covers the input", this::hasCommitted);
         words.write(STEP_ROUND_COUNT);
         rig.await("the job has failed", () -> rig.logged("job", "planned failure at " + FAILING_RECORD));
         rig.await("it has caught up from its checkpoint", this::hasCommitted);
 
         words.write(STEP_ROUND_COUNT);
-        node.crashAndRestart();
+        cluster.crashAndRestart();
         words.write(1);
         rig.await("a checkpoint covers the input", this::hasCommitted);
 
@@ -55,10 +51,5 @@ final class FlinkCheck {
     /** The source commits its offsets when a checkpoint is complete. */
     private boolean hasCommitted() throws Exception {
         return sluice.caughtUp("flink", WordRounds.INPUT);
-    }
-
-    private void start(String name, String guarantee) throws IOException {
-        String client = rig.store("client", node.settings("client"));
-        rig.java(name, "flink", "io.sluice.engines.flink.FlinkTally", client, guarantee, FAILING_RECORD);
     }
 }

@@ -45,11 +45,11 @@ final class MirrorCheck {
         this.sluice = sluice;
     }
 
-    static void run(EngineRig rig, EngineNode node, EngineTopics sluice) throws Exception {
+    static void run(EngineRig rig, EngineCluster cluster, EngineTopics sluice) throws Exception {
         String address = SourceKafka.start(rig);
         Properties login = new Properties();
         login.put("bootstrap.servers", address);
-        Properties settings = node.settings("mirror");
+        Properties settings = cluster.settings("mirror");
         settings.put("kafka.bootstrap.servers", address);
         // The default scans all classes of all jars, which is slow.
         settings.put("sluice.plugin.discovery", "service_load");
@@ -58,7 +58,7 @@ final class MirrorCheck {
             check.writeBacklog();
             rig.java("mirror", "kafka", "org.apache.kafka.connect.mirror.MirrorMaker", rig.store("mirror", settings));
             rig.await("the backlog is under way", () -> sluice.writtenCount(ORDERS) > 0);
-            node.crashAndRestart();
+            cluster.crashAndRestart();
             rig.await("the backlog has arrived", () -> sluice.writtenCount(ORDERS) >= BACKLOG_COUNT);
             check.awaitCopy(ORDERS, ORDERS_CONFIGS);
             check.awaitCopy(PRICES, PRICES_CONFIGS);

@@ -23,9 +23,8 @@ final class SourceKafka {
 
     /** Returns the address for clients. The rig ends the process. */
     static String start(EngineRig rig) throws Exception {
-        String address = "127.0.0.1:" + EngineRig.freePort();
-        Files.writeString(
-                rig.file("kafka.properties"), SETTINGS.formatted(address, "127.0.0.1:" + EngineRig.freePort()));
+        String address = "127.0.0.1:" + rig.freePort();
+        Files.writeString(rig.file("kafka.properties"), SETTINGS.formatted(address, "127.0.0.1:" + rig.freePort()));
         rig.java("format", "kafka", "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", "kafka.properties");
         rig.awaitSuccess("format");
         rig.java("kafka", "kafka", "kafka.Kafka", "kafka.properties");

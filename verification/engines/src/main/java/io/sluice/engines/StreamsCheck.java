@@ -1,9 +1,6 @@
 package io.sluice.engines;
 
-import static io.sluice.engines.EngineRig.require;
-
 import java.io.IOException;
-import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
@@ -14,18 +11,18 @@ final class StreamsCheck {
     private static final String CHANGELOG = "tally-rounds-changelog";
 
     private final EngineRig rig;
-    private final EngineNode node;
+    private final EngineCluster cluster;
     private final EngineTopics sluice;
 
-    StreamsCheck(EngineRig rig, EngineNode node, EngineTopics sluice) {
+    StreamsCheck(EngineRig rig, EngineCluster cluster, EngineTopics sluice) {
         this.rig = rig;
-        this.node = node;
+        this.cluster = cluster;
         this.sluice = sluice;
     }
 
     void run() throws Exception {
         WordRounds words = new WordRounds(sluice);
-        start("streams-1", Map.of());
+        start("streams-1");
         for (int step = 0; step < 4; step++) {
             words.write(2);
             rig.await(words.recordCount() + " records are committed", this::hasCommitted);
@@ -39,35 +36,26 @@ final class StreamsCheck {
         words.write(4);
         rig.say("killing the application");
         rig.kill("streams-1");
-        refuseExactlyOnce();
         rig.await("the changelog is compacted", () -> sluice.read(CHANGELOG).size() < sluice.writtenCount(CHANGELOG));
         words.write(1);
-        start("streams-2", Map.of());
+        start("streams-2");
         rig.await("an instance without state has taken over (the old session lasts 45 s)", this::hasCommitted);
 
         words.write(4);
-        node.crashAndRestart();
+        cluster.crashAndRestart();
         words.write(1);
         rig.await(words.recordCount() + " records are committed", this::hasCommitted);
         words.requireComplete(sluice.read(WordRounds.OUTPUT));
         rig.say("all " + WordRounds.WORD_COUNT + " aggregates are complete");
     }
 
-    private void refuseExactlyOnce() throws Exception {
-        start("exactly-once", Map.of("application.id", "once", "processing.guarantee", "exactly_once_v2"));
-        rig.await("an exactly-once application has failed", () -> rig.logged("exactly-once", "to PENDING_ERROR"));
-        rig.awaitRefusal("exactly-once");
-        require(sluice.writtenCount("once-words-repartition") == 0, "the refused application wrote records");
-    }
-
     private boolean hasCommitted() throws Exception {
         return sluice.caughtUp(GROUP, WordRounds.INPUT) && sluice.caughtUp(GROUP, REPARTITION);
     }
 
-    private void start(String name, Map<String, String> more) throws IOException {
-        Properties settings = node.settings("client", "streams");
+    private void start(String name) throws IOException {
+        Properties settings = cluster.settings("client", "streams");
         settings.put("state.dir", rig.file(name).toString());
-        settings.putAll(more);
         rig.java(name, "kafka", StreamsTally.class.getName(), rig.store(name, settings));
     }
 }
