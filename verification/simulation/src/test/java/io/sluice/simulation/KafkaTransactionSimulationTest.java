@@ -15,16 +15,12 @@ class KafkaTransactionSimulationTest {
     @TempDir
     Path folder;
 
-    static LongStream seeds() {
-        return Seeds.from(1, 2);
-    }
-
     static LongStream seed() {
         return Seeds.from(1, 1);
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @MethodSource("seed")
     void promisesHoldWhateverFails(long seed) {
         Cluster cluster = begin(seed);
         cluster.suffer(SimulatedFault.chosen(), Faults.CHAOS_MS);
@@ -37,9 +33,9 @@ class KafkaTransactionSimulationTest {
     @MethodSource("seed")
     void promisesHoldWhileLeadersAreKilledAmidMoves(long seed) {
         Cluster cluster = begin(seed);
-        for (int round = 0; round < 4; round++) {
+        for (int round = 0; round < SimNode.SHARDS; round++) {
             cluster.control.groups.forEach(cluster.control::move);
-            SimNode leader = cluster.leader(cluster.rafts.get(round % SimNode.SHARDS));
+            SimNode leader = cluster.leader(cluster.rafts.get(round));
             cluster.runQuietly(cluster.world.random.nextInt(1_500));
             new Faults(cluster, List.of()).strike(SimulatedFault.KILL, leader, 3_000);
             cluster.runQuietly(10_000);

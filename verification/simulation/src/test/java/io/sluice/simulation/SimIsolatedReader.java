@@ -70,7 +70,7 @@ final class SimIsolatedReader implements SimClient.Use {
             for (int index = 0; index < addresses.size(); index++) {
                 follow(index, polled.places().get(index));
             }
-            client.after(client.cluster.world.drawNs(1, 50_000), this::poll);
+            client.after(client.cluster.world.drawNs(1, 250_000), this::poll);
         });
     }
 
