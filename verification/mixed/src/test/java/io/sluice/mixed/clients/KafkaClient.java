@@ -2,6 +2,7 @@ package io.sluice.mixed.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.client.Delivery;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Result;
 import io.sluice.mixed.run.Target;
@@ -10,11 +11,15 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -40,8 +45,9 @@ public final class KafkaClient implements Client {
     private String topic = "";
     private long[] offsets = {};
     private int lastId;
+    private @Nullable KafkaGroupSeat seat;
 
-    KafkaClient(Door door) throws IOException {
+    public KafkaClient(Door door) throws IOException {
         socket = new Socket(
                 door.address("kafka").getHost(), door.address("kafka").getPort());
         socket.setTcpNoDelay(true);
@@ -56,7 +62,7 @@ public final class KafkaClient implements Client {
         }
     }
 
-    private AbstractResponse ask(ApiMessage request, int version) throws IOException {
+    AbstractResponse ask(ApiMessage request, int version) throws IOException {
         RequestHeader header = new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, "mixed", ++lastId);
         ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), request, header.apiVersion());
         ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + bytes.remaining());
@@ -68,6 +74,12 @@ public final class KafkaClient implements Client {
             throw new Finding(Finding.Rule.NODES, header.apiKey() + " answers UNKNOWN_SERVER_ERROR: " + answer);
         }
         return answer;
+    }
+
+    /** It will consume as a member of a group with {@code group.protocol=consumer}. */
+    KafkaClient asMember() {
+        seat = new KafkaGroupSeat(this);
+        return this;
     }
 
     public Result call(ApiMessage request, int version) throws IOException {
@@ -95,17 +107,29 @@ public final class KafkaClient implements Client {
         if (count == 0) {
             return false;
         }
-        SimpleRecord record = new SimpleRecord(System.currentTimeMillis(), key.getBytes(UTF_8), body.getBytes(UTF_8));
+        MemoryRecords records = MemoryRecords.withRecords(Compression.gzip().build(), record(key, body));
+        return call(produce(target.queue(), partitionOf(key, count), records), 8)
+                .done();
+    }
+
+    public static int partitionOf(String key, int count) {
+        return Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % count;
+    }
+
+    static SimpleRecord record(String key, String body) {
+        return new SimpleRecord(System.currentTimeMillis(), key.getBytes(UTF_8), body.getBytes(UTF_8));
+    }
+
+    static ProduceRequestData produce(String topic, int partition, MemoryRecords records) {
         ProduceRequestData request =
                 new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
         request.topicData()
                 .add(new ProduceRequestData.TopicProduceData()
-                        .setName(target.queue())
+                        .setName(topic)
                         .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
-                                .setIndex(Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % count)
-                                .setRecords(MemoryRecords.withRecords(
-                                        Compression.gzip().build(), record)))));
-        return call(request, 8).done();
+                                .setIndex(partition)
+                                .setRecords(records))));
+        return request;
     }
 
     @Override
@@ -116,30 +140,66 @@ public final class KafkaClient implements Client {
 
     @Override
     public @Nullable Delivery next(int waitMs) throws IOException {
+        IntPredicate owned = seat == null ? any -> true : seat.heartbeat(topic)::contains;
         for (int partition = 0; partition < offsets.length && deliveries.isEmpty(); partition++) {
-            fetch(partition);
+            if (owned.test(partition)) {
+                take(partition);
+            }
         }
         return deliveries.poll();
     }
 
-    private void fetch(int partition) throws IOException {
-        FetchRequestData request = new FetchRequestData()
-                .setReplicaId(-1)
-                .setTopics(List.of(new FetchRequestData.FetchTopic()
-                        .setTopic(topic)
-                        .setPartitions(List.of(new FetchRequestData.FetchPartition()
-                                .setPartition(partition)
-                                .setFetchOffset(offsets[partition])
-                                .setPartitionMaxBytes(1 << 20)))));
-        for (var answer : ((FetchResponse) ask(request, 11)).data().responses()) {
-            var fetched = answer.partitions().get(0);
-            offsets[partition] = Math.max(offsets[partition], fetched.logStartOffset());
-            for (var record : FetchResponse.recordsOrFail(fetched).records()) {
+    private void take(int partition) throws IOException {
+        var fetched = fetch(topic, partition, offsets[partition], IsolationLevel.READ_COMMITTED);
+        offsets[partition] = Math.max(offsets[partition], fetched.logStartOffset());
+        for (var batch : FetchResponse.recordsOrFail(fetched).batches()) {
+            offsets[partition] = batch.nextOffset();
+            if (batch.isControlBatch()) {
+                continue;
+            }
+            for (var record : batch) {
                 long next = record.offset() + 1;
-                offsets[partition] = next;
                 deliveries.add(new Delivery(Utils.utf8(record.value()), "", how -> commit(partition, next)));
             }
         }
+    }
+
+    /** The bodies from that offset to the end of the partition, with those of unfinished transactions. */
+    public List<String> readUncommitted(String name, int partition, long offset) throws IOException {
+        var fetched = fetch(name, partition, offset, IsolationLevel.READ_UNCOMMITTED);
+        List<String> bodies = new ArrayList<>();
+        long next = offset;
+        for (var batch : FetchResponse.recordsOrFail(fetched).batches()) {
+            if (!batch.isControlBatch()) {
+                batch.forEach(record -> bodies.add(Utils.utf8(record.value())));
+            }
+            next = batch.nextOffset();
+        }
+        if (fetched.errorCode() != 0 || next == offset && next < fetched.highWatermark()) {
+            throw new IOException("a fetch of " + name + " at " + offset + " gets " + fetched);
+        } else if (next < fetched.highWatermark()) {
+            bodies.addAll(readUncommitted(name, partition, next));
+        }
+        return bodies;
+    }
+
+    private FetchResponseData.PartitionData fetch(String name, int partition, long offset, IsolationLevel level)
+            throws IOException {
+        FetchRequestData request = new FetchRequestData()
+                .setReplicaId(-1)
+                .setIsolationLevel(level.id())
+                .setTopics(List.of(new FetchRequestData.FetchTopic()
+                        .setTopic(name)
+                        .setPartitions(List.of(new FetchRequestData.FetchPartition()
+                                .setPartition(partition)
+                                .setFetchOffset(offset)
+                                .setPartitionMaxBytes(1 << 20)))));
+        return ((FetchResponse) ask(request, 11))
+                .data()
+                .responses()
+                .get(0)
+                .partitions()
+                .get(0);
     }
 
     private void commit(int partition, long offset) throws IOException {
@@ -149,7 +209,12 @@ public final class KafkaClient implements Client {
         var topics = List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic()
                 .setName(topic)
                 .setPartitions(List.of(committed)));
-        ask(new OffsetCommitRequestData().setGroupId("readers").setTopics(topics), 7);
+        OffsetCommitRequestData request = new OffsetCommitRequestData().setTopics(topics);
+        if (seat == null) {
+            ask(request.setGroupId("readers"), 7);
+        } else {
+            seat.commit(request);
+        }
     }
 
     @Override
@@ -159,6 +224,10 @@ public final class KafkaClient implements Client {
 
     @Override
     public void close(boolean abruptly) throws IOException {
-        socket.close();
+        try (socket) {
+            if (seat != null && !abruptly) {
+                seat.leave();
+            }
+        }
     }
 }

@@ -12,6 +12,8 @@ public enum Protocol {
     AMQP_10,
     MQTT,
     KAFKA,
+    /** Its consumers use {@code group.protocol=consumer}. */
+    KAFKA_MEMBER,
     EVENT_BUS;
 
     public Client connect(Client.Door door, String clientId) throws Exception {
@@ -25,6 +27,7 @@ public enum Protocol {
             case AMQP_10 -> new AmqpClient(door);
             case MQTT -> new MqttClient(door, clientId);
             case KAFKA -> new KafkaClient(door);
+            case KAFKA_MEMBER -> new KafkaClient(door).asMember();
             case EVENT_BUS -> new EventBusClient(door);
         };
     }

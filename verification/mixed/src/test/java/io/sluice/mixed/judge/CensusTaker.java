@@ -1,5 +1,7 @@
 package io.sluice.mixed.judge;
 
+import io.sluice.mixed.clients.Client;
+import io.sluice.mixed.clients.KafkaClient;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Nodes;
 import io.sluice.mixed.run.Patience;
@@ -7,6 +9,7 @@ import io.sluice.mixed.run.Reply;
 import io.sluice.mixed.run.Target;
 import io.sluice.mixed.run.Tenant;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a {@link Census} through the admin API, with a key of its own that may look at all messages. */
@@ -113,6 +117,10 @@ final class CensusTaker {
                 peek(queue, state, messages);
             }
         }
+        if (row.getLong("ready", 0L) > 0
+                && QueueState.partitions(row).stream().anyMatch(each -> each.containsKey("stableOffset"))) {
+            fetchHeldBack(queue, QueueState.partitions(row), messages);
+        }
         if (!row.getString("form").equals("work")) {
             long unnamedCount = row.getString("form").equals("topic") ? row.getLong("consumers", 0L) : 0;
             for (JsonObject subscription : Reply.rows(read(queue.path() + "/subscriptions"), "subscriptions")) {
@@ -157,9 +165,33 @@ final class CensusTaker {
                         Ledger.idOf(message.getString("body", "")),
                         message.getString("key", ""),
                         message.getInteger("partition", 0),
-                        state.equals("unacked")));
+                        state.equals("unacked"),
+                        false));
             }
             after = page.getValue("next") == null ? null : "&after=" + page.getValue("next");
+        }
+    }
+
+    /** Peeks stop at the stable offset. Only a client of Kafka can read on. */
+    private void fetchHeldBack(Target stream, List<JsonObject> partitions, List<QueueState.Stored> into)
+            throws Unavailable {
+        Set<String> peeked = into.stream().map(QueueState.Stored::id).collect(Collectors.toSet());
+        try {
+            KafkaClient client = new KafkaClient(new Client.Door(nodes, node, tenant.login(KEY), stream.group()));
+            try {
+                for (int index = 0; index < partitions.size(); index++) {
+                    long first = partitions.get(index).getLong("firstOffset", 1L) - 1;
+                    for (String body : client.readUncommitted(stream.queue(), index, first)) {
+                        if (!peeked.contains(Ledger.idOf(body))) {
+                            into.add(new QueueState.Stored(Ledger.idOf(body), "", index, false, true));
+                        }
+                    }
+                }
+            } finally {
+                client.close(false);
+            }
+        } catch (IOException e) {
+            throw new Unavailable(stream + ": " + e);
         }
     }
 

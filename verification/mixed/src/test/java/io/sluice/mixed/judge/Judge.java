@@ -28,6 +28,7 @@ public final class Judge {
     private final Ledger ledger;
     private final MessageRule messages;
     private final OrderRule order;
+    private final TransactionRule transactions;
     private final PermissionRule permissions = new PermissionRule();
     private final QuotaRule quotas;
     private Census last = Census.EMPTY;
@@ -48,11 +49,16 @@ public final class Judge {
         ledger = new Ledger(tenant.name());
         messages = new MessageRule(nodes, ledger);
         order = new OrderRule(ledger);
+        transactions = new TransactionRule(ledger);
         quotas = new QuotaRule(nodes, tenant);
     }
 
     public Ledger ledger() {
         return ledger;
+    }
+
+    public TransactionRule transactions() {
+        return transactions;
     }
 
     public PermissionRule permissions() {
@@ -75,6 +81,7 @@ public final class Judge {
 
     public void delivered(Operation subscribed, Holder holder, String body) {
         permissions.used(subscribed, "consume:" + holder.queue);
+        transactions.shown(Ledger.idOf(body), holder.description);
         holder.ids.add(ledger.entry(Ledger.idOf(body)).id);
     }
 
@@ -123,6 +130,7 @@ public final class Judge {
             order.doubtAll();
         } else if (effect == Effect.CHANGE && result.outcome() != Result.Outcome.REFUSED) {
             messages.answered(operation, result, last);
+            transactions.changed(operation);
             permissions.learn(result.answer());
             order.doubtAll();
         }
@@ -170,7 +178,7 @@ public final class Judge {
     private @Nullable Census accountedCensus(int node) {
         long startNs = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
-            Census now = taker.take(node);
+            Census now = unstalledCensus(node);
             String deficit = now == null ? "" : messages.deficit(last, now);
             if (deficit.isEmpty()) {
                 return now;
@@ -181,6 +189,21 @@ public final class Judge {
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10L * attempt));
         }
+    }
+
+    /** The end of a transaction reaches its partitions after its answer. */
+    private @Nullable Census unstalledCensus(int node) {
+        Census[] now = new Census[1];
+        boolean flows = Patience.await(Patience.LONG, () -> {
+            now[0] = taker.take(node);
+            return now[0] == null || transactions.stalled(now[0]).isEmpty();
+        });
+        if (!flows) {
+            throw new Finding(
+                    Finding.Rule.TRANSACTIONS,
+                    "stalled readers: no transaction is open in " + transactions.stalled(now[0]) + figures(now[0]));
+        }
+        return now[0];
     }
 
     private static String figures(Census census) {
@@ -203,6 +226,7 @@ public final class Judge {
         messages.settle(last, now);
         order.check(last, now);
         ledger.see(now);
+        transactions.check(now);
         last = now;
         outdated = false;
     }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The messages of one tenant: which were confirmed and acked, and where each was seen last. */
 public final class Ledger {
@@ -28,11 +29,18 @@ public final class Ledger {
         boolean confirmed;
         boolean acked;
         boolean writtenOff;
+        /** The transaction of Kafka that has written it. */
+        @Nullable
+        KafkaTransaction transaction;
 
         private Entry(String id, Target place, int arrival) {
             this.id = id;
             this.places = Set.of(place);
             this.arrival = arrival;
+        }
+
+        boolean isUncommitted() {
+            return transaction != null && !transaction.committed;
         }
 
         @Override

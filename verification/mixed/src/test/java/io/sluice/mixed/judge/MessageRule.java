@@ -94,8 +94,8 @@ final class MessageRule {
         if (missing.size() <= named + now.unlisted() || missing.size() <= named + now.unlisted() + inOutboxes()) {
             return "";
         }
-        return "%d confirmed messages are gone, but counters and answers name %d, and %d are unlisted: %s"
-                .formatted(missing.size(), named, now.unlisted(), missing);
+        return "%d confirmed messages are gone, but counters and answers name %d, and %d are unlisted: %s%s"
+                .formatted(missing.size(), named, now.unlisted(), missing, TransactionRule.brokenCommits(missing));
     }
 
     /** For a change that promises to drop nothing: the messages that a bound or a purge has taken all the same. */
@@ -116,7 +116,14 @@ final class MessageRule {
         boolean someUnlisted = !missing.isEmpty() && now.unlisted() + inOutboxes() > 0;
         long named = namedCount + counted(before, now, reason -> true);
         namedCount = someUnlisted ? Math.min(named, missing.size()) : 0;
+        // Only an abort explains these. If their transaction commits, they are missing.
+        List<Ledger.Entry> presumedAborted = named > 0
+                ? List.of()
+                : vanished(before, now).stream()
+                        .filter(Ledger.Entry::isUncommitted)
+                        .toList();
         gone.forEach(message -> message.writtenOff = !someUnlisted || !missing.contains(message));
+        presumedAborted.forEach(message -> message.writtenOff = false);
         outboxesUsed &= someUnlisted;
         sentCount = 0;
         joined.clear();
@@ -135,8 +142,14 @@ final class MessageRule {
                                 .anyMatch(stored -> stored.id().equals(message.id)));
     }
 
-    /** The first exception: a group in memory empties at a restart, which includes that of its shard's leadership. */
     private List<Ledger.Entry> missing(Census before, Census now) {
+        return vanished(before, now).stream()
+                .filter(message -> !message.isUncommitted())
+                .toList();
+    }
+
+    /** The first exception: a group in memory empties at a restart, which includes that of its shard's leadership. */
+    private List<Ledger.Entry> vanished(Census before, Census now) {
         // These were counted when their queue removed them, although a consumer still had them.
         List<Ledger.Entry> missing = ledger.missing(now).stream()
                 .filter(message -> before.queues().values().stream().noneMatch(queue -> queue.hasLetGo(message.id)))

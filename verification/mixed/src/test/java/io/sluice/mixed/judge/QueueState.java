@@ -18,7 +18,8 @@ record QueueState(JsonObject figures, boolean inMemory, Set<String> temporary, L
     static final String POLICY_TTL = "policyTtlMs";
     private static final long SOON_MS = 1_000;
 
-    record Stored(String id, String key, int partition, boolean unacked) {}
+    /** @param heldBack whether it lies behind a stream's stable offset, where no peek shows it */
+    record Stored(String id, String key, int partition, boolean unacked, boolean heldBack) {}
 
     long figure(String name) {
         return figures.getLong(name, 0L);
@@ -30,13 +31,16 @@ record QueueState(JsonObject figures, boolean inMemory, Set<String> temporary, L
 
     /** The offsets that a stream has removed by retention or compaction. Its drops count only the unread ones. */
     long trimmed() {
-        List<JsonObject> partitions = Reply.rows(figures, "partitionFigures");
         long compacted = compacts() ? figure("gaps") : 0;
         return compacted
-                + (partitions.isEmpty() ? List.of(figures) : partitions)
-                        .stream()
-                                .mapToLong(row -> row.getLong("firstOffset", 1L) - 1)
-                                .sum();
+                + partitions(figures).stream()
+                        .mapToLong(row -> row.getLong("firstOffset", 1L) - 1)
+                        .sum();
+    }
+
+    static List<JsonObject> partitions(JsonObject figures) {
+        List<JsonObject> partitions = Reply.rows(figures, "partitionFigures");
+        return partitions.isEmpty() ? List.of(figures) : partitions;
     }
 
     boolean compacts() {

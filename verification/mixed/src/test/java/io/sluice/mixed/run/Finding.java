@@ -7,6 +7,7 @@ public final class Finding extends AssertionError {
     /** What the judge knows. */
     public enum Rule {
         MESSAGES,
+        TRANSACTIONS,
         ORDER,
         PERMISSIONS,
         QUOTAS,

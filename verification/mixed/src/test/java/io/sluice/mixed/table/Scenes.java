@@ -36,6 +36,9 @@ final class Scenes {
                 this::tightDefinitions,
                 this::undoneDeletion,
                 this::stream,
+                this::openTransaction,
+                this::openTransaction,
+                this::lateEnd,
                 this::subscriptions,
                 this::undoneSubscription,
                 this::exchange,
@@ -282,9 +285,68 @@ final class Scenes {
                 byApp("kafkaCreateTopic"),
                 drawn("publish").with("protocol", "KAFKA"),
                 drawn("publish"),
-                drawn("consume").with("protocol", "KAFKA").with("slot", 0),
+                drawn("consume")
+                        .with("protocol", dice.any("KAFKA", "KAFKA_MEMBER"))
+                        .with("slot", 0),
                 drawn("settle").with("slot", 0),
                 oneOf("kafkaAddPartitions", "kafkaConfigure", "kafkaDeleteRecords", "kafkaDeleteTopic", "patchQueue"));
+    }
+
+    private List<Operation> freshStream(String queue) {
+        return fresh(
+                queue,
+                dice.flags("compact", 15)
+                        .put("form", "stream")
+                        .put("partitions", 1 + dice.below(3))
+                        .put("subscriptions", JsonObject.of("s", "#")));
+    }
+
+    /** A transaction of Kafka stays open while its topics change. It may end while they are deleted. */
+    List<Operation> openTransaction() {
+        Operation write = byApp("kafkaWrite");
+        Operation end = drawn("kafkaEnd").with("id", write.text("id"));
+        Operation forced = plain("patchQueue").with("query", JsonObject.of("force", true));
+        Object meanwhile = dice.any(
+                scene(plain("deleteQueue"), dice.any(end, List.of()), byApp("undeleteQueue")),
+                scene(plain("deleteGroup"), plain("undeleteGroup")),
+                scene(
+                        plain("deleteQueue"),
+                        plain("putQueue"),
+                        plain("undeleteQueue").with("query", JsonObject.of("as", "d"))),
+                absentTenant(),
+                forced.with("body", JsonObject.of("partitions", 4)),
+                forced.with("body", JsonObject.of("form", dice.any("work", "topic", "state"))),
+                oneOf("purgeQueue", "kafkaDeleteRecords", "kafkaConfigure", "purgeSubscription", "seekSubscription"),
+                oneOf("moveGroup", "patchGroup", "patchQueue", "redrive", "discardMessages"),
+                drawn("restart"),
+                drawn("abortTransaction").with("body", JsonObject.of("id", write.text("id"))),
+                byApp("kafkaFence").with("id", write.text("id")),
+                scene(byApp("kafkaWrite"), drawn("kafkaEnd")));
+        return scene(
+                freshStream(dice.target().queue()),
+                freshStream(write.text("also")),
+                byApp("consume").with("slot", 0),
+                write,
+                backlog(2),
+                meanwhile,
+                dice.any(write, drawn("take").with("slot", 0)),
+                end,
+                drawn("take").with("slot", 0));
+    }
+
+    /** The end of one transaction arrives while the next is open. */
+    private List<Operation> lateEnd() {
+        return scene(
+                freshStream(dice.target().queue()),
+                Stream.of(
+                                byApp("kafkaWrite"),
+                                drawn("kafkaEnd").with("delayed", true),
+                                byApp("kafkaWrite"),
+                                drawn("kafkaLateEnd"),
+                                drawn("kafkaEnd"))
+                        .map(each -> each.with("id", "p"))
+                        .toList(),
+                byApp("consume").with("protocol", "KAFKA_MEMBER"));
     }
 
     private List<Operation> subscriptions() {

@@ -23,6 +23,8 @@ public final class Stage {
     final Routes routes;
     /** By tenant and slot. */
     final Map<String, Worker> workers = new HashMap<>();
+    /** By tenant, group and transactional id. */
+    final Map<String, Transactor> transactors = new HashMap<>();
     /** The last export of each tenant. */
     final Map<Integer, byte[]> archives = new HashMap<>();
 
@@ -117,6 +119,8 @@ public final class Stage {
     public void closeClients() {
         workers.values().forEach(worker -> worker.close(false));
         workers.clear();
+        transactors.values().forEach(Transactor::close);
+        transactors.clear();
         closeConnections(false);
     }
 }

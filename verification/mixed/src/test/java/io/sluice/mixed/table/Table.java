@@ -24,7 +24,12 @@ public final class Table {
     private final List<String> lots = new ArrayList<>();
 
     public Table() {
-        Stream.of(TrafficRows.rows(), AdapterRows.rows(), QueueRouteRows.rows(), TenantRouteRows.rows())
+        Stream.of(
+                        TrafficRows.rows(),
+                        AdapterRows.rows(),
+                        KafkaTransactionRows.rows(),
+                        QueueRouteRows.rows(),
+                        TenantRouteRows.rows())
                 .flatMap(List::stream)
                 .forEach(row -> {
                     rows.put(row.name(), row);
@@ -49,7 +54,10 @@ public final class Table {
             dice.turnTo(tenant, dice.target());
             operations.addAll(scenes.onboarding(tenant == 0 ? 3 : 1));
         }
-        for (int end = operations.size() + count; operations.size() < end; ) {
+        int end = operations.size() + count;
+        // Few of the drawn queues are streams, and a run may end early: so each begins with a transaction.
+        operations.addAll(scenes.openTransaction());
+        while (operations.size() < end) {
             dice.wander();
             operations.addAll(dice.percent(SCENE_PERCENT) ? scenes.any() : List.of(draw(dice, dice.of(lots))));
         }
