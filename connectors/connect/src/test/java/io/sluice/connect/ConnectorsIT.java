@@ -147,13 +147,31 @@ final class ConnectorsIT {
     }
 
     @Test
-    void aSinkPassesAbortedRecordsAndWaitsBehindOpenOnes() throws Exception {
+    void gapsFromBeforeTheEndOfCompactionCountAsLost() throws Exception {
+        try (var producer = transactingProducer()) {
+            producer.initTransactions();
+            begin(producer, "x").abortTransaction();
+            begin(producer, "a").commitTransaction();
+            rig.tenant().createQueue("g/rows", "{\"form\": \"stream\", \"compact\": true}");
+            rig.tenant().createQueue("g/rows", "{\"form\": \"stream\", \"compact\": false}");
+            eventually(
+                    () -> assertThat(QueueProbes.extent(rig.client(), "g/rows").intactFrom())
+                            .isEqualTo(3));
+        }
+    }
+
+    private KafkaProducer<String, String> transactingProducer() throws Exception {
         Map<String, Object> settings = rig.tenant().kafkaProperties();
         String login = String.valueOf(settings.get("sasl.jaas.config"));
         settings.put("sasl.jaas.config", login.replace("\" password", "/g\" password"));
         settings.put("transactional.id", "writer");
         settings.put("transaction.timeout.ms", 300_000);
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    }
+
+    @Test
+    void aSinkPassesAbortedRecordsAndWaitsBehindOpenOnes() throws Exception {
+        try (var producer = transactingProducer()) {
             producer.initTransactions();
             begin(producer, "x").abortTransaction();
             begin(producer, "a");

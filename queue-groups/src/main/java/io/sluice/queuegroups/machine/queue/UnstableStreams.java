@@ -86,6 +86,7 @@ public final class UnstableStreams {
         heapBytes += ranges.isEmpty() ? TRANSACTION_HEAP_BYTES : -ranges.heapBytes();
         ranges.add(start, start + count);
         heapBytes += ranges.heapBytes();
+        topicOf(stream).all().wholeLine().noteTransaction(firstOffset);
         follow(stream);
     }
 

@@ -42,11 +42,10 @@ final class StreamPlaces {
                 || stableEnd == ready.end() && ready.messages() == ready.end() - ready.front()) {
             return "";
         }
-        Compaction compaction = line.compaction();
-        long intactFrom = compaction == null ? ready.front() : compaction.intactFrom(context.nowMs());
+
         long last =
                 ready.stable().of(ready.first()) == null ? 0 : ready.stable().lastPosition();
-        return " " + new StreamExtent(intactFrom, last);
+        return " " + new StreamExtent(line.intactFrom(), last);
     }
 
     static long offset(Line line, StartPosition to, ShardScope shard) {

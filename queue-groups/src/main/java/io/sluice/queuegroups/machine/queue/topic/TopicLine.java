@@ -52,6 +52,7 @@ public final class TopicLine {
 
     private static final int SHRINKING = 1;
     private static final int HAS_TIMES = 2;
+    private static final int TRANSACTED = 4;
 
     public final long id;
     final String filter;
@@ -74,6 +75,9 @@ public final class TopicLine {
     private boolean shrinking;
 
     private @Nullable Compaction compaction;
+
+    /** Where the first transaction began since it is a stream without compaction; 0 if none has. */
+    private long transactedFrom;
 
     private TopicLine(
             long id, LineMatch match, Shared shared, Line ready, DelayedRuns delayed, @Nullable SessionLine session) {
@@ -346,7 +350,22 @@ public final class TopicLine {
         shrinking &= exceedsRetention();
     }
 
+    public void noteTransaction(long firstOffset) {
+        if (compaction == null && (transactedFrom == 0 || firstOffset < transactedFrom)) {
+            transactedFrom = firstOffset;
+        }
+    }
+
+    /** From this offset on, only aborts have removed messages. */
+    long intactFrom() {
+        if (compaction != null) {
+            return compaction.intactFrom(context.nowMs());
+        }
+        return transactedFrom == 0 ? ready.end() : Math.max(ready.front(), transactedFrom);
+    }
+
     private void followCompaction() {
+        transactedFrom = retains() && !definition().compacts() ? transactedFrom : 0;
         if (!retains() || !definition().compacts()) {
             compaction = null;
         } else if (compaction == null) {
@@ -557,7 +576,12 @@ public final class TopicLine {
         ready.write(out);
         delayed.write(out);
         if (out.has(FormatFeature.STEPWISE_SHRINKING)) {
-            out.u8((shrinking ? SHRINKING : 0) | (times == null ? 0 : HAS_TIMES));
+            out.u8((shrinking ? SHRINKING : 0)
+                    | (times == null ? 0 : HAS_TIMES)
+                    | (transactedFrom == 0 ? 0 : TRANSACTED));
+            if (transactedFrom != 0) {
+                out.varint(transactedFrom);
+            }
         }
         if (times != null) {
             times.write(out);
@@ -580,6 +604,7 @@ public final class TopicLine {
         TopicLine line = new TopicLine(id, match, shared, ready, delayed, session);
         int flags = in.has(FormatFeature.STEPWISE_SHRINKING) ? in.u8() : 0;
         line.shrinking = (flags & SHRINKING) != 0;
+        line.transactedFrom = (flags & TRANSACTED) == 0 ? 0 : in.varint();
         line.times = (flags & HAS_TIMES) == 0 ? null : TimeIndex.read(in);
         if (line.compaction != null) {
             line.compaction.read(in);
