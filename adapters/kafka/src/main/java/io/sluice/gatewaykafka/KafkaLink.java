@@ -218,6 +218,9 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         } else if (gateway.isLoggedIn() || served && !loop.handlers.containsKey(api) || login.withoutSasl()) {
             if (api != null && served) {
                 serve(line.add(api, version, correlationId), version, frame, laterBytes);
+            } else if (!loop.node.directory().isCaughtUp()) {
+                // The call may be served in a moment, and a refusal would be final.
+                finish();
             } else {
                 refuseCall(layout, version, correlationId, frame);
             }

@@ -64,11 +64,16 @@ final class KafkaLoop implements LoopProtocol {
         return handlers.containsKey(api) || OF_LOGIN.contains(api);
     }
 
+    /** A consumer gives up for good if a broker lacks its protocol, so a starting node assumes the newest version. */
+    private boolean offers(KafkaApi api) {
+        return !node.directory().isCaughtUp() && handlers.containsKey(api) || serves(api);
+    }
+
     /** Answers ApiVersions. An unknown version learns only the known ones, so that the client asks again. */
     KafkaAnswer versions(int version, String software) {
         boolean known = KafkaApi.API_VERSIONS.has(version);
         List<KafkaApi> served =
-                known ? Stream.of(KafkaApi.values()).filter(this::serves).toList() : List.of(KafkaApi.API_VERSIONS);
+                known ? Stream.of(KafkaApi.values()).filter(this::offers).toList() : List.of(KafkaApi.API_VERSIONS);
         return out -> out.put("errorCode", known ? KafkaError.NONE : KafkaError.UNSUPPORTED_VERSION)
                 .list(
                         "apiKeys",

@@ -53,7 +53,7 @@ export function queuePage(data, group, name, query) {
     ${queue.growing
       ? html`<section class="finding warning"><strong>The backlog grows.</strong> ${queue.growing}</section>`
       : nothing}
-    ${partitionFinding(queue)} ${figures(queue)} ${queueCharts(path, queue)}
+    ${partitionFinding(queue)} ${figures(queue, heldReaders(tenant, group, queue))} ${queueCharts(path, queue)}
     ${partitions(queue, retains(queue), mayLook(address) ? here : "")}
     ${queueForm(tenant, group, queue)} ${settings(address, path, queue)} ${policy(tenant, group, queue)}
     ${queue.consumers > 0 ? consumers(tenant, address) : nothing}
@@ -127,8 +127,14 @@ function actions(tenant, address, path, { paused }) {
   </span>`;
 }
 
-/** @param {Queue} queue */
-function figures(queue) {
+/** @param {string} tenant @param {string} group @param {Queue} queue */
+const heldReaders = (tenant, group, queue) =>
+  ([queue, ...queue.partitionFigures ?? []].some(({ stableOffset }) => stableOffset !== undefined)
+    ? [["Readers wait for", html`<a href="#tenant/${tenant}/transactions?group=${group}">a transaction</a>`]]
+    : []);
+
+/** @param {Queue} queue @param {unknown[][]} more further labels with their values */
+function figures(queue, more = []) {
   const rare = {
     Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
     Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
@@ -144,6 +150,7 @@ function figures(queue) {
     ["Consumers", count(queue.consumers)],
     ["Stored", bytes(queue.bytes)],
     ...Object.entries(rare).filter(([, value]) => value > 0).map(([text, value]) => [text, count(value)]),
+    ...more,
   ];
   return html`<dl class="figures">${shown.map(([text, value]) => html`
     <div><dt>${text}</dt><dd>${value}</dd></div>`)}</dl>`;

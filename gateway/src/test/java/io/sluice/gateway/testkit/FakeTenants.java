@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FakeTenants implements Directory, Admission {
     public volatile boolean outdated;
+    public volatile boolean caughtUp = true;
     public volatile int version = 1;
 
     public HeapAccount heap = HeapAccount.unlimited();
@@ -303,5 +304,10 @@ public final class FakeTenants implements Directory, Admission {
     @Override
     public boolean isOutdated() {
         return outdated;
+    }
+
+    @Override
+    public boolean isCaughtUp() {
+        return caughtUp;
     }
 }

@@ -58,6 +58,11 @@ public interface Directory {
         return false;
     }
 
+    /** False while a starting node may lack changes, so that {@link #version} may be too low. */
+    default boolean isCaughtUp() {
+        return true;
+    }
+
     /** Whether the tenant has a key of this name now. */
     boolean hasKey(long tenantId, String keyName);
 

@@ -149,6 +149,7 @@ public final class TenantDirectory implements Directory {
                 : entry.tenant().groups().values().stream().noneMatch(group -> group.id() == groupId);
     }
 
+    @Override
     public boolean isCaughtUp() {
         return caughtUp;
     }

@@ -1,11 +1,13 @@
 package io.sluice.tenantmanager.lag;
 
 import io.sluice.metrics.Meters;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.TransactionReader;
 import io.vertx.core.Future;
+import io.vertx.core.eventbus.ReplyException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -42,20 +44,35 @@ public record TransactionSeries(String tenant, int count, long oldestAgeMs, List
      */
     public static Future<TransactionSeries> collect(
             TransactionReader reader, TenantRecord tenant, Set<Integer> silentShards) {
-        List<GroupRecord> homes = tenant.homeGroups().values().stream()
-                .filter(LagWalk::hasStreams)
-                .limit(MOST_GROUPS)
-                .toList();
+
         Future<TransactionSeries> all = Future.succeededFuture(new TransactionSeries(tenant.name(), 0, 0, List.of()));
-        for (GroupRecord home : homes) {
+        for (GroupRecord home : homes(tenant)) {
             all = all.compose(earlier -> silentShards.contains(home.shard())
                     ? Future.succeededFuture(earlier)
                     : reader.unfinished(home, TransactionPage.Cursor.NONE, ROWS_OF_A_GROUP)
                             .map(page -> earlier.plus(home.name(), page))
-                            .onFailure(silent -> silentShards.add(home.shard()))
+                            .onFailure(failure -> {
+                                // A shard that a group has just left still answers for the others.
+                                if (!(failure instanceof ReplyException reply
+                                        && reply.failureCode() == ErrorCode.NOT_FOUND.wire())) {
+                                    silentShards.add(home.shard());
+                                }
+                            })
                             .otherwise(earlier));
         }
         return all;
+    }
+
+    /** Of {@link #collect}, in operations. */
+    public static int cost(TenantRecord tenant) {
+        return homes(tenant).size();
+    }
+
+    private static List<GroupRecord> homes(TenantRecord tenant) {
+        return tenant.homeGroups().values().stream()
+                .filter(LagWalk::hasStreams)
+                .limit(MOST_GROUPS)
+                .toList();
     }
 
     private TransactionSeries plus(String group, TransactionPage page) {

@@ -252,7 +252,7 @@ public final class ShardChanges {
     public ChangeOrder abortTransaction(TenantRecord tenant, GroupRecord home, String id, @Nullable String instance) {
         String quoted = TransactionReader.quote(id);
         Made ended = Made.of(Refused.notFound("transaction " + quoted + " of group '" + home.name()
-                + "' is unknown or has ended: list the transactions again"));
+                + "' is unknown or has ended, or its instance is another: list the transactions again"));
         Function<TransactionPage.Row, Future<Made>> abort = row -> {
             var command = new TransactCommand(TransactionStep.forceAbort(id, row.writer(), row.number()));
             return PartitionCalls.inTime(home, shards.tell(home.shard(), command.forGroup(tenant.id(), home.id())))

@@ -83,10 +83,7 @@ record TransactionGuard(ControlService control, DataShards shards) {
                 .filter(streams::contains)
                 .findFirst();
         return new TransactionReader(control.state(), shards)
-                .first(
-                        home,
-                        TransactionPage.Cursor.NONE,
-                        row -> moves || streamOf.apply(row).isPresent())
+                .first(home, row -> moves || streamOf.apply(row).isPresent())
                 .map(found -> found.map(row -> moves
                         ? refusal("storage", "group '" + home.name() + "' cannot move to memory", row)
                         : refusal(

@@ -19,12 +19,19 @@ public record TransactionReader(ControlState state, DataShards shards) {
     }
 
     /** The oldest unfinished transaction that passes the test. */
-    Future<Optional<TransactionPage.Row>> first(
-            GroupRecord home, TransactionPage.Cursor after, Predicate<TransactionPage.Row> test) {
+    Future<Optional<TransactionPage.Row>> first(GroupRecord home, Predicate<TransactionPage.Row> test) {
+        return first(home, TransactionPage.Cursor.NONE, Integer.MAX_VALUE, test);
+    }
+
+    private Future<Optional<TransactionPage.Row>> first(
+            GroupRecord home, TransactionPage.Cursor after, int most, Predicate<TransactionPage.Row> test) {
         return unfinished(home, after, Integer.MAX_VALUE).compose(page -> {
             Optional<TransactionPage.Row> found =
                     page.rows().stream().filter(test).findFirst();
-            return found.isPresent() || page.isLast() ? Future.succeededFuture(found) : first(home, page.next(), test);
+            int left = page.unfinishedLeft(most);
+            return found.isPresent() || left == 0
+                    ? Future.succeededFuture(found)
+                    : first(home, page.next(), left, test);
         });
     }
 

@@ -376,7 +376,8 @@ class ConsoleIT {
         KafkaCommit.leaveOpen(cluster.node(0), shop, id, "orders");
 
         signIn(cluster.node(0), shop.name(), shop.managingKey());
-        browser.click("Transactions");
+        browser.go("tenant/" + shop.name() + "/queues/kafka/orders");
+        browser.click("a transaction");
         browser.sees(id);
         browser.sees("orders: 0");
         assertThat(browser.barriers()).isEmpty();

@@ -39,6 +39,7 @@ final class ListTransactionsCall {
     private final long olderThanMs;
     private final Map<String, Listed> listed = new TreeMap<>();
     private @Nullable NamePattern pattern;
+    private int unfinishedLeft = Integer.MAX_VALUE;
 
     private record Listed(long producerId, ShownTransactionState state) {}
 
@@ -78,8 +79,12 @@ final class ListTransactionsCall {
         }
     }
 
+    private boolean wantsOnlyUnfinished() {
+        return states.stream().allMatch(state -> state.unfinished);
+    }
+
     private void ask(GroupView home, TransactionPage.Cursor after) {
-        TransactionPage.Query query = states.stream().allMatch(state -> state.unfinished)
+        TransactionPage.Query query = wantsOnlyUnfinished()
                 ? TransactionPage.Query.unfinished(home.groupId(), after, Integer.MAX_VALUE)
                 : TransactionPage.Query.all(home.groupId(), after);
         answer.ask(
@@ -100,7 +105,9 @@ final class ListTransactionsCall {
             }
         }
         TransactionPage.Cursor next = page.next();
-        match(untried, page.isLast() ? () -> end(KafkaError.NONE) : () -> ask(home, next));
+        unfinishedLeft = page.unfinishedLeft(unfinishedLeft);
+        boolean last = wantsOnlyUnfinished() ? unfinishedLeft == 0 : page.isLast();
+        match(untried, last ? () -> end(KafkaError.NONE) : () -> ask(home, next));
     }
 
     /** As in Kafka, an id without a transaction passes any duration. */

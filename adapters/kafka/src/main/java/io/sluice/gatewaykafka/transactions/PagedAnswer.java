@@ -36,7 +36,7 @@ final class PagedAnswer {
 
     /** Waits while the tenant is throttled, since a client that began again might never reach the last page. */
     <P> void ask(Supplier<Future<QueueAdmin.Paged<P>>> question, Consumer<P> found, Runnable unanswered) {
-        question.get().onFailure(answer::tryFail).onSuccess(paged -> {
+        question.get().onFailure(this::fail).onSuccess(paged -> {
             P page = paged.page();
             if (page != null) {
                 later(() -> found.accept(page));
@@ -61,10 +61,14 @@ final class PagedAnswer {
         try {
             step.run();
         } catch (RuntimeException failure) {
-            charge.close();
-            answer.tryFail(failure);
+            fail(failure);
         }
         client.worked(RequestCosts.timedBytes(client.services().timers().nowNs() - startNs));
+    }
+
+    private void fail(Throwable failure) {
+        charge.close();
+        answer.tryFail(failure);
     }
 
     /** @throws Refusal if the answer may not grow by so much */

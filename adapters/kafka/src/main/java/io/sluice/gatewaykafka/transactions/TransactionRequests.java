@@ -150,7 +150,8 @@ public final class TransactionRequests {
         Supplier<Future<Stepped>> attempt =
                 () -> send(request, TransactionStep.end(name, writer, known.numberOf(writer), commit));
         // KafkaJS, which gives no name, never repeats an EndTxn. So the node does that for it.
-        boolean unnamed = "".equals(request.client().software());
+        String software = request.client().software();
+        boolean unnamed = software == null || software.isEmpty();
         return onlyError(attempt.get()
                 .compose(first -> unnamed && first.error == KafkaError.CONCURRENT_TRANSACTIONS
                         ? attempt.get()

@@ -3,7 +3,6 @@ package io.sluice.gatewaykafka.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.ShardNumbers;
-import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.TransactingClient;
 import io.sluice.gatewaykafka.wire.KafkaApi;
@@ -100,15 +99,15 @@ class TransactedRecordsTest {
     @Test
     void onlyAConnectionThatIsStillInUseEndsATransaction() {
         producer.write();
-        KafkaRig.Client abandoned = producer.link;
-        producer.link = rig.kafka.logIn();
+        KafkaRig.Client abandoned = named("java", producer.link);
+        producer.link = named("java", rig.kafka.logIn());
         assertThat(producer.end(true)).isEqualTo(Errors.NONE);
         producer.write();
         assertThat(abandoned
                         .ask(producer.ending(true), EndTxnResponseData.class)
                         .errorCode())
                 .isEqualTo(Errors.CONCURRENT_TRANSACTIONS.code());
-        producer.link = rig.kafka.logIn();
+        producer.link = named("java", rig.kafka.logIn());
         assertThat(List.of(producer.end(false), producer.end(false)))
                 .containsExactly(Errors.CONCURRENT_TRANSACTIONS, Errors.NONE);
     }
@@ -150,9 +149,15 @@ class TransactedRecordsTest {
         producer.write();
         producer.end(true);
         producer.write();
-        producer.link = rig.kafka.connect();
-        producer.link.ask(new ApiVersionsRequestData(), 2, ApiVersionsResponseData.class);
-        producer.link.authenticate("acme", AdapterRig.KEY);
+        producer.link = rig.kafka.logIn();
         assertThat(producer.end(true)).isEqualTo(Errors.NONE);
+        producer.write();
+        producer.link = named("", rig.kafka.logIn());
+        assertThat(producer.end(true)).isEqualTo(Errors.NONE);
+    }
+
+    private static KafkaRig.Client named(String software, KafkaRig.Client link) {
+        link.ask(new ApiVersionsRequestData().setClientSoftwareName(software), ApiVersionsResponseData.class);
+        return link;
     }
 }

@@ -14,9 +14,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -267,6 +270,7 @@ class EpochGroupsTest {
         assertThat(a.beat(7)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         a.request.setSubscribedTopicRegex("a)(b");
         assertThat(a.beat()).isEqualTo(Errors.INVALID_REGULAR_EXPRESSION);
+        assertThat(rig.events()).contains("refuses a member", "pattern");
         a.request.setSubscribedTopicNames(List.of("secret"));
         assertThat(a.beat()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
         a.request.setServerAssignor("sticky");
@@ -329,5 +333,19 @@ class EpochGroupsTest {
     void isRefusedUntilAllNodesKnowIt() {
         rig.cluster.memberEpochs = false;
         assertThat(a.beat()).isEqualTo(Errors.UNSUPPORTED_VERSION);
+    }
+
+    @Test
+    void aStartingNodeNeverDeniesIt() {
+        rig.cluster.memberEpochs = false;
+        var client = rig.logIn();
+        for (boolean starting : List.of(false, true)) {
+            node.tenants.caughtUp = !starting;
+            var offered = client.ask(new ApiVersionsRequestData(), ApiVersionsResponseData.class);
+            assertThat(offered.apiKeys().find(ApiKeys.CONSUMER_GROUP_HEARTBEAT.id) != null)
+                    .isEqualTo(starting);
+        }
+        client.send(a.request);
+        assertThat(client.isClosed()).isTrue();
     }
 }

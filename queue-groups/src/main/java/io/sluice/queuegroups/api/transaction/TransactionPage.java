@@ -64,6 +64,16 @@ public record TransactionPage(List<Row> rows, Cursor next, int unfinishedCount) 
         }
     }
 
+    /**
+     * At most so many of the transactions that were unfinished at the start of the list follow this page. Busy ids
+     * return at its end, so the last page may never come.
+     *
+     * @param before the result for the page before; {@link Integer#MAX_VALUE} at the start
+     */
+    public int unfinishedLeft(int before) {
+        return isLast() ? 0 : Math.max(0, Math.min(before, unfinishedCount) - rows.size());
+    }
+
     public boolean isLast() {
         return next.equals(Cursor.NONE);
     }

@@ -103,7 +103,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         });
         return new LagWalk(new ConsumerLags(state, shards), tenant, MOST_LAGS, silent)
                 .run()
-                .onSuccess(walked -> queues.charge(request.caller(), walked.cost()))
+                .onSuccess(walked -> queues.charge(request.caller(), walked.cost() + TransactionSeries.cost(tenant)))
                 .compose(walked -> TransactionSeries.collect(new TransactionReader(state, shards), tenant, silent)
                         .map(transactions -> new OfKafka(walked.series(), transactions)));
     }

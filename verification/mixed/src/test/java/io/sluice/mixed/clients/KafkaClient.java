@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -54,6 +55,7 @@ public final class KafkaClient implements Client {
         socket.setSoTimeout(TIMEOUT_MS);
         String token = "\0" + door.login().tenant() + "/" + door.group() + "\0"
                 + door.login().secret();
+        ask(new ApiVersionsRequestData().setClientSoftwareName("mixed"), 3);
         ask(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
         if (!call(new SaslAuthenticateRequestData().setAuthBytes(token.getBytes(UTF_8)), 1)
                 .done()) {

@@ -7,6 +7,7 @@ import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -61,6 +62,18 @@ class KafkaTransactionToolsIT {
                             .get()
                             .topicPartitions())
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void theListHasTheIdsOfSeveralPages(Account account) throws Exception {
+        List<String> names =
+                IntStream.range(0, 200).mapToObj(i -> i + "x".repeat(990)).toList();
+        try (Admin admin = withTopics(account)) {
+            for (String name : names) {
+                admin.fenceProducers(List.of(name)).all().get();
+            }
+            assertThat(ids(admin, new ListTransactionsOptions())).containsExactlyInAnyOrderElementsOf(names);
         }
     }
 

@@ -139,6 +139,8 @@ public final class EpochMembership implements GroupMembers {
         try {
             interest.matcher();
         } catch (IllegalArgumentException e) {
+            // librdkafka only tries again, and tells its application nothing.
+            host.report("refuses a member: " + e.getMessage());
             return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, e.getMessage());
         }
         if (known != null && interest.memberCount == 0) {
