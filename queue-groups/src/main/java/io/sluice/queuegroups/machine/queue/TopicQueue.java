@@ -25,6 +25,7 @@ import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.queue.topic.KeptSubscriptions;
 import io.sluice.queuegroups.machine.queue.topic.Positions;
 import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
+import io.sluice.queuegroups.machine.queue.topic.StreamDetails;
 import io.sluice.queuegroups.machine.queue.topic.TopicFigures;
 import io.sluice.queuegroups.machine.queue.topic.TopicLine;
 import io.sluice.queuegroups.machine.queue.topic.TopicLines;
@@ -484,7 +485,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
             return details.with("retained", retainedMessages.table().keyCount());
         }
         return definition().isStream()
-                ? subscriptions.wholeLine().describe(details, lines.heldMessages(), shared)
+                ? StreamDetails.describe(subscriptions.wholeLine(), details, lines.heldMessages(), shared)
                 : details;
     }
 

@@ -3,7 +3,6 @@ package io.sluice.queuegroups.machine.queue.topic;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.DropReason;
-import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -390,26 +389,6 @@ public final class TopicLine {
         releases.releaseLater(ready.takeBefore(offset == TruncateCommand.END ? ready.end() : Math.max(0, offset)));
         totals.dropped(unread - ready.unreadCount(), DropReason.PURGED);
         return ready.front();
-    }
-
-    /**
-     * Adds the figures of a stream.
-     *
-     * @param inLines the messages of all its lines
-     * @param unsettled what its subscriptions have got and not acked
-     */
-    public QueueDetails describe(QueueDetails details, long inLines, SharedRuns unsettled) {
-        long gaps = ready.end() - ready.front() - ready.messages();
-        QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
-        all = gaps == 0 ? all : all.with("gaps", gaps);
-        long stableOffset = ready.stable().end();
-        all = stableOffset < ready.end() ? all.with("stableOffset", stableOffset) : all;
-        long older = unsettled.messagesBefore(ready.front());
-        // Without compaction, a gap is a message that an earlier form gave out ahead of its turn.
-        long inGaps = compaction == null ? Math.min(gaps, unsettled.messages() - older) : 0;
-        long unretained = inLines - ready.messages() + older + inGaps;
-        all = unretained == 0 ? all : all.with("unretained", unretained);
-        return compaction == null ? all : compaction.describe(all);
     }
 
     /** Releases what all subscriptions have read. */

@@ -1,0 +1,32 @@
+package io.sluice.queuegroups.machine.queue.topic;
+
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.machine.store.Line;
+import io.sluice.queuegroups.machine.store.SharedRuns;
+
+/** The figures that only a stream has. */
+public final class StreamDetails {
+    private StreamDetails() {}
+
+    /**
+     * Adds the figures of a stream.
+     *
+     * @param inLines the messages of all its lines
+     * @param unsettled what its subscriptions have got and not acked
+     */
+    public static QueueDetails describe(TopicLine line, QueueDetails details, long inLines, SharedRuns unsettled) {
+        Line ready = line.ready;
+        Compaction compaction = line.compaction();
+        long gaps = ready.end() - ready.front() - ready.messages();
+        QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
+        all = gaps == 0 ? all : all.with("gaps", gaps);
+        long stableOffset = ready.stable().end();
+        all = stableOffset < ready.end() ? all.with("stableOffset", stableOffset) : all;
+        long older = unsettled.messagesBefore(ready.front());
+        // Without compaction, a gap is a message that an earlier form gave out ahead of its turn.
+        long inGaps = compaction == null ? Math.min(gaps, unsettled.messages() - older) : 0;
+        long unretained = inLines - ready.messages() + older + inGaps;
+        all = unretained == 0 ? all : all.with("unretained", unretained);
+        return compaction == null ? all : compaction.describe(all);
+    }
+}
