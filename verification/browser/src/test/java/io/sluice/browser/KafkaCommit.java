@@ -2,6 +2,7 @@ package io.sluice.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -11,6 +12,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
 
 /** Commits one offset over Kafka's protocol, which makes a consumer group, or leaves a transaction uncommitted. */
 final class KafkaCommit {
@@ -38,13 +41,40 @@ final class KafkaCommit {
             ByteBufOutputStream init = request(22, 0);
             init.writeUTF(id);
             init.writeInt(600_000);
+            byte[] idAndEpoch = Arrays.copyOfRange(exchange(socket, init), 10, 20);
             ByteBufOutputStream add = request(24, 0);
             add.writeUTF(id);
-            add.buffer().writeBytes(exchange(socket, init), 10, 10).writeInt(1); // producer id, epoch, one topic
+            add.buffer().writeBytes(idAndEpoch).writeInt(1); // one topic
             add.writeUTF(topic);
             add.buffer().writeInt(1).writeInt(0);
             assertThat(exchange(socket, add)).as("the error code").endsWith(0, 0);
+            ByteBufOutputStream produce = request(0, 3);
+            produce.writeUTF(id);
+            produce.buffer().writeShort(-1).writeInt(60_000).writeInt(1); // acks, timeout, one topic
+            produce.writeUTF(topic);
+            ByteBuf batch = transactedBatch(idAndEpoch);
+            produce.buffer()
+                    .writeInt(1)
+                    .writeInt(0)
+                    .writeInt(batch.readableBytes())
+                    .writeBytes(batch);
+            exchange(socket, produce);
         }
+    }
+
+    /** It has one empty record. */
+    private static ByteBuf transactedBatch(byte[] idAndEpoch) {
+        long nowMs = System.currentTimeMillis();
+        ByteBuf checked =
+                Unpooled.buffer().writeShort(0x10).writeInt(0).writeLong(nowMs).writeLong(nowMs);
+        checked.writeBytes(idAndEpoch).writeInt(0).writeInt(1).writeBytes(new byte[] {12, 0, 0, 0, 1, 0, 0});
+        CRC32C checksum = new CRC32C();
+        checksum.update(checked.nioBuffer());
+        ByteBuf head = Unpooled.buffer()
+                .writeLong(0)
+                .writeInt(9 + checked.readableBytes())
+                .writeInt(-1);
+        return head.writeByte(2).writeInt((int) checksum.getValue()).writeBytes(checked);
     }
 
     private static void logIn(Socket socket, Tenant tenant) throws IOException {
