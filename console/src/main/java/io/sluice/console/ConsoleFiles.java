@@ -29,6 +29,9 @@ public final class ConsoleFiles {
     private static final int ETAG_BYTES = 12;
     private static final Pattern FOR_READERS = Pattern.compile("(?m)^ *//.*|^ +|/\\*\\*\\s(?s:.*?)\\*/");
 
+    /** Group 1 is a string, which stays. */
+    private static final Pattern STYLE_SPACES = Pattern.compile("(?m)(\"[^\"\n]*\")|^ +|(?<=[{};:,]) +| +(?=[{}])");
+
     private static final List<String> OWN = List.of(
             "index.html",
             "icon.svg",
@@ -138,7 +141,12 @@ public final class ConsoleFiles {
 
     /** Browsers need no comments, types or spaces. Lines keep their numbers, for the messages of errors. */
     private static byte[] trimmed(String name, byte[] body) {
-        if (!name.endsWith(".js")) {
+        if (name.endsWith(".css")) {
+            return STYLE_SPACES
+                    .matcher(new String(body, UTF_8))
+                    .replaceAll("$1")
+                    .getBytes(UTF_8);
+        } else if (!name.endsWith(".js")) {
             return body;
         }
         String bare = FOR_READERS

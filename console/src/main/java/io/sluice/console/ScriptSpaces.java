@@ -1,7 +1,9 @@
 package io.sluice.console;
 
+import java.util.regex.Pattern;
+
 /**
- * Removes the spaces between the tokens of a script. Strings, templates, regular expressions and line breaks stay.
+ * Removes a script's spare spaces and semicolons. Strings, templates, regular expressions and line breaks stay.
  *
  * <p>A slash begins a regular expression after an operator, an opening bracket or {@code return}. Use it once.
  */
@@ -10,6 +12,10 @@ final class ScriptSpaces {
 
     /** Two of these may form another token. */
     private static final String JOINING = "+-/*";
+
+    /** The line break ends the statement too. An empty statement would be lost: write braces instead. */
+    private static final Pattern SPARE_SEMICOLON =
+            Pattern.compile(";\\n\\s*(?:}|(?:import|export|const|function|if) )");
 
     private final String script;
     private final StringBuilder out = new StringBuilder();
@@ -30,7 +36,7 @@ final class ScriptSpaces {
         while (at < script.length()) {
             if (script.startsWith("//", at) || script.startsWith("/*", at)) {
                 comment();
-            } else if (script.charAt(at) == ' ' && !separates()) {
+            } else if (script.charAt(at) == ' ' ? !separates() : isSpareSemicolon()) {
                 at++;
             } else if (script.charAt(at) == '/' && beginsPattern()) {
                 literal(copy());
@@ -69,6 +75,11 @@ final class ScriptSpaces {
                 code();
             }
         }
+    }
+
+    private boolean isSpareSemicolon() {
+        return script.charAt(at) == ';'
+                && SPARE_SEMICOLON.matcher(script).region(at, script.length()).lookingAt();
     }
 
     private boolean separates() {

@@ -12,6 +12,12 @@ class ScriptSpacesTest {
     }
 
     @Test
+    void removesOnlySemicolonsThatALineBreakReplaces() {
+        assertThat(ScriptSpaces.removed("a;\n(b);\nif (c) {\n`&lt;\n}`;\n}"))
+                .isEqualTo("a;\n(b)\nif(c){\n`&lt;\n}`\n}");
+    }
+
+    @Test
     void keepsTheSpacesOfStringsAndTemplates() {
         assertThat(ScriptSpaces.removed("f(\"a, \\\" b\", 'c = d', `e, ${g ? `h, ${{ i }}` : \"} \"} , j`, k)"))
                 .isEqualTo("f(\"a, \\\" b\",'c = d',`e, ${g?`h, ${{i}}`:\"} \"} , j`,k)");
