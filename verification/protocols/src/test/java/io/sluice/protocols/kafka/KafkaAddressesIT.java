@@ -8,6 +8,7 @@ import io.sluice.protocols.SharedNodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -76,12 +78,14 @@ class KafkaAddressesIT {
         try (Admin admin = Admin.create(tls);
                 var producer = new KafkaProducer<>(tls, new StringSerializer(), new StringSerializer());
                 var consumer = new KafkaConsumer<>(tls, new StringDeserializer(), new StringDeserializer());
-                var withEpochs = withEpochs(tls)) {
+                var withEpochs = withEpochs(tls);
+                var transacting = transacting(tls)) {
             admin.createTopics(List.of(new NewTopic("t", 4, (short) 3))).all().get();
             int coordinator = account.leaderOf("kafka");
             // So the group's requests must be relayed, and the producer loses its node.
             SharedNodes.BALANCER.balance(List.of(account.port("kafkas", coordinator)));
             producer.send(new ProducerRecord<>("t", 0, "", "first")).get();
+            abortOneAndOpenAnother(transacting);
             SharedNodes.BALANCER.balance(List.of(
                     account.port("kafkas", (coordinator + 1) % 3), account.port("kafkas", (coordinator + 2) % 3)));
             consumer.subscribe(List.of("t"));
@@ -105,6 +109,7 @@ class KafkaAddressesIT {
             assertThat(read(withEpochs, values.size())).containsExactlyInAnyOrderElementsOf(values);
             assertThat(withEpochs.groupMetadata().generationId()).isEqualTo(epoch);
             assertOneBrokerHasTheGroup(admin, 1 + values.size());
+            assertCommits(transacting, withEpochs);
         }
         assertThat(account.admin("GET", "", "").getJsonObject("endpoints").getString("kafkas"))
                 .isEqualTo(SharedNodes.BALANCER.address());
@@ -115,7 +120,37 @@ class KafkaAddressesIT {
         all.putAll(classic);
         all.setProperty("group.id", "epochs");
         all.setProperty("group.protocol", "consumer");
+        all.setProperty("isolation.level", "read_committed");
         return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
+    }
+
+    private static KafkaProducer<String, String> transacting(Properties plain) {
+        Properties all = new Properties();
+        all.putAll(plain);
+        all.setProperty("transactional.id", "pay");
+        all.setProperty("transaction.timeout.ms", "600000");
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+    }
+
+    private static void abortOneAndOpenAnother(KafkaProducer<String, String> transacting) throws Exception {
+        transacting.initTransactions();
+        transacting.beginTransaction();
+        transacting.send(new ProducerRecord<>("paid", "aborted")).get();
+        transacting.abortTransaction();
+        transacting.beginTransaction();
+        transacting.send(new ProducerRecord<>("paid", "before")).get();
+    }
+
+    private static void assertCommits(KafkaProducer<String, String> open, KafkaConsumer<String, String> member)
+            throws Exception {
+        var offsets = Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(7));
+        open.send(new ProducerRecord<>("paid", "after")).get();
+        open.sendOffsetsToTransaction(offsets, member.groupMetadata());
+        open.commitTransaction();
+        assertThat(member.committed(offsets.keySet())).isEqualTo(offsets);
+        member.unsubscribe();
+        member.subscribe(List.of("paid"));
+        assertThat(read(member, 2)).containsExactlyInAnyOrder("before", "after");
     }
 
     private static List<String> read(KafkaConsumer<String, String> consumer, int count) {
