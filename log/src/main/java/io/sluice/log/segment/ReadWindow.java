@@ -15,6 +15,7 @@ final class ReadWindow {
     private ByteBuffer bytes = ByteBuffer.allocate(0);
     private @Nullable Segment owner;
     private int base;
+    private int forcedBytes;
     private long nextIndex = -1;
     private int nextOffset;
 
@@ -26,6 +27,11 @@ final class ReadWindow {
     /** Where to start looking for an entry: at a point before it, or later if the entry before it was found last. */
     int startOffset(Segment segment, long index, int pointOffset) {
         return owner == segment && nextIndex == index ? Math.max(pointOffset, nextOffset) : pointOffset;
+    }
+
+    /** What was not forced when it was read may be a torn tail with valid records, which later ones have replaced. */
+    void dropUnforced() {
+        bytes.limit(Math.min(bytes.limit(), forcedBytes));
     }
 
     void foundBefore(long index, int offset) {
@@ -53,6 +59,7 @@ final class ReadWindow {
             nextIndex = -1;
         }
         owner = null;
+        forcedBytes = Math.max(0, segment.forcedOffset() - offset);
         segment.file().read(bytes, offset);
         bytes.flip();
         owner = segment;

@@ -34,6 +34,9 @@ final class Segment {
     /** Whether it took a scan to find the points. They then stay in memory. */
     private volatile boolean scanned;
 
+    /** The bytes before it never change again. */
+    private volatile int forcedOffset;
+
     /** @param file open, and from now on this segment's */
     Segment(
             FileLayer files,
@@ -58,6 +61,14 @@ final class Segment {
 
     OffsetIndex offsets() {
         return content.offsets;
+    }
+
+    int forcedOffset() {
+        return sealed ? header.sizeBytes() : forcedOffset;
+    }
+
+    void setForcedOffset(int offset) {
+        forcedOffset = offset;
     }
 
     boolean isSealed() {
@@ -187,6 +198,7 @@ final class Segment {
     private LogRecord find(long index, ReadWindow window) throws IOException {
         RecordCodec codec = new RecordCodec(header.generation());
         int at = window.startOffset(this, index, open().floorOffset(index));
+        window.dropUnforced();
         boolean fresh = false;
         while (true) {
             if (!window.covers(this, at, RecordCodec.HEADER_BYTES)) {

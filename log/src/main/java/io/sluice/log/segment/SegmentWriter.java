@@ -22,7 +22,6 @@ final class SegmentWriter {
     private final RecordCodec codec;
     private final ByteBuffer staging;
     private int stagedAt;
-    private int forcedOffset;
     private int previousCrc;
 
     SegmentWriter(Segment segment, ByteBuffer staging, int endOffset, int previousCrc) {
@@ -31,8 +30,8 @@ final class SegmentWriter {
         this.staging = staging;
         clearStaging();
         this.stagedAt = endOffset;
-        this.forcedOffset = endOffset;
         this.previousCrc = previousCrc;
+        segment.setForcedOffset(endOffset);
     }
 
     Segment segment() {
@@ -61,7 +60,7 @@ final class SegmentWriter {
                 record.term(),
                 body.remaining(),
                 codec.bodyCrc(body),
-                forcedOffset,
+                segment.forcedOffset(),
                 previousCrc);
         if (staging.remaining() < RecordCodec.HEADER_BYTES) {
             flush();
@@ -116,7 +115,7 @@ final class SegmentWriter {
     void force() throws IOException {
         flush();
         segment.file().force();
-        forcedOffset = stagedAt;
+        segment.setForcedOffset(stagedAt);
     }
 
     /** Writes the footer and forces; nothing can be put afterwards. */
