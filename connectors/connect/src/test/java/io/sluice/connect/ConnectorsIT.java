@@ -153,7 +153,7 @@ final class ConnectorsIT {
             begin(producer, "x").abortTransaction();
             begin(producer, "a").commitTransaction();
             rig.tenant().createQueue("g/rows", "{\"form\": \"stream\", \"compact\": true}");
-            rig.tenant().createQueue("g/rows", "{\"form\": \"stream\", \"compact\": false}");
+            rig.tenant().createQueue("g/rows", "{\"form\": \"stream\", \"compact\": false, \"maxMessages\": 9}");
             eventually(
                     () -> assertThat(QueueProbes.extent(rig.client(), "g/rows").intactFrom())
                             .isEqualTo(3));
