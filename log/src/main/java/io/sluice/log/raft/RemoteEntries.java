@@ -60,7 +60,9 @@ final class RemoteEntries implements AutoCloseable {
     Message answer(GetFileRequest request) {
         SegmentStore store = stores.get(request.getFilename());
         try {
-            LogRecord record = store == null ? null : store.read(request.getOffset());
+            // An entry beyond the last one may not be in its file yet.
+            LogRecord record =
+                    store == null || request.getOffset() > store.lastIndex() ? null : store.read(request.getOffset());
             return record == null ? refusal("entry " + request.getOffset() + " is not held") : encode(record);
         } catch (IOException e) {
             LOG.warn("another node asked for an entry that cannot be read: {}", e.getMessage());
