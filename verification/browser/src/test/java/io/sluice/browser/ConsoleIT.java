@@ -383,7 +383,8 @@ class ConsoleIT {
         assertThat(browser.barriers()).isEmpty();
         browser.fitsAPhone("transactions");
         browser.click("Abort…");
-        browser.click("Abort");
+        browser.sees("Abort the transaction?");
+        browser.agree();
         browser.sees("no unfinished transaction");
     }
 
