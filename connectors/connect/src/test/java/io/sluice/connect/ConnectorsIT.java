@@ -153,6 +153,8 @@ final class ConnectorsIT {
             begin(producer, "x").abortTransaction();
             begin(producer, "a").commitTransaction();
             rig.tenant().createQueue("g/rows", "{\"form\": \"stream\", \"compact\": true}");
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("rows", "key", "open")).get();
             rig.tenant().createQueue("g/rows", "{\"form\": \"stream\", \"compact\": false, \"maxMessages\": 9}");
             eventually(
                     () -> assertThat(QueueProbes.extent(rig.client(), "g/rows").intactFrom())

@@ -364,7 +364,11 @@ public final class TopicLine {
     }
 
     private void followCompaction() {
-        transactedFrom = retains() && !definition().compacts() ? transactedFrom : 0;
+        if (!retains() || definition().compacts()) {
+            transactedFrom = 0;
+        } else if (compaction != null && ready.stable().end() < ready.end()) {
+            transactedFrom = ready.stable().end();
+        }
         if (!retains() || !definition().compacts()) {
             compaction = null;
         } else if (compaction == null) {
