@@ -11,6 +11,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -163,9 +164,11 @@ final class KafkaLogin {
     private void logIn(SaslMessage.Shown message) {
         tenant = message.tenant();
         group = message.group();
-        if (turnedAway) {
+        Directory directory = link.node().directory();
+        // A starting node may not know of an upgrade yet, and its refusal of a transaction would be final.
+        if (turnedAway || !directory.isCaughtUp() && !FormatFeature.KAFKA_TRANSACTIONS.isIn(directory.version())) {
             end("");
-        } else if (!FormatFeature.KAFKA.isIn(link.node().directory().version())) {
+        } else if (!FormatFeature.KAFKA.isIn(directory.version())) {
             link.report("a login was put off: not all nodes allow this protocol yet; " + FormatVersion.REMEDY);
             end("");
         } else {

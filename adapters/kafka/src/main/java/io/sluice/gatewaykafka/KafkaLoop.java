@@ -12,6 +12,7 @@ import io.sluice.gatewaykafka.relay.GroupRelay;
 import io.sluice.gatewaykafka.relay.RelaySender;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.FormatFeature;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,7 +67,9 @@ final class KafkaLoop implements LoopProtocol {
 
     /** A consumer gives up for good if a broker lacks its protocol, so a starting node assumes the newest version. */
     private boolean offers(KafkaApi api) {
-        return !node.directory().isCaughtUp() && handlers.containsKey(api) || serves(api);
+        boolean starting = !node.directory().isCaughtUp()
+                || !FormatFeature.KAFKA.isIn(node.directory().version());
+        return starting && handlers.containsKey(api) || serves(api);
     }
 
     /** Answers ApiVersions. An unknown version learns only the known ones, so that the client asks again. */

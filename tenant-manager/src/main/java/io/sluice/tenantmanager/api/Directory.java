@@ -58,7 +58,7 @@ public interface Directory {
         return false;
     }
 
-    /** False while a starting node may lack changes, so that {@link #version} may be too low. */
+    /** False until a starting node has heard of a leader. It may then still be applying the changes that it missed. */
     default boolean isCaughtUp() {
         return true;
     }

@@ -140,7 +140,7 @@ public final class EpochMembership implements GroupMembers {
             interest.matcher();
         } catch (IllegalArgumentException e) {
             // librdkafka only tries again, and tells its application nothing.
-            host.report("refuses a member: " + e.getMessage());
+            host.report("refuses a member whose pattern is invalid or unsupported: simplify the pattern");
             return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, e.getMessage());
         }
         if (known != null && interest.memberCount == 0) {
