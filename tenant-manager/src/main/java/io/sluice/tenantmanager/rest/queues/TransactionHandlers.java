@@ -22,7 +22,10 @@ import java.util.regex.Pattern;
 /** Lists and aborts the unfinished transactions of Kafka's clients in a queue group. */
 public record TransactionHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
     private static final int DEFAULT_LIMIT = 100;
-    private static final Pattern CURSOR = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
+    private static final Pattern CURSOR = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})(?:-([0-9]{1,9}))?");
+
+    /** @param left see {@link TransactionPage#unfinishedLeft} */
+    private record ListPlace(TransactionPage.Cursor cursor, int left) {}
 
     public void addTo(Map<String, Consumer<Request>> handlers) {
         handlers.put("listTransactions", this::list);
@@ -31,10 +34,11 @@ public record TransactionHandlers(ControlState state, ChangeResponder changes, D
 
     private void list(Request request) {
         GroupRecord home = request.group(request.tenant(state));
+        ListPlace after = place(request.parameter("after", ""));
         new TransactionReader(state, shards)
-                .unfinished(home, cursor(request.parameter("after", "")), request.intParameter("limit", DEFAULT_LIMIT))
+                .unfinished(home, after.cursor, request.intParameter("limit", DEFAULT_LIMIT))
                 .onFailure(failure -> request.shardFailed(home, failure))
-                .onSuccess(page -> request.answer(200, () -> pageView(home, page)));
+                .onSuccess(page -> request.answer(200, () -> pageView(home, page, page.unfinishedLeft(after.left))));
     }
 
     private void abort(Request request) {
@@ -48,23 +52,25 @@ public record TransactionHandlers(ControlState state, ChangeResponder changes, D
                 JsonObject.of("aborted", true));
     }
 
-    private static TransactionPage.Cursor cursor(String after) {
+    private static ListPlace place(String after) {
         if (after.isEmpty()) {
-            return TransactionPage.Cursor.NONE;
+            return new ListPlace(TransactionPage.Cursor.NONE, Integer.MAX_VALUE);
         }
         Matcher parts = CURSOR.matcher(after);
         if (!parts.matches()) {
             throw Declined.invalid("after", "must be the field next of the page before");
         }
-        return new TransactionPage.Cursor(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));
+        return new ListPlace(
+                new TransactionPage.Cursor(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2))),
+                parts.group(3) == null ? Integer.MAX_VALUE : Integer.parseInt(parts.group(3)));
     }
 
-    private static JsonObject pageView(GroupRecord home, TransactionPage page) {
+    private static JsonObject pageView(GroupRecord home, TransactionPage page, int left) {
         TransactionPage.Cursor next = page.next();
         return new JsonObject()
                 .put("transactions", Views.array(page.rows(), row -> view(home, row)))
                 .put("total", page.unfinishedCount())
-                .put("next", page.isLast() ? null : next.beganMs() + "-" + next.rowId());
+                .put("next", left == 0 ? null : next.beganMs() + "-" + next.rowId() + "-" + left);
     }
 
     private static JsonObject view(GroupRecord home, TransactionPage.Row row) {

@@ -88,10 +88,14 @@ class KafkaTransactionToolsIT {
             JsonObject row = page.getJsonArray("transactions").getJsonObject(0);
             assertThat(row.getString("id")).isEqualTo(ODD);
             assertThat(page.encode()).contains("\"state\":\"open\"", "\"partitions\":[1]", "\"total\":2");
-            assertThat(account.admin("GET", list + "?after=" + page.getString("next"), "")
-                            .encode())
-                    .contains("young", "\"next\":null")
-                    .doesNotContain("<i>");
+            // A list ends although transactions begin between its pages.
+            try (var later = begin(account, "later", SECOND)) {
+                assertThat(account.admin("GET", list + "?limit=1&after=" + page.getString("next"), "")
+                                .encode())
+                        .contains("young", "\"next\":null")
+                        .doesNotContain("<i>");
+                later.abortTransaction();
+            }
             assertThat(account.admin("GET", stream, "").encode()).containsOnlyOnce("\"stableOffset\":1");
             assertThatThrownBy(() -> account.admin("PATCH", stream, "{\"form\":\"topic\"}"))
                     .hasMessageContaining("is unfinished");
