@@ -5463,6 +5463,10 @@ components:
         gaps:
           type: integer
           description: Of a stream, the offsets between these two that have no message. Absent if none.
+        aborted:
+          type: integer
+          description: Of a stream, the aborted records that it keeps in its gaps for Kafka's read_uncommitted. They
+            count for bytes. Absent if none.
         unretained:
           type: integer
           description: Of a stream, at most so many messages have no retained offset, but still wait or are unacked.

@@ -37,7 +37,7 @@ public interface StreamReader {
     /**
      * @param stream a partition, or a stream without partitions
      * @param queueId the id that it must have
-     * @param uncommitted whether it reads beyond the stable offset
+     * @param uncommitted whether it reads open and aborted records too
      */
     record From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted) {
         /** For committed messages. */

@@ -33,7 +33,7 @@ public record StreamRead(
      * A place in a stream.
      *
      * @param maxBytes approximate, and the first message may exceed it; a look counts no more towards its minimum
-     * @param uncommitted whether it reads beyond the stable offset; only from format version 5 on
+     * @param uncommitted whether it reads open and aborted records too; only from format version 5 on
      */
     public record Cursor(
             long groupId, long queueId, long offset, int maxCount, int maxBytes, long timeMs, boolean uncommitted) {

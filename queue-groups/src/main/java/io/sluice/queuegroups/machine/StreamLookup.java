@@ -115,15 +115,16 @@ public final class StreamLookup {
         if (from < line.front() || from >= end) {
             return nothing;
         }
-        work += SEEK_WORK;
-        LineCursor walk = new LineCursor(line);
+        Line aborted = cursor.uncommitted() ? stream.annex.aborted() : null;
+        work += aborted == null ? SEEK_WORK : 2 * SEEK_WORK;
+        Walk walk = new Walk(line, aborted);
         Run first = from(walk, from);
         if (first == null) {
             return nothing;
         }
         Unread unread = Unread.NONE;
         switch (request.kind()) {
-            case LOOK -> unread = estimate(line, walk, first);
+            case LOOK -> unread = estimate(walk, first);
             case READ -> collect(walk, first, cursor.maxCount(), cursor.maxBytes());
             case READ_AHEAD ->
                 collect(walk, first, first.bytesOf(1) > cursor.maxBytes() ? 0 : cursor.maxCount(), cursor.maxBytes());
@@ -135,10 +136,10 @@ public final class StreamLookup {
 
     private long candidate(TopicLine stream, Cursor cursor) {
         work += 8 * SEEK_WORK;
-        return stream.candidate(cursor.offset(), cursor.timeMs());
+        return stream.annex.candidate(cursor.offset(), cursor.timeMs());
     }
 
-    private @Nullable Run from(LineCursor walk, long position) {
+    private @Nullable Run from(Walk walk, long position) {
         work++;
         Run run = walk.at(position);
         if (run == null || Math.max(position, run.position()) >= end) {
@@ -148,7 +149,7 @@ public final class StreamLookup {
         return rest.first((int) Math.min(rest.count(), end - rest.position()));
     }
 
-    private Unread estimate(Line line, LineCursor walk, Run first) {
+    private Unread estimate(Walk walk, Run first) {
         long count = 0;
         long bytes = 0;
         Run run = first;
@@ -157,11 +158,11 @@ public final class StreamLookup {
             bytes += run.bytes();
             run = from(walk, run.endPosition());
         }
-        long rest = run == null ? 0 : Math.min(end - run.position(), line.messages() - count);
+        long rest = run == null ? 0 : Math.min(end - run.position(), walk.messages - count);
         return new Unread(count + rest, bytes + rest * (bytes / Math.max(1, count)), first.bytesOf(1));
     }
 
-    private void collect(LineCursor walk, Run first, int maxCount, long maxBytes) {
+    private void collect(Walk walk, Run first, int maxCount, long maxBytes) {
         long countLeft = maxCount;
         long bytesLeft = Math.max(maxBytes, first.bytesOf(1) + 1);
         Run run = first;
@@ -176,6 +177,31 @@ public final class StreamLookup {
             bytesLeft -= run.bytesOf(count);
             foundBytes += run.bytesOf(count);
             run = count < run.count() ? null : from(walk, run.endPosition());
+        }
+    }
+
+    /** Finds the runs of a stream, with its aborted records in their gaps if those are wanted. */
+    private static final class Walk {
+        final long messages;
+        private final LineCursor visible;
+        private final @Nullable LineCursor aborted;
+        private final long abortedFront;
+
+        Walk(Line line, @Nullable Line aside) {
+            messages = line.messages() + (aside == null ? 0 : aside.messages());
+            visible = new LineCursor(line);
+            aborted = aside == null ? null : new LineCursor(aside);
+            abortedFront = aside == null ? 0 : aside.front();
+        }
+
+        @Nullable
+        Run at(long position) {
+            Run run = visible.at(position);
+            Run other = aborted == null ? null : aborted.at(Math.max(position, abortedFront));
+            if (other == null || run != null && run.position() < other.position()) {
+                return run;
+            }
+            return other.position() < abortedFront ? other.after((int) (abortedFront - other.position())) : other;
         }
     }
 }

@@ -43,6 +43,8 @@ class KafkaTransactionsSeedTest {
                 int group = 1 + random.nextInt(2);
                 act(random.nextInt(producers.size()), group);
                 Optional.ofNullable(markers()).ifPresent(oldMarkers::add);
+                assertThat(read(group, true))
+                        .isEqualTo(offsets(1, figures(group).get("nextOffset") - 1));
                 List<Long> read = read(group, false);
                 assertThat(read)
                         .isEqualTo(committed.get(group - 1).stream()

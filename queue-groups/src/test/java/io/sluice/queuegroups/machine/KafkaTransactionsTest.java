@@ -48,7 +48,8 @@ class KafkaTransactionsTest extends TransactedStreams {
     private void assertBothHave(Long... offsets) {
         pass(0);
         for (int group : List.of(HOME, SIBLING)) {
-            assertThat(read(group, false)).isEqualTo(read(group, true)).containsExactly(offsets);
+            assertThat(read(group, false)).containsExactly(offsets);
+            assertThat(figures(group)).doesNotContainKey("stableOffset");
         }
     }
 
@@ -165,13 +166,14 @@ class KafkaTransactionsTest extends TransactedStreams {
     }
 
     @Test
-    void aTimeoutAbortsAndFreesTheStorage() {
+    void aTimeoutAbortsAndFences() {
         a.writeBoth();
         pass(TIMEOUT_MS - 1);
         assertThat(two.of(SIBLING).machine.ledgers().usage(TENANT).storageBytes())
                 .isPositive();
+        assertThat(figures(SIBLING)).containsKey("stableOffset");
         pass(1);
-        assertThat(two.liveBytes()).isZero();
+        assertBothHave();
         assertThat(List.of(a.end(true), ask(a.adding(HOME)).status())).containsOnly(Status.FENCED);
         assertThat(ask(TransactionStep.init("a", a.writer, 1, 1)).writer().epoch())
                 .isEqualTo(1);
@@ -191,6 +193,7 @@ class KafkaTransactionsTest extends TransactedStreams {
         a.end(false);
         pass(0);
         assertThat(read(HOME, false)).isEqualTo(kept);
+        assertThat(read(HOME, true)).isEqualTo(offsets(2, 2_400));
     }
 
     @ParameterizedTest

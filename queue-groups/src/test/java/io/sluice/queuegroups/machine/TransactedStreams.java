@@ -9,6 +9,7 @@ import io.sluice.protocol.Stamp;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.StreamRead;
@@ -133,6 +134,16 @@ abstract class TransactedStreams {
                                 found.run().position(), found.run().endPosition())
                         .boxed())
                 .toList();
+    }
+
+    static List<Long> offsets(long first, long last) {
+        return LongStream.rangeClosed(first, last).boxed().toList();
+    }
+
+    Map<String, Long> figures(int group) {
+        return stream(group)
+                .describe(new QueueDetails(stream(group).stats(), List.of(), null))
+                .figures();
     }
 
     TopicQueue stream(int group) {

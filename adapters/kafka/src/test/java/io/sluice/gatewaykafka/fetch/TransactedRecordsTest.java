@@ -73,6 +73,21 @@ class TransactedRecordsTest {
         assertThat(nextOffsets(committedFrom(0).setMaxBytes(1))).containsExactly(2L);
     }
 
+    @Test
+    void onlyAReaderOfUncommittedRecordsFindsAbortedOnes() {
+        producer.write();
+        producer.end(false);
+        producer.write();
+        producer.end(true);
+        producer.write();
+        producer.end(false);
+        rig.node.passEverywhere(50);
+
+        assertThat(FetchRig.offsets(rig.fetch(rig.from(0)), 0)).containsExactly(0L, 1L, 2L);
+        assertThat(FetchRig.offsets(rig.fetch(committedFrom(0)), 0)).containsExactly(1L);
+        assertThat(List.of(list(1, 0), list(1, 1))).containsExactly(0L, 1L);
+    }
+
     private List<Long> nextOffsets(FetchRequestData request) {
         List<Long> offsets = new ArrayList<>();
         FetchResponse.recordsOrFail(FetchRig.first(rig.fetch(request)))

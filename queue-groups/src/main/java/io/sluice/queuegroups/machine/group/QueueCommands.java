@@ -86,7 +86,7 @@ final class QueueCommands {
     void drop(CommandReader command) {
         DropCommand drop = DropCommand.read(command.payload());
         if (queues.find(drop.queueId()) instanceof TopicQueue stream && stream.compaction() != null) {
-            stream.changeStream(line -> line.drop(drop));
+            stream.changeStream(line -> line.annex.drop(drop));
             queues.turns().touch(stream);
         }
     }

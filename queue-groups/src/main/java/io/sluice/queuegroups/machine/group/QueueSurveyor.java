@@ -177,7 +177,7 @@ public final class QueueSurveyor {
         // A pause only puts the loss off.
         Ttl after = next.pause().isInForce() ? next.unpaused() : next;
         long[] count = {0};
-        queue.forEachRun(
+        queue.forEachDeliverable(
                 chunk -> {
                     boolean concerned = chunk.hasVersion1() || after.endMs(chunk.minTtlFromMs()) <= byMs;
                     if (concerned && --chunksLeft < 0) {

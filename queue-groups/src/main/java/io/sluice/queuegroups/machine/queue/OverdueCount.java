@@ -35,7 +35,7 @@ public final class OverdueCount {
         OverdueCount count = new OverdueCount(queue.definition().ttl(), nowMs, mostChunks);
         // The messages of a delayed exchange expire in order to be delivered.
         if (!DelayQueues.includes(queue) && !queue.definition().isState()) {
-            queue.forEachRun(count::decodes, count::add);
+            queue.forEachDeliverable(count::decodes, count::add);
             NamedSubscriptions named = queue.named();
             TopicSessions sessions = named == null ? null : named.sessions();
             if (sessions != null) {

@@ -135,6 +135,11 @@ public interface Queue {
     /** Sees every live run, those of unwanted chunks excepted. */
     void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor);
 
+    /** As {@link #forEachRun}, without aborted records. */
+    default void forEachDeliverable(Predicate<Chunk> wanted, Consumer<Run> visitor) {
+        forEachRun(wanted, visitor);
+    }
+
     long heldMessages();
 
     /** About the memory that it takes. */

@@ -95,7 +95,7 @@ final class TopicIntake {
         }
         for (TopicLine line : to) {
             line.publish(run, newRun.delayMs());
-            line.noteTimes(run, entry, newRun.offset());
+            line.annex.noteTimes(run, entry, newRun.offset());
             subscriptions.wake(line);
         }
     }

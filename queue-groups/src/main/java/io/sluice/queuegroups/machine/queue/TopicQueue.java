@@ -148,7 +148,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     /** Null unless it is a compacted stream. */
     public @Nullable Compaction compaction() {
-        return definition().compacts() ? subscriptions.wholeLine().compaction() : null;
+        return definition().compacts() ? subscriptions.wholeLine().annex.compaction() : null;
     }
 
     /** Removes messages from the line of a stream. */
@@ -445,6 +445,12 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor) {
+        forEachDeliverable(wanted, visitor);
+        lines.forEachAborted(wanted, visitor);
+    }
+
+    @Override
+    public void forEachDeliverable(Predicate<Chunk> wanted, Consumer<Run> visitor) {
         shared.forEach(visitor);
         if (retainedMessages != null) {
             retainedMessages.table().forEach(wanted, row -> visitor.accept(row.run()));

@@ -1,8 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.queuegroups.machine.context.QueueDefinition;
-import io.sluice.queuegroups.machine.queue.topic.TopicLine;
-import io.sluice.queuegroups.machine.queue.topic.TopicSubscriptions;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * transaction.
  *
  * <p><em>Invariants:</em> a stream's stable offset is its lowest such offset. An aborted transaction stays unfinished
- * until ticks have removed its records. A stream that is listed here keeps its form.
+ * until ticks have set its records aside. A stream that is listed here keeps its form.
  */
 public final class UnstableStreams {
     private static final int STREAM_HEAP_BYTES = 200;
@@ -86,7 +84,7 @@ public final class UnstableStreams {
         heapBytes += ranges.isEmpty() ? TRANSACTION_HEAP_BYTES : -ranges.heapBytes();
         ranges.add(start, start + count);
         heapBytes += ranges.heapBytes();
-        topicOf(stream).all().wholeLine().noteTransaction(firstOffset);
+        topicOf(stream).all().wholeLine().annex.noteTransaction(firstOffset);
         follow(stream);
     }
 
@@ -171,11 +169,9 @@ public final class UnstableStreams {
     }
 
     private void cut(Unstable stream) {
-        TopicSubscriptions subscriptions = topicOf(stream).all();
-        TopicLine line = subscriptions.wholeLine();
         OffsetRanges ranges = stream.aborted.firstEntry().getValue();
         heapBytes -= ranges.heapBytes();
-        ranges.cut(line.ready, subscriptions.readersOf(line));
+        topicOf(stream).all().wholeLine().annex.abortSome(ranges);
         heapBytes += ranges.heapBytes();
         if (ranges.isEmpty()) {
             stream.aborted.pollFirstEntry();

@@ -8,6 +8,7 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import it.unimi.dsi.fastutil.longs.Long2IntAVLTreeMap;
 import it.unimi.dsi.fastutil.longs.Long2IntSortedMap;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * which messages were dropped stand at the front, even if they do not know it yet.
  */
 public final class Line {
+    private static final RunDeque.Rewriter UNCHANGED = (run, kept) -> kept.accept(run);
+
     private final Storage storage;
     /** By end position. The first one may begin before the front. */
     private final TreeMap<Long, Chunk> sealed = new TreeMap<>();
@@ -109,11 +112,8 @@ public final class Line {
 
     /** Adds messages behind all others. */
     public void add(Run run) {
-        storage.hold(run);
-        added += run.count();
-        bytes += run.bytes();
+        hold(run);
         end = run.endPosition();
-        minExpiryMs = Math.min(minExpiryMs, run.expiryMs());
         tail.add(run);
         if (tail.size() >= chunkRuns) {
             sealed.put(end, Chunk.seal(tail));
@@ -121,26 +121,29 @@ public final class Line {
         }
     }
 
+    private void hold(Run run) {
+        storage.hold(run);
+        added += run.count();
+        bytes += run.bytes();
+        minExpiryMs = Math.min(minExpiryMs, run.expiryMs());
+    }
+
     /** Adds runs that lie before all that it holds. It must have no readers. */
     void prepend(List<Run> runs) {
         edits++;
         // The front moves back, so what was released must go from the first part.
-        RunDeque.Rewriter same = (run, kept) -> kept.accept(run);
         if (sealed.isEmpty()) {
             tail.replaceAll(this::live);
         } else {
             sealed.put(
                     sealed.firstKey(),
-                    Chunk.seal(rewritten(sealed.firstEntry().getValue().runList(), same)));
+                    Chunk.seal(rewritten(sealed.firstEntry().getValue().runList(), UNCHANGED)));
         }
-        runs.forEach(storage::hold);
+        runs.forEach(this::hold);
         Chunk chunk = Chunk.seal(runs);
         sealed.put(chunk.endPosition(), chunk);
-        added += chunk.messages();
-        bytes += chunk.bytes();
         front = chunk.startPosition();
         end = Math.max(end, chunk.endPosition());
-        minExpiryMs = Math.min(minExpiryMs, chunk.minExpiryMs());
     }
 
     void enter(long position) {
@@ -399,11 +402,10 @@ public final class Line {
 
     private List<Run> withoutExpired(List<Run> runs, Ttl ttl, long nowMs, Supplier<List<LineReader>> readers) {
         edits++;
-        long before = added;
-        TreeMap<Long, Gone> gone = new TreeMap<>();
+        RemovedRuns removed = new RemovedRuns();
         List<Run> kept = rewritten(runs, (run, stays) -> {
             if (ttl.expired(run, nowMs)) {
-                gone.put(run.position(), new Gone(run, before - added));
+                removed.add(run.position(), run.endPosition());
                 storage.release(run);
                 added -= run.count();
                 bytes -= run.bytes();
@@ -411,37 +413,40 @@ public final class Line {
                 stays.accept(ttl.convert(run));
             }
         });
-        for (LineReader reader : gone.isEmpty() ? List.<LineReader>of() : readers.get()) {
-            Map.Entry<Long, Gone> last = gone.lowerEntry(reader.position());
-            long read = last == null ? 0 : last.getValue().countBefore(reader.position());
-            reader.removed(read, before - added - read);
-        }
+        removed.tell(removed.count() == 0 ? List.of() : readers.get(), true);
         return kept;
-    }
-
-    /** @param earlierCount messages that were removed in front of the run */
-    private record Gone(Run run, long earlierCount) {
-        long countBefore(long place) {
-            return earlierCount + Math.min(run.count(), place - run.position());
-        }
     }
 
     /** Removes messages anywhere, and leaves the front. They count as never added; unstable ones are not missed. */
     public void remove(DropCommand drop, List<LineReader> readers) {
         edits++;
         RunThinning thinning = new RunThinning(drop, storage);
-        List<Run> kept = rewritten(takeAround(drop.start(), drop.end()), thinning);
-        int chunkCount = (kept.size() + chunkRuns - 1) / chunkRuns;
-        for (int i = 0; i < chunkCount; i++) {
-            Chunk chunk = Chunk.seal(kept.subList(kept.size() * i / chunkCount, kept.size() * (i + 1) / chunkCount));
-            sealed.put(chunk.endPosition(), chunk);
-        }
-        long count = thinning.removedBefore(end);
-        added -= count;
+        seal(rewritten(takeAround(drop.start(), drop.end()), thinning));
+        added -= thinning.removed.count();
         bytes -= thinning.removedBytes();
-        for (LineReader reader : readers) {
-            long read = thinning.removedBefore(reader.position());
-            reader.removed(read, drop.start() < unstableFrom ? count - read : 0);
+        thinning.removed.tell(readers, drop.start() < unstableFrom);
+    }
+
+    /** Fills gaps with those of these ordered runs that are not before the front. It must have no readers. */
+    void insert(List<Run> runs) {
+        List<Run> all = rewritten(runs, UNCHANGED);
+        if (all.isEmpty()) {
+            return;
+        }
+        edits++;
+        all.forEach(this::hold);
+        long to = all.get(all.size() - 1).endPosition();
+        all.addAll(rewritten(takeAround(all.get(0).position(), to), UNCHANGED));
+        all.sort(Comparator.comparingLong(Run::position));
+        end = Math.max(end, to);
+        seal(all);
+    }
+
+    private void seal(List<Run> runs) {
+        int chunkCount = (runs.size() + chunkRuns - 1) / chunkRuns;
+        for (int i = 0; i < chunkCount; i++) {
+            Chunk chunk = Chunk.seal(runs.subList(runs.size() * i / chunkCount, runs.size() * (i + 1) / chunkCount));
+            sealed.put(chunk.endPosition(), chunk);
         }
     }
 

@@ -13,6 +13,8 @@ public final class OffsetRanges {
     public static final int CUT_RUNS = 256;
 
     private static final DropCommand.Step NO_ROUND = new DropCommand.Step(0, 0, 0);
+    private static final int WITHIN = 0;
+    private static final int BETWEEN = 1;
 
     /** The start and the end of each range. */
     private final LongArrayList bounds = new LongArrayList(2);
@@ -35,8 +37,8 @@ public final class OffsetRanges {
         return 10L * bounds.size();
     }
 
-    /** Removes the messages of the first ranges from the line, and forgets these ranges. */
-    public void cut(Line line, List<LineReader> readers) {
+    /** Moves the messages of the first ranges from the line to {@code aside}, and forgets these ranges. */
+    public void cut(Line line, List<LineReader> readers, Line aside) {
         long start = Math.max(line.front(), bounds.getLong(0));
         List<Run> runs = new ArrayList<>();
         line.visit(start, run -> run.position() < bounds.topLong() && runs.add(run) && runs.size() < CUT_RUNS);
@@ -44,7 +46,11 @@ public final class OffsetRanges {
                 ? bounds.topLong()
                 : Math.min(bounds.topLong(), runs.get(CUT_RUNS - 1).endPosition());
         if (start < end) {
-            line.remove(new DropCommand(0, NO_ROUND, start, end, between(runs), null), readers);
+            aside.insert(parts(runs, WITHIN));
+            List<DropCommand.Kept> kept = parts(runs, BETWEEN).stream()
+                    .map(run -> new DropCommand.Kept(run.position(), run.count(), Math.toIntExact(run.bytes())))
+                    .toList();
+            line.remove(new DropCommand(0, NO_ROUND, start, end, kept, null), readers);
         }
         int done = 0;
         while (done < bounds.size() && bounds.getLong(done + 1) <= end) {
@@ -56,24 +62,23 @@ public final class OffsetRanges {
         }
     }
 
-    /** The parts of these runs that lie between two ranges. */
-    private List<DropCommand.Kept> between(List<Run> runs) {
-        List<DropCommand.Kept> kept = new ArrayList<>();
-        int gap = 1;
+    /** The parts of these runs that lie {@link #WITHIN} a range, or {@link #BETWEEN} two. */
+    private List<Run> parts(List<Run> runs, int firstBound) {
+        List<Run> parts = new ArrayList<>();
+        int at = firstBound;
         for (Run run : runs) {
-            for (; gap + 1 < bounds.size(); gap += 2) {
-                long from = Math.max(run.position(), bounds.getLong(gap));
-                long to = Math.min(run.endPosition(), bounds.getLong(gap + 1));
+            for (; at + 1 < bounds.size(); at += 2) {
+                long from = Math.max(run.position(), bounds.getLong(at));
+                long to = Math.min(run.endPosition(), bounds.getLong(at + 1));
                 if (from < to) {
-                    Run part = run.part((int) (from - run.position()), (int) (to - from));
-                    kept.add(new DropCommand.Kept(from, part.count(), Math.toIntExact(part.bytes())));
+                    parts.add(run.part((int) (from - run.position()), (int) (to - from)));
                 }
-                if (bounds.getLong(gap + 1) > run.endPosition()) {
+                if (bounds.getLong(at + 1) > run.endPosition()) {
                     break;
                 }
             }
         }
-        return kept;
+        return parts;
     }
 
     public void write(StateWriter out) {

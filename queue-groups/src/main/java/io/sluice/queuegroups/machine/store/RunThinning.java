@@ -3,23 +3,16 @@ package io.sluice.queuegroups.machine.store;
 import io.sluice.queuegroups.api.command.DropCommand;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Says what a DROP leaves of each run, and releases the rest. It must see the runs in order. Use it once. */
 final class RunThinning implements RunDeque.Rewriter {
+    final RemovedRuns removed = new RemovedRuns();
     private final DropCommand drop;
     private final Storage storage;
 
-    /** By their first position. */
-    private final TreeMap<Long, Gap> gaps = new TreeMap<>();
-
     private int nextKept;
-    private long removedCount;
     private long removedBytes;
-
-    private record Gap(long count, long earlierCount) {}
 
     RunThinning(DropCommand drop, Storage storage) {
         this.drop = drop;
@@ -34,13 +27,13 @@ final class RunThinning implements RunDeque.Rewriter {
         }
         long reached = run.position();
         for (Run part : keptParts(run)) {
-            noteGap(reached, part.position());
+            removed.add(reached, part.position());
             reached = part.endPosition();
             storage.hold(part);
             removedBytes -= part.bytes();
             replacement.accept(part);
         }
-        noteGap(reached, run.endPosition());
+        removed.add(reached, run.endPosition());
         storage.release(run);
         removedBytes += run.bytes();
     }
@@ -70,20 +63,6 @@ final class RunThinning implements RunDeque.Rewriter {
     private static Run within(Run run, long start, long end) {
         long from = Math.max(start, run.position());
         return run.part((int) (from - run.position()), (int) (Math.min(end, run.endPosition()) - from));
-    }
-
-    private void noteGap(long start, long end) {
-        if (start < end) {
-            gaps.put(start, new Gap(end - start, removedCount));
-            removedCount += end - start;
-        }
-    }
-
-    long removedBefore(long position) {
-        Map.Entry<Long, Gap> last = gaps.lowerEntry(position);
-        return last == null
-                ? 0
-                : last.getValue().earlierCount + Math.min(last.getValue().count, position - last.getKey());
     }
 
     long removedBytes() {

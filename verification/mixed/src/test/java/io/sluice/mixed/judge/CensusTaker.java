@@ -180,7 +180,8 @@ final class CensusTaker {
             KafkaClient client = new KafkaClient(new Client.Door(nodes, node, tenant.login(KEY), stream.group()));
             try {
                 for (int index = 0; index < partitions.size(); index++) {
-                    long first = partitions.get(index).getLong("firstOffset", 1L) - 1;
+                    JsonObject figures = partitions.get(index);
+                    long first = figures.getLong("stableOffset", figures.getLong("nextOffset", 1L)) - 1;
                     for (String body : client.readUncommitted(stream.queue(), index, first)) {
                         if (!peeked.contains(Ledger.idOf(body))) {
                             into.add(new QueueState.Stored(Ledger.idOf(body), "", index, false, true));

@@ -84,6 +84,11 @@ public final class Compaction {
         return totals.definition().options().get(option);
     }
 
+    /** Younger messages are not compacted. */
+    long lagMs() {
+        return Math.max(LEAST_LAG_MS, option(QueueOption.COMPACTION_LAG_MS));
+    }
+
     /** Whether time alone can make a round due. */
     public boolean hasWork() {
         return cleanEnd() < line.end() || !marks.isEmpty() && sweptEnd < line.end() - 1;
@@ -96,7 +101,7 @@ public final class Compaction {
             return null;
         }
         long start = cleanEnd();
-        long oldMs = nowMs - Math.max(LEAST_LAG_MS, option(QueueOption.COMPACTION_LAG_MS));
+        long oldMs = nowMs - lagMs();
         Run last = start == line.end() ? null : new LineCursor(line).at(line.end() - 1);
         long lastMs = last == null ? 0 : Line.enteredMs(last);
         long end = last != null && lastMs <= oldMs || start == line.end()

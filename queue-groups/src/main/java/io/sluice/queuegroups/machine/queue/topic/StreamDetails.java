@@ -16,17 +16,23 @@ public final class StreamDetails {
      */
     public static QueueDetails describe(TopicLine line, QueueDetails details, long inLines, SharedRuns unsettled) {
         Line ready = line.ready;
-        Compaction compaction = line.compaction();
+        Compaction compaction = line.annex.compaction();
         long gaps = ready.end() - ready.front() - ready.messages();
         QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
         all = gaps == 0 ? all : all.with("gaps", gaps);
+        all = line.annex.abortedCount() == 0 ? all : all.with("aborted", line.annex.abortedCount());
         long stableOffset = ready.stable().end();
         all = stableOffset < ready.end() ? all.with("stableOffset", stableOffset) : all;
         long older = unsettled.messagesBefore(ready.front());
-        // Without compaction, a gap is a message that an earlier form gave out ahead of its turn.
-        long inGaps = compaction == null ? Math.min(gaps, unsettled.messages() - older) : 0;
+        // Without compaction and aborts, a gap is a message that an earlier form gave out ahead of its turn.
+        long inGaps = compaction == null ? Math.min(gaps - abortedOffsets(line), unsettled.messages() - older) : 0;
         long unretained = inLines - ready.messages() + older + inGaps;
         all = unretained == 0 ? all : all.with("unretained", unretained);
         return compaction == null ? all : compaction.describe(all);
+    }
+
+    private static long abortedOffsets(TopicLine line) {
+        long from = line.annex.intactFrom();
+        return line.ready.end() - from - line.ready.countFrom(from);
     }
 }

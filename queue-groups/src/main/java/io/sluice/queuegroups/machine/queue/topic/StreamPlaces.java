@@ -45,7 +45,7 @@ final class StreamPlaces {
 
         long last =
                 ready.stable().of(ready.first()) == null ? 0 : ready.stable().lastPosition();
-        return " " + new StreamExtent(line.intactFrom(), last);
+        return " " + new StreamExtent(line.annex.intactFrom(), last);
     }
 
     static long offset(Line line, StartPosition to, ShardScope shard) {

@@ -62,7 +62,7 @@ public final class TopicFigures {
     private void add(TopicLine line) {
         ready += line.messages() - line.delayedMessages();
         delayed += line.delayedMessages();
-        bytes += line.bytes();
+        bytes += line.bytes() + line.annex.abortedBytes();
         oldestMs = Math.min(oldestMs, line.oldestMs());
     }
 

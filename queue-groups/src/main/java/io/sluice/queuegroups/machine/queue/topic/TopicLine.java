@@ -3,7 +3,6 @@ package io.sluice.queuegroups.machine.queue.topic;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.DropReason;
-import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -23,7 +22,6 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.SessionMarks;
 import io.sluice.queuegroups.machine.store.SharedRuns;
-import io.sluice.queuegroups.machine.store.TimeIndex;
 import io.sluice.queuegroups.machine.store.Ttl;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.nio.ByteBuffer;
@@ -50,33 +48,28 @@ public final class TopicLine {
     private static final int BURST_MS = 30_000;
 
     private static final int SHRINKING = 1;
-    private static final int HAS_TIMES = 2;
-    private static final int TRANSACTED = 4;
 
     public final long id;
     final String filter;
     final LineMatch match;
     public final Line ready;
+    public final StreamAnnex annex;
     /** Subscriptions that have read all of it, and whose consumers may have credit. */
     final ObjectLinkedOpenHashSet<TopicSubscription> idle = new ObjectLinkedOpenHashSet<>(2);
 
     final @Nullable SessionLine session;
+    final GroupContext context;
+    final QueueTotals totals;
+    final Function<TopicLine, List<LineReader>> readers;
 
     private final @Nullable SessionLines sessions;
-    private final GroupContext context;
-    private final QueueTotals totals;
+
     private final Positions positions;
-    private final Function<TopicLine, List<LineReader>> readers;
-    private @Nullable TimeIndex times;
+
     private DelayedRuns delayed;
 
     /** Whether ticks have yet to bring it within the bounds of the last definition. */
     private boolean shrinking;
-
-    private @Nullable Compaction compaction;
-
-    /** Where the first transaction began since it is a stream without compaction; 0 if none has. */
-    private long transactedFrom;
 
     private TopicLine(
             long id, LineMatch match, Shared shared, Line ready, DelayedRuns delayed, @Nullable SessionLine session) {
@@ -91,10 +84,11 @@ public final class TopicLine {
         this.readers = shared.readers();
         this.ready = ready;
         this.delayed = delayed;
+        this.annex = new StreamAnnex(this);
         if (session != null) {
             ready.sealEvery(SESSION_CHUNK_RUNS);
         }
-        followCompaction();
+        annex.followCompaction();
     }
 
     TopicLine(long id, LineMatch match, Shared shared, @Nullable SessionLine session) {
@@ -180,7 +174,7 @@ public final class TopicLine {
     }
 
     /** A message's own TTL, from an earlier form, does not hold up the retention of a stream. */
-    private long expiryMs(Run run) {
+    long expiryMs(Run run) {
         Ttl ttl = definition().ttl();
         return Math.min(ttl.expiryMs(run), definition().isStream() ? ttl.endMs(Line.enteredMs(run)) : Run.NEVER);
     }
@@ -204,12 +198,12 @@ public final class TopicLine {
         return delayed.messages();
     }
 
-    private long roomMessages() {
+    long roomMessages() {
         long most = definition().maxMessages();
         return most == 0 ? Long.MAX_VALUE / 2 : scaled(most) - messages();
     }
 
-    private long roomBytes() {
+    long roomBytes() {
         long most = definition().maxBytes();
         return most == 0 ? Long.MAX_VALUE / 2 : scaled(most) - bytes();
     }
@@ -302,18 +296,6 @@ public final class TopicLine {
         }
     }
 
-    /** After {@link #publish}. @param position of the run's first message in the entry */
-    public void noteTimes(Run run, ByteBuffer entry, int position) {
-        if (retains() && context.shard().has(FormatFeature.KAFKA)) {
-            times = RecordTimes.add(times, ready, run, entry, position);
-        }
-    }
-
-    /** See {@link RecordTimes#candidate}. */
-    public long candidate(long from, long timeMs) {
-        return RecordTimes.candidate(times, ready, from, timeMs);
-    }
-
     private void spareOthers(SessionLine own, WorkBudget budget) {
         for (Run first = ready.first(); first != null && budget.take(1); first = ready.first()) {
             int count = own.excess(first, ready.bytes(), context.nowMs());
@@ -343,45 +325,10 @@ public final class TopicLine {
     }
 
     public void redefined() {
-        followCompaction();
+        annex.followCompaction();
         delayed.redefine(context.nowMs(), definition().delayMs());
         shrinking = context.shard().has(FormatFeature.STEPWISE_SHRINKING) && drops();
         shrinking &= exceedsRetention();
-    }
-
-    public void noteTransaction(long firstOffset) {
-        if (compaction == null && (transactedFrom == 0 || firstOffset < transactedFrom)) {
-            transactedFrom = firstOffset;
-        }
-    }
-
-    /** From this offset on, only aborts have removed messages. */
-    long intactFrom() {
-        if (compaction != null) {
-            return compaction.intactFrom(context.nowMs());
-        }
-        return transactedFrom == 0 ? ready.end() : Math.max(ready.front(), transactedFrom);
-    }
-
-    private void followCompaction() {
-        if (!retains() || definition().compacts()) {
-            transactedFrom = 0;
-        } else if (compaction != null && ready.stable().end() < ready.end()) {
-            transactedFrom = ready.stable().end();
-        }
-        if (!retains() || !definition().compacts()) {
-            compaction = null;
-        } else if (compaction == null) {
-            compaction = new Compaction(ready, totals);
-        }
-    }
-
-    public @Nullable Compaction compaction() {
-        return compaction;
-    }
-
-    public void drop(DropCommand drop) {
-        Objects.requireNonNull(compaction).apply(drop, context.nowMs(), () -> readers.apply(this));
     }
 
     /** Returns the answer to a {@link TruncateCommand}. As with retention, only unread messages count as dropped. */
@@ -423,6 +370,7 @@ public final class TopicLine {
         while (delayed.nextDueMs() <= context.nowMs() && budget.take(1)) {
             ripen();
         }
+        annex.tick(budget);
     }
 
     /** Gives messages that come from elsewhere a position of their own. */
@@ -446,7 +394,8 @@ public final class TopicLine {
     public long nextDueMs() {
         Run first = ready.first();
         long expiryMs = first == null ? Run.NEVER : Math.min(expiryMs(first), overflowMs());
-        return hasRead() || exceedsRetention() ? context.nowMs() : Math.min(expiryMs, delayed.nextDueMs());
+        long dueMs = Math.min(expiryMs, Math.min(delayed.nextDueMs(), annex.nextDueMs()));
+        return hasRead() || exceedsRetention() ? context.nowMs() : dueMs;
     }
 
     /** When the oldest message was published that some subscription did not read; {@link Run#NEVER} without one. */
@@ -457,7 +406,7 @@ public final class TopicLine {
 
     /** Whether no subscription has the filter, and nothing is left to release. */
     public boolean isOver() {
-        return !takesMessages() && messages() == 0;
+        return !takesMessages() && messages() == 0 && annex.abortedCount() == 0;
     }
 
     /** Gives up what is delayed, since nobody will get it. */
@@ -467,6 +416,7 @@ public final class TopicLine {
 
     public void releaseLater(PendingReleases releases) {
         releaseDelayedLater(releases);
+        annex.releaseLater(releases);
         // Pending releases know nothing of the pool.
         while (session != null && session.hasPooled()) {
             ready.drop(Integer.MAX_VALUE);
@@ -491,6 +441,7 @@ public final class TopicLine {
                 rewriter.rewrite(run, replacement);
             }
         });
+        annex.withAborted(aborted -> aborted.rewrite(wanted, wantedRun, rewriter));
         WorkBudget unlimited = new WorkBudget(Integer.MAX_VALUE);
         for (RunDeque bucket : delayed.buckets()) {
             bucket.rewrite(wanted, wantedRun, rewriter, unlimited);
@@ -510,10 +461,7 @@ public final class TopicLine {
     }
 
     long heapBytes() {
-        return (times == null ? 0 : times.heapBytes())
-                + ready.heapBytes()
-                + delayed.heapBytes()
-                + (compaction == null ? 0 : Compaction.HEAP_BYTES);
+        return ready.heapBytes() + delayed.heapBytes() + annex.heapBytes();
     }
 
     /** The delayed messages, each with the time at which it is due. */
@@ -532,9 +480,7 @@ public final class TopicLine {
 
     public void verify(List<LineReader> readers) {
         ready.verify(readers);
-        if (compaction != null) {
-            compaction.verify();
-        }
+        annex.verify();
         long[] sums = {ready.messages(), ready.bytes()};
         forEachDelayed(run -> {
             sums[0] += run.count();
@@ -542,9 +488,6 @@ public final class TopicLine {
         });
         Check.same(sums[0], messages(), "messages of a line");
         Check.same(sums[1], bytes(), "bytes of a line");
-        if (times != null) {
-            times.verify(ready);
-        }
     }
 
     void write(StateWriter out) {
@@ -559,19 +502,9 @@ public final class TopicLine {
         ready.write(out);
         delayed.write(out);
         if (out.has(FormatFeature.STEPWISE_SHRINKING)) {
-            out.u8((shrinking ? SHRINKING : 0)
-                    | (times == null ? 0 : HAS_TIMES)
-                    | (transactedFrom == 0 ? 0 : TRANSACTED));
-            if (transactedFrom != 0) {
-                out.varint(transactedFrom);
-            }
+            out.u8((shrinking ? SHRINKING : 0) | annex.flags());
         }
-        if (times != null) {
-            times.write(out);
-        }
-        if (compaction != null) {
-            compaction.write(out);
-        }
+        annex.write(out);
     }
 
     static TopicLine read(StateReader in, Shared shared) {
@@ -587,11 +520,7 @@ public final class TopicLine {
         TopicLine line = new TopicLine(id, match, shared, ready, delayed, session);
         int flags = in.has(FormatFeature.STEPWISE_SHRINKING) ? in.u8() : 0;
         line.shrinking = (flags & SHRINKING) != 0;
-        line.transactedFrom = (flags & TRANSACTED) == 0 ? 0 : in.varint();
-        line.times = (flags & HAS_TIMES) == 0 ? null : TimeIndex.read(in);
-        if (line.compaction != null) {
-            line.compaction.read(in);
-        }
+        line.annex.read(in, flags);
         return line;
     }
 }

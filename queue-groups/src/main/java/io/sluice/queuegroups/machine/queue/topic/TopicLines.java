@@ -137,6 +137,13 @@ public final class TopicLines {
         all().forEach(line -> line.forEachRun(wanted, visitor));
     }
 
+    public void forEachAborted(Predicate<Chunk> wanted, Consumer<Run> visitor) {
+        TopicLine whole = peek(LineMatch.ALL);
+        if (whole != null) {
+            whole.annex.withAborted(aborted -> aborted.forEach(wanted, visitor));
+        }
+    }
+
     public void verify() {
         all().forEach(line -> line.verify(shared.readers().apply(line)));
         if (sessions != null) {

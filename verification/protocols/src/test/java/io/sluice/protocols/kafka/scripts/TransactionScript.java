@@ -61,7 +61,8 @@ final class TransactionScript implements BrokerScript {
                     .get();
         }
         end(0, true);
-        read();
+        read("read_committed");
+        read("read_uncommitted");
     }
 
     private Properties settings(Map<String, String> more) {
@@ -129,20 +130,20 @@ final class TransactionScript implements BrokerScript {
             producer.abortTransaction();
         }
         producer.beginTransaction();
-        try (var consumer = consumer()) {
+        try (var consumer = consumer("read_committed")) {
             notes.add(who
                     + (commit ? " commits " : " aborts ")
                     + consumer.committed(Set.of(new TopicPartition(topic, who))));
         }
     }
 
-    private KafkaConsumer<String, String> consumer() {
+    private KafkaConsumer<String, String> consumer(String level) {
         return new KafkaConsumer<>(
                 settings(Map.of(
                         "group.id",
                         topic,
                         "isolation.level",
-                        "read_committed",
+                        level,
                         "enable.auto.commit",
                         "false",
                         "fetch.max.wait.ms",
@@ -151,16 +152,16 @@ final class TransactionScript implements BrokerScript {
                 new StringDeserializer());
     }
 
-    private void read() {
-        try (var consumer = consumer()) {
+    private void read(String level) {
+        try (var consumer = consumer(level)) {
             for (int index = 0; index < PARTITIONS; index++) {
                 TopicPartition partition = new TopicPartition(topic, index);
                 consumer.assign(List.of(partition));
                 consumer.seek(partition, 0);
                 Account.eventually(() -> {
                     consumer.poll(Duration.ofMillis(100))
-                            .forEach(each -> notes.add(partition + " has " + each.value()));
-                    return notes.contains(partition + " has last");
+                            .forEach(each -> notes.add(level + ": " + partition + " has " + each.value()));
+                    return notes.contains(level + ": " + partition + " has last");
                 });
             }
         }

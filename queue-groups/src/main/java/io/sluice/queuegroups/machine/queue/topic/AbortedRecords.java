@@ -1,0 +1,85 @@
+package io.sluice.queuegroups.machine.queue.topic;
+
+import io.sluice.queuegroups.machine.queue.work.AvailableMessages;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.Line;
+import io.sluice.queuegroups.machine.store.LineCursor;
+import io.sluice.queuegroups.machine.store.Run;
+import java.util.List;
+
+/**
+ * The newest aborted records of a stream, which only Kafka's {@code read_uncommitted} gets (docs/adr/0228).
+ *
+ * <p><em>Invariants:</em> they lie in gaps of the stream's line. They use only the room that its bounds have left, and
+ * their removal counts as no drop.
+ */
+final class AbortedRecords {
+    /** So a producer that aborts again and again does not fill its tenant's storage. */
+    private static final int MOST_BYTES = 4 << 20;
+    /** Bounds their heap, and the work of an insertion. */
+    private static final int MOST_RECORDS = 10_000;
+
+    private static final int HEAP_BYTES = 400;
+
+    final Line line;
+    private final TopicLine owner;
+
+    AbortedRecords(TopicLine owner, Line line) {
+        this.owner = owner;
+        this.line = line;
+    }
+
+    /** Drops what has no room or is too old. Ticks do what the budget leaves. */
+    void trim(long nowMs, WorkBudget budget) {
+        for (Run first = line.first(); first != null && dueMs(first) <= nowMs && budget.take(1); first = line.first()) {
+            line.drop(
+                    expiryMs(first) <= nowMs
+                            ? first.count()
+                            : AvailableMessages.needed(first, excessCount(first), excessBytes()));
+        }
+    }
+
+    /** May be in the past. */
+    long nextDueMs() {
+        Run first = line.first();
+        return first == null ? Run.NEVER : dueMs(first);
+    }
+
+    private long dueMs(Run first) {
+        return excessCount(first) > 0 || excessBytes() > 0 ? 0 : expiryMs(first);
+    }
+
+    private long excessCount(Run first) {
+        long passed = owner.ready.front() - first.position();
+        return Math.max(passed, line.messages() - Math.min(MOST_RECORDS, owner.roomMessages()));
+    }
+
+    private long excessBytes() {
+        return line.bytes() - Math.min(MOST_BYTES, owner.roomBytes());
+    }
+
+    /** Compaction does not see them, so they must not outlast a later tombstone of their key. */
+    private long expiryMs(Run run) {
+        if (!owner.retains()) {
+            return 0;
+        }
+        Compaction compaction = owner.annex.compaction();
+        long lagMs = compaction == null ? Run.NEVER : compaction.lagMs();
+        long enteredMs = Line.enteredMs(run);
+        return enteredMs + Math.min(lagMs, owner.expiryMs(run) - enteredMs);
+    }
+
+    long heapBytes() {
+        return HEAP_BYTES + line.heapBytes();
+    }
+
+    void verify() {
+        line.verify(List.of());
+        LineCursor visible = new LineCursor(owner.ready);
+        line.forEach(chunk -> true, run -> {
+            Run next = visible.at(run.position());
+            Check.that(next == null || next.position() >= run.endPosition(), "an aborted record is in its stream");
+        });
+    }
+}
