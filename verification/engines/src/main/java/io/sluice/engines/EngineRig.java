@@ -96,8 +96,17 @@ final class EngineRig implements AutoCloseable {
         start(name, command);
     }
 
-    /** Ends a process as {@code kill -9} does. */
+    /** Ends a process as {@code kill -9} does. Fails if it has ended by itself. */
     void kill(String name) {
+        require(running.get(name).isAlive(), name + " ended before it was killed");
+        destroy(name);
+    }
+
+    void requireAllAlive() {
+        running.forEach((name, process) -> require(process.isAlive(), name + " has ended"));
+    }
+
+    private void destroy(String name) {
         running.remove(name).destroyForcibly().onExit().join();
     }
 
@@ -127,6 +136,6 @@ final class EngineRig implements AutoCloseable {
 
     @Override
     public void close() {
-        List.copyOf(running.keySet()).forEach(this::kill);
+        List.copyOf(running.keySet()).forEach(this::destroy);
     }
 }

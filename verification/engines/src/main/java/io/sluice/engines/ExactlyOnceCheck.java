@@ -67,7 +67,11 @@ final class ExactlyOnceCheck {
         } while (skippedCount() == 0);
 
         killAndRestart(cluster, coordinator(), "the coordinator");
-        killAndRestart(cluster, partitionLeader(), "a partition's leader");
+        Node leader = partitionLeader();
+        killAndRestart(
+                cluster,
+                leader,
+                leader.id() == coordinator().id() ? "the coordinator, which leads all" : "a partition's leader");
 
         Node coordinator = coordinator();
         awaitOpenTransaction();
@@ -94,6 +98,7 @@ final class ExactlyOnceCheck {
                 follow() == lineCount && replayed.recordCount() == lineCount,
                 "of " + lineCount + " results, the first reader got " + followed.recordCount() + ", and a new one "
                         + replayed.recordCount());
+        rig.requireAllAlive();
         rig.say(lineCount + " results arrived exactly once, and none of " + skippedCount() + " aborted records");
     }
 
