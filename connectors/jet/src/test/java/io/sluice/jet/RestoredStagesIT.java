@@ -18,6 +18,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -110,6 +113,34 @@ final class RestoredStagesIT {
                         "{\"form\":\"stream\",\"partitions\":2}");
         client.publisher("g~1").publish("log", Message.of("x")).join();
         assertThatThrownBy(() -> read(source(), 1)).hasMessageContaining("g~1/log");
+    }
+
+    @Test
+    void theSourcePassesAbortedRecordsAlsoAfterARestore() throws Exception {
+        fill(1);
+        ReadingProcessor first = source();
+        read(first, 1);
+        Map.Entry<Object, Object> saved = snapshot(first);
+        abortOne();
+        fill(1);
+        assertThat(read(first, 1)).map(SluiceRecord::offset).containsExactly(3L);
+
+        ReadingProcessor second = source();
+        second.restoreFromSnapshot(saved.getKey(), saved.getValue());
+        assertThat(read(second, 1)).map(SluiceRecord::offset).containsExactly(3L);
+    }
+
+    private void abortOne() throws Exception {
+        Map<String, Object> settings = tenant.kafkaProperties();
+        settings.compute(
+                "sasl.jaas.config", (name, login) -> String.valueOf(login).replace("\" password", "/g\" password"));
+        settings.put("transactional.id", "writer");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("log", "aborted")).get();
+            producer.abortTransaction();
+        }
     }
 
     private void fill(int count) {

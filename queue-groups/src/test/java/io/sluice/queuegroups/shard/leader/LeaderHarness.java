@@ -78,7 +78,7 @@ final class LeaderHarness implements AutoCloseable {
 
     final BlockingQueue<EventBatch> batches = new LinkedBlockingQueue<>();
     final RecordingMeters meters = new RecordingMeters();
-    private final ShardStateMachine machine;
+    final ShardStateMachine machine;
     private final ShardLeader leader;
 
     LeaderHarness(Vertx vertx, Intake.Bounds bounds) throws Exception {

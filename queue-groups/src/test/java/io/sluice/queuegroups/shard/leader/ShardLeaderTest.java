@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
@@ -14,7 +15,9 @@ import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.api.command.TransactionParts;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
@@ -63,6 +66,23 @@ class ShardLeaderTest {
         List<List<String>> entries = shard.logged();
         assertThat(entries.get(before)).hasSize(1);
         assertThat(entries.get(before + 2)).hasSize(48);
+    }
+
+    @Test
+    void aCommitOfKafkaIsNotLoggedWhileItsTenantIsCaptured() throws Exception {
+        shard.send(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        shard.awaitIdle();
+        ShardCommand commit = new TransactCommand(TransactionStep.end("a", new TransactionStep.Writer(1, 0), 1, true))
+                .from(LeaderHarness.TENANT, LeaderHarness.GROUP, LeaderHarness.ORIGIN.pack(), 2);
+
+        shard.machine.exportHolds().pause(1, LeaderHarness.TENANT);
+        shard.send(commit);
+        assertThat(shard.failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
+        assertThat(shard.logged()).noneMatch(types -> types.contains("TRANSACT"));
+
+        shard.machine.exportHolds().resume(1);
+        shard.send(commit);
+        assertThat(shard.next(ShardEvent.Transacted.class).sender()).isEqualTo(2);
     }
 
     @Test
