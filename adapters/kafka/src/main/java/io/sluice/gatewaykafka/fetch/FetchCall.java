@@ -128,7 +128,7 @@ public final class FetchCall {
         return answer;
     }
 
-    private static void place(
+    private void place(
             FetchedPartition partition, StreamReader.From from, StreamReader.Place place, FetchedRecords records) {
         partition.error = ReadErrors.of(place.status());
         if (partition.error == KafkaError.NONE) {
@@ -137,7 +137,8 @@ public final class FetchCall {
             partition.stableOffset = place.stableOffset() - 1;
             long end = place.end(from.uncommitted());
             if (place.offset() == end && from.offset() < end) {
-                records.skipTo(from, end - 1);
+                // Only a client that asks for committed records is sure to hide markers from its application.
+                records.skipTo(from, end - 1, !from.uncommitted() || history.isStuck(from));
             }
         }
     }

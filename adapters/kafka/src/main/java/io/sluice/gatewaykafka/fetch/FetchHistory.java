@@ -16,6 +16,7 @@ final class FetchHistory {
     private static final int PARTITION_HEAP_BYTES = 250;
     private static final int NAME_HEAP_BYTES = 400;
     private static final int SHORTEST_WAIT_MS = 10;
+    private static final int STUCK_AFTER_ANSWERS = 5;
 
     private final KafkaClient client;
     /** The oldest first. */
@@ -27,7 +28,8 @@ final class FetchHistory {
     private boolean wasBehind;
     private long behindNs;
 
-    private record Position(long queueId, long offset) {}
+    /** @param answerCount answers in a row that should have moved the client on from {@code askedOffset} */
+    private record Position(long queueId, long offset, long askedOffset, int answerCount) {}
 
     private FetchHistory(KafkaClient client) {
         this.client = client;
@@ -84,11 +86,23 @@ final class FetchHistory {
         }
     }
 
+    /** Whether the client keeps asking for an offset that answers have passed, as if it could not read them. */
+    boolean isStuck(StreamReader.From from) {
+        return answerCount(from) == STUCK_AFTER_ANSWERS;
+    }
+
+    private int answerCount(StreamReader.From from) {
+        Position last = positions.get(from.stream());
+        return last != null && last.askedOffset == from.offset() ? last.answerCount : 0;
+    }
+
     void answered(StreamReader.From from, FetchedPartition partition) {
+        int answerCount =
+                partition.offset < partition.nextOffset ? Math.min(STUCK_AFTER_ANSWERS, answerCount(from) + 1) : 0;
         if (positions.remove(from.stream()) == null) {
             client.heap().add(PARTITION_HEAP_BYTES);
         }
-        positions.put(from.stream(), new Position(from.queueId(), partition.nextOffset));
+        positions.put(from.stream(), new Position(from.queueId(), partition.nextOffset, from.offset(), answerCount));
         if (positions.size() > MOST_PARTITIONS) {
             forget(positions.keySet().iterator().next());
         }

@@ -30,7 +30,7 @@ final class FetchedPartition {
         nextOffset = offset;
     }
 
-    /** All but the records. An abort removes its records, so no aborted transaction is ever listed. */
+    /** All but the records. Readers of committed records get no aborted ones, so they need no list of those. */
     AnswerWriter write(AnswerWriter out) {
         return out.put("partitionIndex", index)
                 .put("errorCode", error)

@@ -108,17 +108,16 @@ final class FetchedRecords implements StreamReader.Sink {
     }
 
     /** Moves the client over a gap that no record follows. Only before {@link #fill}. */
-    void skipTo(From stream, long endOffset) {
+    void skipTo(From stream, long endOffset, boolean byMarker) {
         if (buffer.maxCapacity() == 0) {
             expect(0);
         }
         if (!buffer.isReadable() || buffer.writerIndex() + RecordEncoder.GAP_BYTES <= maxBytes) {
             turnTo(stream).nextOffset = endOffset;
-            // Only a client that asks for committed records is sure to hide markers from its application.
-            if (stream.uncommitted()) {
-                encoder.skipTo(endOffset);
-            } else {
+            if (byMarker) {
                 encoder.markTo(endOffset);
+            } else {
+                encoder.skipTo(endOffset);
             }
             endSpan();
         }

@@ -8,6 +8,7 @@ import io.sluice.gatewaykafka.TransactingClient;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.TruncateCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,22 @@ class TransactedRecordsTest {
         assertThat(FetchRig.offsets(rig.fetch(rig.from(0)), 0)).containsExactly(0L, 1L, 2L);
         assertThat(FetchRig.offsets(rig.fetch(committedFrom(0)), 0)).containsExactly(1L);
         assertThat(List.of(list(1, 0), list(1, 1))).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void aClientThatEmptyBatchesDoNotMoveOverAGapGetsAMarker() {
+        producer.write();
+        producer.end(false);
+        rig.node.passEverywhere(50);
+        rig.apply(new TruncateCommand(rig.queueId(), TruncateCommand.ABORTED));
+
+        List<Boolean> markers = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            FetchResponse.recordsOrFail(FetchRig.first(rig.fetch(rig.from(0))))
+                    .batches()
+                    .forEach(batch -> markers.add(batch.isControlBatch()));
+        }
+        assertThat(markers).containsExactly(false, false, false, false, false, true);
     }
 
     private List<Long> nextOffsets(FetchRequestData request) {
