@@ -188,6 +188,11 @@ final class TenantLink implements TenantLookup, UsageListener {
     }
 
     @Override
+    public boolean isHalfFull(long tenantId) {
+        return directory.tenant(tenantId) != null && admission.gate(tenantId).storesHalfItsQuota();
+    }
+
+    @Override
     public boolean isFarOverStorage(long tenantId) {
         return directory.tenant(tenantId) != null && admission.gate(tenantId).storesTwiceItsQuota();
     }

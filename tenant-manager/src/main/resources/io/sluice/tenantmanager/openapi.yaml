@@ -1336,7 +1336,7 @@ paths:
     post:
       operationId: abortTransaction
       x-permission: manage
-      summary: Abort an open transaction as its timeout would, which drops its records and fences its producer
+      summary: Abort an open transaction as its timeout would, which voids its records and fences its producer
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
@@ -5465,8 +5465,11 @@ components:
           description: Of a stream, the offsets between these two that have no message. Absent if none.
         aborted:
           type: integer
-          description: Of a stream, the aborted records that it keeps in its gaps for Kafka's read_uncommitted. They
-            count for bytes. Absent if none.
+          description: Of a stream, the aborted records that it keeps in its gaps for Kafka's read_uncommitted.
+            Absent if none.
+        abortedBytes:
+          type: integer
+          description: Their size. It counts for the tenant's storage, but not for bytes. Absent if none.
         unretained:
           type: integer
           description: Of a stream, at most so many messages have no retained offset, but still wait or are unacked.

@@ -38,7 +38,7 @@ public final class KafkaTransactionCommand extends CommandGroup {
         admin.printer().rows(FIELD, admin.api().all(path, FIELD), COLUMNS);
     }
 
-    @Command(description = "Abort an open one. Its records are dropped, and its producer is fenced.")
+    @Command(description = "Abort an open one, and fence its producer. Only read_uncommitted gets its records.")
     void abort(
             @Mixin AdminOptions admin,
             @Option(names = "--group", paramLabel = "GROUP", defaultValue = "kafka", description = HOME) String home,

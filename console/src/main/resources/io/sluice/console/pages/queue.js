@@ -139,6 +139,7 @@ function figures(queue, more = []) {
     Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
     Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
     Forwarding: queue.forwarding, "Dead letters waiting": queue.deadLettering, "Awaiting room": queue.awaitingRoom,
+    Aborted: queue.aborted,
   };
   const shown = [
     ["Waiting", count(queue.waiting)],

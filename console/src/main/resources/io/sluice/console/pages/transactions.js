@@ -56,8 +56,8 @@ export function transactions({ tenant, groups }, query) {
  */
 function abortButton(path, { id, instance }) {
   const abort = ui.act("transactions", async () => {
-    const text = html`The records of <bdi class="name">${id}</bdi> are dropped, and its producer is fenced.
-      A Flink job loses them for good if it has completed their checkpoint.`;
+    const text = html`Only read_uncommitted will get the records of <bdi class="name">${id}</bdi>.
+      Its producer is fenced. A Flink job loses them for good if it has completed their checkpoint.`;
     if (!(await ui.confirm({ title: "Abort the transaction?", text, action: "Abort", typed: undefined }))) return;
     await call("POST", `${path}/abort`, { id, instance });
     reload(path);

@@ -89,6 +89,11 @@ public interface TenantLookup {
         return Map.of();
     }
 
+    /** Whether the tenant stores half of its quota, or more. */
+    default boolean isHalfFull(long tenantId) {
+        return false;
+    }
+
     /** Whether its quota of storage is used up. */
     default boolean isOverStorage(long tenantId) {
         return false;

@@ -21,6 +21,7 @@ import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Outages;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
+import io.sluice.queuegroups.shard.compaction.AbortedShedder;
 import io.sluice.queuegroups.shard.compaction.Compactor;
 import io.sluice.queuegroups.shard.dispatch.Bodies;
 import io.sluice.queuegroups.shard.dispatch.BodyFailures;
@@ -83,6 +84,7 @@ final class ShardParts {
     private final SelectorScanner selectorScanner;
     private final Forwarder forwarder;
     private final Compactor compactor;
+    private final AbortedShedder shedder;
     private final Lockouts lockouts;
     private final VersionRaiser versions;
     private final ShardRequests requests;
@@ -124,6 +126,7 @@ final class ShardParts {
         this.relocator = newRelocator();
         this.selectorScanner = newSelectorScanner(name);
         this.compactor = new Compactor(context, machine, reads(name), figures, leader::propose, clock);
+        this.shedder = new AbortedShedder(env.tenants(), figures.heap(), leader::propose);
         this.versions = newVersionRaiser();
         this.leaveCensus = figures.census().add(shard, machine::counts);
         this.requests = new ShardRequests(context, replica, node, leader, internalAnswers, shardFigures);
@@ -160,6 +163,7 @@ final class ShardParts {
         if (leader.leads()) {
             relocate();
             compactor.step(shardFigures.compactable());
+            shedder.step(shardFigures.withAborted());
         }
         raiseVersion();
         lookAround();

@@ -29,13 +29,14 @@ class AbortedRecordsTest extends TransactedStreams {
     }
 
     @Test
-    void theyCountAsBytesButNotAsMessages() {
+    void theyCountAsStorageButNotAsMessages() {
         define("maxAgeMs", 1_000L);
         abort(3);
 
         assertThat(read(HOME, true)).containsExactly(1L, 2L, 3L);
         assertThat(figures(HOME)).containsEntry("aborted", 3L).containsEntry("gaps", 3L);
-        assertThat(stream(HOME).stats().bytes()).isPositive().isEqualTo(two.liveBytes());
+        assertThat(figures(HOME).get("abortedBytes")).isPositive().isEqualTo(two.liveBytes());
+        assertThat(stream(HOME).stats().bytes()).isZero();
         assertThat(stream(HOME).heldMessages()).isZero();
         assertThat(OverdueCount.of(stream(HOME), two.of(HOME).nowMs + 2_000, 9).overdue())
                 .isZero();
@@ -71,6 +72,18 @@ class AbortedRecordsTest extends TransactedStreams {
         pass(0);
 
         assertThat(read(HOME, true)).isEqualTo(offsets(452, 10_451));
+    }
+
+    @Test
+    void largeOnesAreKeptUpToFourMegabytes() {
+        a.add(HOME);
+        for (int i = 0; i < 6; i++) {
+            append(HOME, a.stamp(i), List.of(new Messages.Spec(i + 1, "", 0, 0, 1_000_000)));
+        }
+        a.end(false);
+        pass(0);
+
+        assertThat(read(HOME, true)).isEqualTo(offsets(3, 6));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.transaction.StepOutcome.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
@@ -20,6 +21,11 @@ class KafkaTransactionsSeedTest {
     @Test
     void readersGetExactlyTheCommittedRecords() {
         Seeds.run(1, 8, seed -> new Scene(new Random(seed)).play());
+    }
+
+    @Test
+    void abortedRecordsLeaveWithTheRetention() {
+        Seeds.run(1, 4, seed -> new Scene(new Random(seed)).playBounded());
     }
 
     private static final class Scene extends TransactedStreams {
@@ -57,6 +63,18 @@ class KafkaTransactionsSeedTest {
                         .isEqualTo(List.copyOf(committed.get(group - 1)))
                         .isEqualTo(got.get(group - 1));
             }
+        }
+
+        void playBounded() {
+            two.queue(HOME, QUEUE, STREAM.with(Map.of("maxMessages", 30L, "maxAgeMs", 60L)));
+            for (int step = 0; step < 250; step++) {
+                act(random.nextInt(producers.size()), HOME);
+                assertThat(committed.get(0).containsAll(read(HOME, false))).isTrue();
+                assertThat(read(HOME, true)).isSorted().doesNotHaveDuplicates().hasSizeLessThanOrEqualTo((int)
+                        (stream(HOME).heldMessages() + figures(HOME).getOrDefault("aborted", 0L)));
+            }
+            pass(TIMEOUT_MS);
+            assertThat(two.liveBytes()).isZero();
         }
 
         private void act(int who, int group) {

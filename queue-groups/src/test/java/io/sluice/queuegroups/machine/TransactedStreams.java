@@ -102,7 +102,12 @@ abstract class TransactedStreams {
 
     /** Returns the first offset, or an error code. */
     Object append(int group, Stamp stamp, int count) {
-        PublishCommand batch = StampsTest.batch(1, sequences[group], stamp, Harness.plain(ends[group], count));
+        return append(group, stamp, Harness.plain(ends[group], count));
+    }
+
+    Object append(int group, Stamp stamp, List<Messages.Spec> messages) {
+        int count = messages.size();
+        PublishCommand batch = StampsTest.batch(1, sequences[group], stamp, messages);
         sequences[group] += count;
         List<Harness.Sent> sent = two.apply(batch.from(TENANT, group, Harness.ORIGIN, group));
         for (ShardEvent.Confirmed confirmed : Harness.only(sent, ShardEvent.Confirmed.class)) {

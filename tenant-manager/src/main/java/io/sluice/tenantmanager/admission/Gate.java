@@ -146,6 +146,12 @@ final class Gate implements TenantGate {
     }
 
     @Override
+    public boolean storesHalfItsQuota() {
+        long most = buckets.limits().storageBytes();
+        return most >= 0 && quotas.storageBytes() >= most / 2;
+    }
+
+    @Override
     public boolean storesTwiceItsQuota() {
         long most = buckets.limits().storageBytes();
         return most >= 0 && quotas.storageBytes() / 2 >= most;

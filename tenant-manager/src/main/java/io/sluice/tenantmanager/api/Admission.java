@@ -46,6 +46,10 @@ public interface Admission {
          */
         Verdict checkPublish(int messages, long bytes, int largestBytes);
 
+        default boolean storesHalfItsQuota() {
+            return false;
+        }
+
         default boolean storesTwiceItsQuota() {
             return false;
         }

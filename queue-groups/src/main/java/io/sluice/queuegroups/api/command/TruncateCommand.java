@@ -12,6 +12,9 @@ public record TruncateCommand(long queueId, long offset) implements Payload {
     /** As the offset: that of the next message. */
     public static final long END = -1;
 
+    /** As the offset: only the aborted records go that the stream keeps aside. */
+    public static final long ABORTED = -2;
+
     public static final long BEYOND_END = 0;
 
     @Override

@@ -19,6 +19,7 @@ import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.topic.DurablePages;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.machine.transaction.GroupTransactions;
@@ -129,7 +130,8 @@ public final class GroupQueries {
         if (group == null || topic == null) {
             return DurablePage.MISSING;
         }
-        return topic.all().durables(query, (id, name) -> group.presences().owns(query.queueId(), id, name));
+        return DurablePages.of(
+                topic.all(), query, (id, name) -> group.presences().owns(query.queueId(), id, name));
     }
 
     public SubscriptionSurvey subscriptionSurvey(SubscriptionSurvey.Query query) {

@@ -9,7 +9,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the leader which messages it must read, for a SCREEN or a DROP. Changes no state. */
+/** Tells the leader which messages it must read for a SCREEN or a DROP, and which it may shed. Changes no state. */
 public final class Screens {
     private final Groups groups;
     private final ScreenRequests requests;
@@ -48,10 +48,21 @@ public final class Screens {
 
     /** Null unless that is a compacted stream whose group takes commands now. */
     public @Nullable Compaction compaction(long groupId, long queueId) {
+        TopicQueue stream = serving(groupId, queueId);
+        return stream == null ? null : stream.compaction();
+    }
+
+    /** False also while its group takes no commands. */
+    public boolean hasAborted(long groupId, long queueId) {
+        TopicQueue stream = serving(groupId, queueId);
+        return stream != null && stream.all().abortedBytes() > 0;
+    }
+
+    private @Nullable TopicQueue serving(long groupId, long queueId) {
         GroupMachine group = groups.find(groupId);
         if (group == null || group.isStill() || group.deleted() || group.isKept()) {
             return null;
         }
-        return group.queues().find(queueId) instanceof TopicQueue stream ? stream.compaction() : null;
+        return group.queues().find(queueId) instanceof TopicQueue stream ? stream : null;
     }
 }

@@ -44,7 +44,7 @@ public record QueueSums(Collection<Queue> queues) {
                 + queues.outboxes().waitingCount(queue.queueId() | OutboxId.WILLS);
     }
 
-    /** The bytes of a queue's messages, with the retained ones of MQTT and the unsettled values of a state queue. */
+    /** The bytes of a queue's messages, with MQTT's retained ones, aborted records, and a state's unsettled values. */
     public static long storedBytes(Queue queue) {
         NamedSubscriptions named = queue.named();
         TopicSessions sessions = named == null ? null : named.sessions();
@@ -53,6 +53,7 @@ public record QueueSums(Collection<Queue> queues) {
                 : 0;
         return queue.stats().bytes()
                 + unsettled
+                + (named == null ? 0 : named.all().abortedBytes())
                 + (sessions == null ? 0 : sessions.retained().table().valueBytes());
     }
 }

@@ -1,4 +1,4 @@
-/** The leader reads the keys of compacted streams, and logs which messages go. */
+/** The leader reads the keys of compacted streams, and logs which messages go. It also sheds aborted records. */
 @NullMarked
 package io.sluice.queuegroups.shard.compaction;
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * One snapshot of what a shard's queues and tenants hold, brought up to date from what changed since. Every replica
  * keeps one, so that a new leader does not have to look at all queues.
  *
- * <p><em>Confined to:</em> the reader of the machine, but for {@link #liveBytes} and {@link #compactable}.
+ * <p><em>Confined to:</em> the reader of the machine, but for the methods that say otherwise.
  */
 public final class ShardFigures implements ChangeVisitor {
     /** A consumer as the machine has it. */
@@ -55,6 +55,7 @@ public final class ShardFigures implements ChangeVisitor {
     private final ConcurrentHashMap<Long, TenantTotals> tenants = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
     private final Map<Long, Set<QueueId>> compactable = new ConcurrentHashMap<>();
+    private final Map<Long, Set<QueueId>> withAborted = new ConcurrentHashMap<>();
 
     /** By queue. */
     private final Long2ObjectOpenHashMap<QueueLevels> levels = new Long2ObjectOpenHashMap<>();
@@ -93,6 +94,11 @@ public final class ShardFigures implements ChangeVisitor {
     /** The streams that have something left to compact, by tenant. Any thread. */
     public Map<Long, Set<QueueId>> compactable() {
         return compactable;
+    }
+
+    /** The streams that keep aborted records, by tenant. Any thread. */
+    public Map<Long, Set<QueueId>> withAborted() {
+        return withAborted;
     }
 
     public void leading() {
@@ -159,6 +165,7 @@ public final class ShardFigures implements ChangeVisitor {
         topics.clear();
         walk.forget();
         compactable.clear();
+        withAborted.clear();
         quarantined.clear();
         List.copyOf(kept.keySet()).forEach(tenantId -> keep(tenantId, KeptLoad.NONE));
         keptQueues.clear();
@@ -222,7 +229,7 @@ public final class ShardFigures implements ChangeVisitor {
         List<Held> held = new ArrayList<>();
         machine().consumers().forEachConsumer(groupId, queueId, (state, origin) -> held.add(new Held(origin, state)));
         consumers.put(queueId, held);
-        noteCompaction(tenantId, new QueueId(groupId, queueId));
+        noteStream(tenantId, new QueueId(groupId, queueId));
     }
 
     /** Every replica takes what subscriptions have noted, so that a new leader finds nothing old. */
@@ -241,14 +248,18 @@ public final class ShardFigures implements ChangeVisitor {
         }
     }
 
-    private void noteCompaction(long tenantId, QueueId id) {
+    private void noteStream(long tenantId, QueueId id) {
         Compaction compaction = machine().screens().compaction(id.groupId(), id.queueId());
-        if (compaction != null && compaction.hasWork()) {
-            compactable
-                    .computeIfAbsent(tenantId, any -> ConcurrentHashMap.newKeySet())
+        list(compactable, tenantId, id, compaction != null && compaction.hasWork());
+        list(withAborted, tenantId, id, machine().screens().hasAborted(id.groupId(), id.queueId()));
+    }
+
+    private static void list(Map<Long, Set<QueueId>> byTenant, long tenantId, QueueId id, boolean listed) {
+        if (listed) {
+            byTenant.computeIfAbsent(tenantId, any -> ConcurrentHashMap.newKeySet())
                     .add(id);
         } else {
-            compactable.computeIfPresent(tenantId, (any, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
+            byTenant.computeIfPresent(tenantId, (any, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
         }
     }
 

@@ -119,6 +119,24 @@ class KafkaTransactionToolsIT {
         }
     }
 
+    @Test
+    void abortedRecordsMakeRoomInATenantThatFillsUp(Account account) throws Exception {
+        String stream = "/groups/kafka/queues/t";
+        withTopics(account).close();
+        try (var producer = begin(account, "filler", SECOND)) {
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("t", 1, null, "x".repeat(60_000)))
+                    .get();
+            producer.abortTransaction();
+        }
+        Account.eventually(() -> account.admin("GET", stream, "").getLong("abortedBytes", 0L) > 60_000);
+
+        account.admin("PATCH", "", "{\"limits\":{\"storageBytes\":100000}}");
+        Account.eventually(() -> !account.admin("GET", stream, "").containsKey("abortedBytes"));
+        assertThat(account.admin("GET", stream, "").getInteger("depth")).isOne();
+    }
+
     private static void assertFilters(Admin admin, long openId) throws Exception {
         assertThat(ids(admin, new ListTransactionsOptions())).containsExactlyInAnyOrder("done", ODD);
         assertThat(ids(admin, new ListTransactionsOptions().filterStates(List.of(TransactionState.ONGOING))))

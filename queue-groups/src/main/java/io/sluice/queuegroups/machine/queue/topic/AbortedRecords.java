@@ -15,7 +15,7 @@ import java.util.List;
  * their removal counts as no drop.
  */
 final class AbortedRecords {
-    /** So a producer that aborts again and again does not fill its tenant's storage. */
+    /** Bounds what a producer costs that aborts again and again. */
     private static final int MOST_BYTES = 4 << 20;
     /** Bounds their heap, and the work of an insertion. */
     private static final int MOST_RECORDS = 10_000;

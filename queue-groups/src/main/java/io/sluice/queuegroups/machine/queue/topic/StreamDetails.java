@@ -20,12 +20,15 @@ public final class StreamDetails {
         long gaps = ready.end() - ready.front() - ready.messages();
         QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
         all = gaps == 0 ? all : all.with("gaps", gaps);
-        all = line.annex.abortedCount() == 0 ? all : all.with("aborted", line.annex.abortedCount());
+        if (line.annex.abortedCount() > 0) {
+            all = all.with("aborted", line.annex.abortedCount()).with("abortedBytes", line.annex.abortedBytes());
+        }
         long stableOffset = ready.stable().end();
         all = stableOffset < ready.end() ? all.with("stableOffset", stableOffset) : all;
         long older = unsettled.messagesBefore(ready.front());
+        long newer = unsettled.messages() - older;
         // Without compaction and aborts, a gap is a message that an earlier form gave out ahead of its turn.
-        long inGaps = compaction == null ? Math.min(gaps - abortedOffsets(line), unsettled.messages() - older) : 0;
+        long inGaps = compaction == null && newer > 0 ? Math.min(gaps - abortedOffsets(line), newer) : 0;
         long unretained = inLines - ready.messages() + older + inGaps;
         all = unretained == 0 ? all : all.with("unretained", unretained);
         return compaction == null ? all : compaction.describe(all);

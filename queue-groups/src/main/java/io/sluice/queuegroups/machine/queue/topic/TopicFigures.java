@@ -62,7 +62,7 @@ public final class TopicFigures {
     private void add(TopicLine line) {
         ready += line.messages() - line.delayedMessages();
         delayed += line.delayedMessages();
-        bytes += line.bytes() + line.annex.abortedBytes();
+        bytes += line.bytes();
         oldestMs = Math.min(oldestMs, line.oldestMs());
     }
 

@@ -336,6 +336,9 @@ public final class TopicLine {
         if (offset > ready.end()) {
             return TruncateCommand.BEYOND_END;
         }
+        if (offset == TruncateCommand.ABORTED) {
+            annex.releaseLater(releases);
+        }
         long unread = ready.unreadCount();
         releases.releaseLater(ready.takeBefore(offset == TruncateCommand.END ? ready.end() : Math.max(0, offset)));
         totals.dropped(unread - ready.unreadCount(), DropReason.PURGED);

@@ -29,7 +29,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -143,12 +142,12 @@ public final class TopicSubscriptions {
         return shared.context().sibling()
                 && shared.context().shard().has(FormatFeature.TOPIC_GROWTH)
                 && shared.topic().definition().form() == GroupForm.TOPIC
-                && (spec.durable() || byName.containsKey(DurablePage.GROWTH));
+                && (spec.durable() || isGrowing());
     }
 
     /** Makes a subscription of partition 0 here, unless it exists or the growth has ended. */
     public void copy(DurablePage.Durable durable, BiConsumer<ErrorCode, String> refuse) {
-        if (byName.containsKey(durable.name()) || !byName.containsKey(DurablePage.GROWTH)) {
+        if (byName.containsKey(durable.name()) || !isGrowing()) {
             return;
         }
         TopicSubscription copy = create(durable.spec().withStart(StartPosition.EARLIEST), "", refuse);
@@ -161,19 +160,8 @@ public final class TopicSubscriptions {
         }
     }
 
-    /** @param isOwned by id and name: whether it ends with a presence, which a copy would not */
-    public DurablePage durables(DurablePage.Query query, BiPredicate<Long, String> isOwned) {
-        int most = query.most();
-        List<TopicSubscription> some = after(query.after()).limit(most).toList();
-        return new DurablePage(
-                true,
-                byName.containsKey(DurablePage.GROWTH),
-                some.stream()
-                        .filter(each -> each.isDurable() && !each.name.equals(DurablePage.GROWTH))
-                        .filter(each -> !isOwned.test(each.id(), each.name))
-                        .map(TopicSubscription::settings)
-                        .toList(),
-                some.isEmpty() || some.size() < most ? "" : some.get(most - 1).name);
+    boolean isGrowing() {
+        return byName.containsKey(DurablePage.GROWTH);
     }
 
     private boolean canSeek(@Nullable TopicLine line, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
@@ -197,6 +185,11 @@ public final class TopicSubscriptions {
     /** The line of all messages, which is opened if need be. */
     public TopicLine wholeLine() {
         return line(LineMatch.ALL);
+    }
+
+    public long abortedBytes() {
+        TopicLine whole = lines.peek(LineMatch.ALL);
+        return whole == null ? 0 : whole.annex.abortedBytes();
     }
 
     TopicLine line(LineMatch match) {
@@ -256,8 +249,7 @@ public final class TopicSubscriptions {
         String problem = spec.problem(shared.topic().definition().keySyntax());
         if (problem != null) {
             refuse.accept(ErrorCode.FORBIDDEN, problem);
-        } else if (!hasRoom(
-                spec.start().equals(StartPosition.EARLIEST) && byName.containsKey(DurablePage.GROWTH), refuse)) {
+        } else if (!hasRoom(spec.start().equals(StartPosition.EARLIEST) && isGrowing(), refuse)) {
             return null;
         } else if (!shared.topic().definition().isStream() && !lines.hasRoomFor(LineMatch.of(spec))) {
             refuse.accept(
@@ -299,7 +291,7 @@ public final class TopicSubscriptions {
                         && shared.context().ledger().subscriptions()
                                         + shared.context().shard().elsewhere().subscriptions()
                                 >= most
-                || shared.context().sibling() && weight - (byName.containsKey(DurablePage.GROWTH) ? 1 : 0) >= most) {
+                || shared.context().sibling() && weight - (isGrowing() ? 1 : 0) >= most) {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
                     "the tenant has the " + most
