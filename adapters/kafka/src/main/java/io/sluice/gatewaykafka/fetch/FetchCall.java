@@ -138,7 +138,7 @@ public final class FetchCall {
             long end = place.end(from.uncommitted());
             if (place.offset() == end && from.offset() < end) {
                 // Only a client that asks for committed records is sure to hide markers from its application.
-                records.skipTo(from, end - 1, !from.uncommitted() || history.isStuck(from));
+                partition.skipped = records.skipTo(from, end - 1, !from.uncommitted() || history.isStuck(from));
             }
         }
     }

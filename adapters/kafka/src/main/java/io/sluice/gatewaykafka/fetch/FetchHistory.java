@@ -28,7 +28,7 @@ final class FetchHistory {
     private boolean wasBehind;
     private long behindNs;
 
-    /** @param answerCount answers in a row that should have moved the client on from {@code askedOffset} */
+    /** @param answerCount answers in a row that should have moved the client over a gap at {@code askedOffset} */
     private record Position(long queueId, long offset, long askedOffset, int answerCount) {}
 
     private FetchHistory(KafkaClient client) {
@@ -86,7 +86,7 @@ final class FetchHistory {
         }
     }
 
-    /** Whether the client keeps asking for an offset that answers have passed, as if it could not read them. */
+    /** Whether the client keeps asking for an offset in a gap that answers have skipped, as if it could not read them. */
     boolean isStuck(StreamReader.From from) {
         return answerCount(from) == STUCK_AFTER_ANSWERS;
     }
@@ -97,8 +97,7 @@ final class FetchHistory {
     }
 
     void answered(StreamReader.From from, FetchedPartition partition) {
-        int answerCount =
-                partition.offset < partition.nextOffset ? Math.min(STUCK_AFTER_ANSWERS, answerCount(from) + 1) : 0;
+        int answerCount = partition.skipped ? Math.min(STUCK_AFTER_ANSWERS, answerCount(from) + 1) : 0;
         if (positions.remove(from.stream()) == null) {
             client.heap().add(PARTITION_HEAP_BYTES);
         }

@@ -19,6 +19,8 @@ final class FetchedPartition {
     long stableOffset = -1;
     /** Where the client goes on. */
     long nextOffset;
+    /** Whether the answer only moves the client over a gap. */
+    boolean skipped;
     /** A view of the buffer of {@link FetchedRecords}. */
     ByteBuf records = Unpooled.EMPTY_BUFFER;
 

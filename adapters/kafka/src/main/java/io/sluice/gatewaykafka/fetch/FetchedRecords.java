@@ -107,8 +107,8 @@ final class FetchedRecords implements StreamReader.Sink {
         }
     }
 
-    /** Moves the client over a gap that no record follows. Only before {@link #fill}. */
-    void skipTo(From stream, long endOffset, boolean byMarker) {
+    /** Moves the client over a gap that no record follows. False without room. Only before {@link #fill}. */
+    boolean skipTo(From stream, long endOffset, boolean byMarker) {
         if (buffer.maxCapacity() == 0) {
             expect(0);
         }
@@ -120,7 +120,9 @@ final class FetchedRecords implements StreamReader.Sink {
                 encoder.skipTo(endOffset);
             }
             endSpan();
+            return true;
         }
+        return false;
     }
 
     private Span turnTo(From stream) {

@@ -94,6 +94,7 @@ class TransactedRecordsTest {
         producer.write();
         producer.end(false);
         rig.node.passEverywhere(50);
+        assertThat(FetchRig.offsets(rig.fetch(rig.from(0)), 0)).containsExactly(0L);
         rig.apply(new TruncateCommand(rig.queueId(), TruncateCommand.ABORTED));
 
         List<Boolean> markers = new ArrayList<>();

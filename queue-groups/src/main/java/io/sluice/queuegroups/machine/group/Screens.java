@@ -55,7 +55,7 @@ public final class Screens {
     /** False also while its group takes no commands. */
     public boolean hasAborted(long groupId, long queueId) {
         TopicQueue stream = serving(groupId, queueId);
-        return stream != null && stream.all().abortedBytes() > 0;
+        return stream != null && stream.definition().isStream() && stream.all().abortedBytes() > 0;
     }
 
     private @Nullable TopicQueue serving(long groupId, long queueId) {

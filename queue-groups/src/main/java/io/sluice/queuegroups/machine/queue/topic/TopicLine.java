@@ -338,6 +338,7 @@ public final class TopicLine {
         }
         if (offset == TruncateCommand.ABORTED) {
             annex.releaseLater(releases);
+            return ready.front();
         }
         long unread = ready.unreadCount();
         releases.releaseLater(ready.takeBefore(offset == TruncateCommand.END ? ready.end() : Math.max(0, offset)));
