@@ -29,7 +29,7 @@ final class VersionsTest {
     void everyPomHasTheVersion() throws IOException {
         List<String> folders = new ArrayList<>(find("pom.xml", "<module>([^<]+)"));
         assertThat(folders).contains("app", "client");
-        folders.addAll(List.of(".", "bom", "testkit/example", "connectors/spring-example"));
+        folders.addAll(List.of(".", "bom", "build/error-prone", "testkit/example", "connectors/spring-example"));
         for (String folder : folders) {
             aFileHasTheVersion(folder + "/pom.xml", OF_ARTIFACT);
         }
