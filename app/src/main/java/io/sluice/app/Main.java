@@ -178,7 +178,7 @@ public final class Main {
         ParentWatch.start();
         LogOutput.apply(loaded.config().logging());
         Hangup.runs(() -> {});
-        Node node = Node.start(loaded, lost, Shutdown.OF_PROCESS);
+        Node node = Node.start(loaded, lost);
         Hangup.runs(node::reload);
         Shutdown.onSignal(node);
         ThreadPriorities.apply();

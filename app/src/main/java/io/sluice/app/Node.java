@@ -8,6 +8,7 @@ import io.sluice.app.start.StartRefused;
 import io.sluice.app.tls.CertificateWatch;
 import io.sluice.config.LoadedConfig;
 import io.sluice.gateway.Gateway;
+import io.sluice.tenantmanager.AdminDescriptionCache;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -49,12 +50,18 @@ final class Node {
      * @throws StartRefused when it can't; whatever was opened is closed again
      */
     static Node start(LoadedConfig loaded) throws StartRefused {
-        return start(loaded, Lost.NOTHING, Shutdown.OF_PROCESS);
+        return start(loaded, Lost.NOTHING);
     }
 
     /** As {@link #start(LoadedConfig)}, where something is lost. */
-    static Node start(LoadedConfig loaded, Lost lost, Shutdown shutdown) throws StartRefused {
-        return new NodeStarter(loaded, lost, shutdown).start();
+    static Node start(LoadedConfig loaded, Lost lost) throws StartRefused {
+        return start(loaded, lost, Shutdown.OF_PROCESS, new AdminDescriptionCache());
+    }
+
+    /** For a node that may share its JVM. */
+    static Node start(LoadedConfig loaded, Lost lost, Shutdown shutdown, AdminDescriptionCache description)
+            throws StartRefused {
+        return new NodeStarter(loaded, lost, shutdown, description).start();
     }
 
     String readyLine() {

@@ -53,6 +53,7 @@ import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.tenantmanager.AdminDescriptionCache;
 import io.sluice.tenantmanager.TenantManager;
 import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.api.ClusterKeys;
@@ -90,6 +91,7 @@ final class NodeStarter {
     private final Membership membership;
     private final Lost lost;
     private final Shutdown shutdown;
+    private final AdminDescriptionCache description;
     private final ClusterEntry entry;
     private final ClosingStack parts = new ClosingStack();
     private final Readiness readiness = new Readiness();
@@ -97,10 +99,11 @@ final class NodeStarter {
     private final ClusterClock clock =
             new ClusterClock(System::currentTimeMillis, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
-    NodeStarter(LoadedConfig loaded, Lost lost, Shutdown shutdown) {
+    NodeStarter(LoadedConfig loaded, Lost lost, Shutdown shutdown, AdminDescriptionCache description) {
         this.loaded = loaded;
         this.lost = lost;
         this.shutdown = shutdown;
+        this.description = description;
         this.config = loaded.config();
         this.membership = Membership.of(config);
         this.entry = new ClusterEntry(config, membership, lost, clock, parts);
@@ -206,7 +209,8 @@ final class NodeStarter {
 
     private OperatorRoutes startOperatorRoutes(Vertx vertx, TenantManager tenants, MicrometerMeters registry)
             throws IOException {
-        Handler<HttpServerRequest> admin = StartStep.await("the admin interface", tenants.adminRoutes())::handle;
+        Handler<HttpServerRequest> admin =
+                StartStep.await("the admin interface", tenants.adminRoutes(description))::handle;
         OperatorRoutes routes =
                 new OperatorRoutes(vertx, readiness, registry, tenants::admitsOperator, tenants::admits, admin);
         readiness.require("the listeners for clients are not open yet", listening::get);

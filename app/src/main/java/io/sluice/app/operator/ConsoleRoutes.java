@@ -26,19 +26,23 @@ final class ConsoleRoutes {
                     + " connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none';"
                     + " require-trusted-types-for 'script'; trusted-types lit-html";
 
+    private static final ConsoleFiles PACKAGED = ConsoleFiles.load(optionRules());
+
     private final ConsoleFiles files;
 
     /** @param folder to read our own files from each time, or empty */
     ConsoleRoutes(String folder) {
+        files = folder.isEmpty() ? PACKAGED : ConsoleFiles.of(Path.of(folder), optionRules());
+    }
+
+    private static String optionRules() {
         JsonObject refused = new JsonObject();
         for (GroupForm form : GroupForm.values()) {
             refused.put(form.label(), OptionRules.refusedBy(form));
         }
         List<String> compatibility =
                 QueueOption.COMPATIBILITY.stream().map(QueueOption::label).toList();
-        String rules = JsonObject.of("refused", refused, "compatibility", compatibility)
-                .encode();
-        files = folder.isEmpty() ? ConsoleFiles.load(rules) : ConsoleFiles.of(Path.of(folder), rules);
+        return JsonObject.of("refused", refused, "compatibility", compatibility).encode();
     }
 
     /** Answers if the path is the console's. */

@@ -8,6 +8,7 @@ import io.sluice.app.start.Lost;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.LoadedConfig;
 import io.sluice.nodes.MortalDisk;
+import io.sluice.tenantmanager.AdminDescriptionCache;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ public final class EmbeddedProcess extends Process {
     private static final int IN_ORDER = 0;
     private static final int HALTED = 1;
     private static final int KILLED = 137;
+    private static final AdminDescriptionCache DESCRIPTION = new AdminDescriptionCache();
 
     /** JRaft finds replicas by cluster, log and node id, in one table for the whole JVM. */
     private static final Set<String> RUNNING_IDS = ConcurrentHashMap.newKeySet();
@@ -95,7 +97,7 @@ public final class EmbeddedProcess extends Process {
         log.setOutputStream(errors);
         LogOutput.attach(log, loaded.config().logging());
         MortalDisk.useInThisThread(() -> dead);
-        node = Node.start(loaded, lost, new Shutdown(() -> die(HALTED)));
+        node = Node.start(loaded, lost, new Shutdown(() -> die(HALTED)), DESCRIPTION);
         return node;
     }
 
