@@ -15,6 +15,11 @@
     Tests of the whole code base's shape: a room of its own, because it must see every module's classes.
   </description>
 
+  <properties>
+    <!-- The import of all classes holds 400 MB. -->
+    <test.heap>1g</test.heap>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sluice</groupId>

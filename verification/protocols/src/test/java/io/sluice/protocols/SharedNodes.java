@@ -25,6 +25,9 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
     /** The one address of Kafka's TLS port in the cluster. */
     public static final TcpBalancer BALANCER = new TcpBalancer();
 
+    /** Vert.x encrypts each TLS key for a store in memory, with 10,000 rounds by default. */
+    private static final List<String> CHEAP_KEY_STORE = List.of("-Dkeystore.pkcs12.keyPbeIterationCount=1");
+
     private static final List<String> PLAIN = List.of(
             "--amqp-port=0", "--mqtt-port=0", "--kafka-port=0", "--log-shards=2", "--gateway-connect-timeout-ms=60s");
     private static final SluiceExtension NODE = SluiceExtension.nodes(
@@ -34,6 +37,7 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
                     .withFlags(List.of("--amqp-tls-port=0", "--mqtt-tls-port=0", "--gateway-tls-ports=dedicated"))
                     .withFlags(List.of("--kafka-tls-port=0", "--gateway-tls-client-certificates=tcp"))
                     .withFlags(NodeTls.flags())
+                    .withJvmFlags(CHEAP_KEY_STORE)
                     .withJvmFlags(BufferLeaks.JVM_FLAGS));
     private static final AtomicInteger TENANT_COUNT = new AtomicInteger();
     private static final BufferLeaks LEAKS = new BufferLeaks();
@@ -49,7 +53,8 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
                         .withFlags(
                                 List.of("--kafka-tls-port=0", "--kafka-tls-advertised-address=" + BALANCER.address()))
                         .withFlags(List.of("--gateway-tls-ports=dedicated"))
-                        .withFlags(NodeTls.flags()));
+                        .withFlags(NodeTls.flags())
+                        .withJvmFlags(CHEAP_KEY_STORE));
     }
 
     private static LocalCluster nodesFor(ExtensionContext context) {
