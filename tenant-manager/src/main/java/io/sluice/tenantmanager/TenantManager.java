@@ -359,11 +359,16 @@ public final class TenantManager implements AutoCloseable {
      * ({@code router.handle(request)}), not a mount point. It reads bodies itself: nothing may have paused or read the
      * request before.
      */
+    public Future<Router> adminRoutes() {
+        return adminRoutes(new AdminDescriptionCache());
+    }
+
+    /** Like {@link #adminRoutes()}, for a node that shares its JVM. */
     public Future<Router> adminRoutes(AdminDescriptionCache cache) {
         return cache.get(parts.vertx()).map(this::adminRoutes);
     }
 
-    /** Like {@link #adminRoutes(AdminDescriptionCache)}, with a description that has been read. */
+    /** Like {@link #adminRoutes()}, with a description that has been read. */
     public Router adminRoutes(AdminDescription description) {
         int maxBodyBytes = settings.maxBodyBytes();
         BodyMemory memory = (tenantId, weight, bytes) -> bodyMemory.take(tenantId, weight, bytes);
