@@ -163,7 +163,10 @@ final class EngineTopics implements AutoCloseable {
     }
 
     private KafkaConsumer<String, String> consumer(Map<String, String> more) {
-        return new KafkaConsumer<>(settings("deserializer", StringDeserializer.class, more));
+        Properties settings = settings("deserializer", StringDeserializer.class, more);
+        // The checks pause between short polls. See this setting in docs/reference/kafka.md.
+        settings.put("retry.backoff.max.ms", "100");
+        return new KafkaConsumer<>(settings);
     }
 
     private Properties settings(String role, Class<?> codec, Map<String, String> more) {
