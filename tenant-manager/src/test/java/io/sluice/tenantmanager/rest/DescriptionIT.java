@@ -194,6 +194,11 @@ class DescriptionIT {
                                 .status())
                         .as(request)
                         .isBetween(200, 201);
+                // A move is answered before its old shard has released the group, which the next change needs.
+                while (words[1].endsWith("/move")
+                        && server.get("/pending?tenant=acme").json().getInteger("count") > 0) {
+                    Thread.sleep(20);
+                }
             }
             assertThat(server.described.answered()).containsExactlyElementsOf(server.described.operations());
         }

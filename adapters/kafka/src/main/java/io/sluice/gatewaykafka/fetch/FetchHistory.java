@@ -86,7 +86,7 @@ final class FetchHistory {
         }
     }
 
-    /** Whether the client keeps asking for an offset in a gap that answers have skipped, as if it could not read them. */
+    /** Whether the client keeps asking for an offset in a gap that answers have skipped. */
     boolean isStuck(StreamReader.From from) {
         return answerCount(from) == STUCK_AFTER_ANSWERS;
     }
