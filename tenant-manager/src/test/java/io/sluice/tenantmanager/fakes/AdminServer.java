@@ -192,4 +192,16 @@ public final class AdminServer implements AutoCloseable {
             return new String(bytes, StandardCharsets.UTF_8);
         });
     }
+
+    /** Returns when that list of pending tasks has at most so many. Fails after a minute. */
+    public void awaitPending(String path, int most) throws IOException, InterruptedException {
+        long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (get(path).json().getInteger("count") > most) {
+            if (System.nanoTime() > endNs) {
+                throw new AssertionError(
+                        "still pending after a minute: " + get(path).json());
+            }
+            Thread.sleep(20);
+        }
+    }
 }

@@ -195,9 +195,8 @@ class DescriptionIT {
                         .as(request)
                         .isBetween(200, 201);
                 // A move is answered before its old shard has released the group, which the next change needs.
-                while (words[1].endsWith("/move")
-                        && server.get("/pending?tenant=acme").json().getInteger("count") > 0) {
-                    Thread.sleep(20);
+                if (words[1].endsWith("/move")) {
+                    server.awaitPending("/pending?tenant=acme", 0);
                 }
             }
             assertThat(server.described.answered()).containsExactlyElementsOf(server.described.operations());

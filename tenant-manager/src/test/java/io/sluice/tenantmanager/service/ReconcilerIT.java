@@ -26,13 +26,7 @@ class ReconcilerIT {
     private static final String BODY = "{'groups':[{'name':'orders','queues':[{'name':'new'}]}]}";
 
     private static void awaitNothingPending(AdminServer server) throws Exception {
-        awaitPending(server, "/pending", 0);
-    }
-
-    private static void awaitPending(AdminServer server, String path, int most) throws Exception {
-        while (server.get(path).json().getInteger("count") > most) {
-            Thread.sleep(20);
-        }
+        server.awaitPending("/pending", 0);
     }
 
     @Test
@@ -142,9 +136,9 @@ class ReconcilerIT {
             assertThat(server.put("/tenants/big", many).status()).isEqualTo(202);
             server.shards.failing(0);
             server.shards.failing(false);
-            awaitPending(server, "/pending?tenant=big", 64);
+            server.awaitPending("/pending?tenant=big", 64);
             server.put("/tenants/acme", "{'groups':[{'name':'in-the-second'}]}");
-            awaitPending(server, "/pending?tenant=acme", 0);
+            server.awaitPending("/pending?tenant=acme", 0);
             assertThat(server.manager.directory().tenant("acme").groups()).containsOnlyKeys("in-the-second");
         }
     }
@@ -188,7 +182,7 @@ class ReconcilerIT {
             assertThat(server.put("/tenants/acme/groups/orders/queues/late", "{}")
                             .status())
                     .isEqualTo(202);
-            awaitPending(server, "/pending", 1);
+            server.awaitPending("/pending", 1);
             assertThat(server.shards.calls("defineQueue"))
                     .extracting(RecordingShards.Call::name, RecordingShards.Call::shard)
                     .containsExactly(tuple("new", 0), tuple("late", 0));
