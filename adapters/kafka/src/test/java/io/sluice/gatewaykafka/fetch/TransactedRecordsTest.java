@@ -90,7 +90,7 @@ class TransactedRecordsTest {
     }
 
     @Test
-    void aClientThatEmptyBatchesDoNotMoveOverAGapGetsAMarker() {
+    void aClientThatIgnoresEmptyBatchesGetsAMarker() {
         producer.write();
         producer.end(false);
         rig.node.passEverywhere(50);
