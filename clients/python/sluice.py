@@ -57,7 +57,7 @@ __all__ = [
     "connect",
     "connect_blocking",
 ]
-__version__ = "0.5.0"
+__version__ = "0.6.0"
 
 SUBPROTOCOL = "sluice.v1.json"
 CONNECT_TIMEOUT_S = 10
