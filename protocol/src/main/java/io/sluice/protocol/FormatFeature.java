@@ -163,7 +163,9 @@ public enum FormatFeature {
     /** A gateway reads ahead for a reader by offset that is behind. */
     READS_AHEAD(5),
     /** Control entries and shards check again what a change was allowed to do. */
-    GUARDED_CHANGES(5);
+    GUARDED_CHANGES(5),
+    /** A read of offsets reports a staged offset once, however many transactions have staged it. */
+    DISTINCT_STAGED_OFFSETS(6);
 
     private final int since;
 

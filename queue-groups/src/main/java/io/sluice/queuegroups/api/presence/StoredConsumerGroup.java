@@ -93,9 +93,18 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
         return change;
     }
 
+    public static boolean isStaged(String name) {
+        return name.startsWith(STAGED_PREFIX);
+    }
+
+    /** A name without a producer id. It is shorter than that of any staged entry for this offset. */
+    public static String shortestStagedName(String offsetName) {
+        return STAGED_PREFIX + ":" + offsetName;
+    }
+
     /** The name of the offset that a staged entry stands for. Other names stay as they are. */
     public static String unstagedName(String name) {
-        return name.startsWith(STAGED_PREFIX) ? name.substring(name.indexOf(':', STAGED_PREFIX.length()) + 1) : name;
+        return isStaged(name) ? name.substring(name.indexOf(':', STAGED_PREFIX.length()) + 1) : name;
     }
 
     /** The names of the offsets that an open transaction may change. */
@@ -105,16 +114,12 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
                 .collect(Collectors.toSet());
     }
 
-    /** A copy of the offsets with these names, or of all if none is named. Staged ones have no values. */
+    /** A copy of the committed offsets with these names, or of all if none is named. */
     public Map<String, String> offsetEntries(Set<String> names) {
         Map<String, String> found = new TreeMap<>();
-        under(STAGED_PREFIX).keySet().stream()
-                .filter(name -> names.isEmpty() || names.contains(unstagedName(name)))
-                .forEach(name -> found.put(name, ""));
         if (names.isEmpty()) {
             found.putAll(under(ConsumerGroupEntries.OFFSET_PREFIX));
         } else {
-
             names.forEach(name -> found.compute(name, (same, absent) -> entries.get(name)));
         }
         return found;

@@ -175,7 +175,8 @@ public final class GroupMachine {
 
     private GroupTransactions useTransactions() {
         if (transactions == null) {
-            transactions = new GroupTransactions(context, queues.unstable(), new StagedOffsets(presences));
+            transactions =
+                    new GroupTransactions(context, queues.unstable(), new StagedOffsets(presences, context.shard()));
         }
         return transactions;
     }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,9 @@ final class Presence {
     private long filterBytes;
 
     private long deliveryBytes;
+
+    /** Null unless this is a consumer group with staged offsets. */
+    private @Nullable StagedOffsetIndex staged;
 
     Presence(long id, String clientId, String keyName) {
         this.id = id;
@@ -173,11 +177,34 @@ final class Presence {
         filterBytes += growth(entries, StoredMqttSession::isFilter);
         deliveryBytes += growth(entries, StoredMqttSession::isDelivery);
         entries.forEach((name, value) -> state.compute(name, (same, old) -> value.isEmpty() ? null : value));
+        if (isConsumerGroup()) {
+            entries.forEach(this::indexIfStaged);
+        }
+    }
+
+    private void indexIfStaged(String name, String value) {
+        if (StoredConsumerGroup.isStaged(name)) {
+            StagedOffsetIndex index = staged == null ? new StagedOffsetIndex() : staged;
+            index.set(name, value);
+            staged = index.isEmpty() ? null : index;
+        }
+    }
+
+    /** A copy of the offsets with these names, or of all if none is named. Staged entries have no values. */
+    Map<String, String> offsetEntries(Set<String> names, int version) {
+        Map<String, String> found = asConsumerGroup().offsetEntries(names);
+        if (staged != null && FormatFeature.DISTINCT_STAGED_OFFSETS.isIn(version)) {
+            staged.visitFirst(names, name -> found.putIfAbsent(name, ""));
+        } else if (staged != null) {
+            staged.visitAll(names, name -> found.putIfAbsent(name, ""));
+        }
+        return found;
     }
 
     long heapBytes() {
         return stateBytes
                 + HEAP_BYTES
+                + (staged == null ? 0 : staged.heapBytes())
                 + clientId.length()
                 + (long) ITEM_HEAP_BYTES * (state.size() + subscriptions.size());
     }

@@ -3,12 +3,13 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
+import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.transaction.OffsetStage;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Keeps the offsets of open transactions as entries of their consumer groups, so they share limits and deletion. */
-record StagedOffsets(Presences presences) implements OffsetStage {
+record StagedOffsets(Presences presences, ShardScope shard) implements OffsetStage {
 
     @Override
     public long growth(TransactionStep step) {
@@ -47,6 +48,6 @@ record StagedOffsets(Presences presences) implements OffsetStage {
         Presence group = presences.findConsumerGroup(step.consumerGroup());
         return group == null
                 ? new TreeMap<>()
-                : group.asConsumerGroup().offsetEntries(step.entries().keySet());
+                : group.offsetEntries(step.entries().keySet(), shard.version());
     }
 }

@@ -1,0 +1,70 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * The names of a consumer group's staged entries, sorted by the offset that they stand for. The group itself sorts them
+ * by producer. The index is derived from the entries and shares their strings, so no snapshot contains it.
+ */
+final class StagedOffsetIndex {
+    private static final int HEAP_BYTES = 96;
+    private static final int NAME_HEAP_BYTES = 40;
+    private static final Comparator<String> BY_OFFSET = Comparator.comparing(StoredConsumerGroup::unstagedName)
+            .thenComparingInt(String::length)
+            .thenComparing(Comparator.naturalOrder());
+
+    private final TreeSet<String> names = new TreeSet<>(BY_OFFSET);
+
+    /** Follows a change of a staged entry, in which an empty value removes the entry. */
+    void set(String name, String value) {
+        if (value.isEmpty()) {
+            names.remove(name);
+        } else {
+            names.add(name);
+        }
+    }
+
+    boolean isEmpty() {
+        return names.isEmpty();
+    }
+
+    long heapBytes() {
+        return HEAP_BYTES + (long) NAME_HEAP_BYTES * names.size();
+    }
+
+    /** Visits every producer's entry for these offsets, or for all offsets if none is named. */
+    void visitAll(Set<String> offsetNames, Consumer<String> visitor) {
+        if (offsetNames.isEmpty()) {
+            names.forEach(visitor);
+        }
+        offsetNames.forEach(
+                offset -> names.subSet(before(offset), after(offset)).forEach(visitor));
+    }
+
+    /** As {@link #visitAll}, but visits only one entry for each offset. */
+    void visitFirst(Set<String> offsetNames, Consumer<String> visitor) {
+        String next = offsetNames.isEmpty() ? names.ceiling(before("")) : null;
+        while (next != null) {
+            visitor.accept(next);
+            next = names.ceiling(after(StoredConsumerGroup.unstagedName(next)));
+        }
+        for (String offset : offsetNames) {
+            String first = names.ceiling(before(offset));
+            if (first != null && StoredConsumerGroup.unstagedName(first).equals(offset)) {
+                visitor.accept(first);
+            }
+        }
+    }
+
+    private static String before(String offsetName) {
+        return StoredConsumerGroup.shortestStagedName(offsetName);
+    }
+
+    private static String after(String offsetName) {
+        return before(offsetName + Character.MIN_VALUE);
+    }
+}
