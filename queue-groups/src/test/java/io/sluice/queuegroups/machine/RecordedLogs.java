@@ -81,6 +81,7 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         recorded.add(PresenceSimulation.log(), 20);
         recorded.add(RetainedMessagesTest.log(), 3);
         recorded.add(SessionSimulationTest.log(), 20);
+        UnfinishedWorkLogs.all().forEach(log -> recorded.add(log, 2));
         return recorded;
     }
 

@@ -40,13 +40,15 @@ class ReleasedMachineTest {
                 new Release("machine", 1, "9b556f7eb4d59a5b6cd37020dffdb6aa1db28751ecf3e3bd42bd4792eca07956"),
                 new Release("machine", 2, "2c84fb2e1325aa79ef878bfd9215a639798fca195c55f4e8629208e93b40dacf"),
                 new Release("machine", 3, "8e961c218a5ff28ab7d2304de44dfee09a6ac0075184f5ee49bf762d513e8e3a"),
-                new Release("machine", 4, "7da19d9949b4fda098afa1d589a29a4ec47f20566259ac27b6aaf106e3553aa4"));
+                new Release("machine", 4, "7da19d9949b4fda098afa1d589a29a4ec47f20566259ac27b6aaf106e3553aa4"),
+                new Release("machine", 5, "c2668e470385ee920ce0012d950339341293ccfd2562f4471ec823736056694a"));
     }
 
     static List<Release> scenarios() {
         return List.of(
                 new Release("scenarios", 3, "d7d5382d1fe1dabe7631f161a5530e2465d8ee6d9b8cb5dcf887631e66aa19f7"),
-                new Release("scenarios", 4, "579e9b263f6c65ee9a2129ba26fd4e2600424e106c61e841a16591e469fb6fa1"));
+                new Release("scenarios", 4, "579e9b263f6c65ee9a2129ba26fd4e2600424e106c61e841a16591e469fb6fa1"),
+                new Release("scenarios", 5, "b46ff74399274b2a3822fdb89ed19a8042cc0a47c8fc6738f881d4213519fb55"));
     }
 
     private static Path file(String kind, int format) {

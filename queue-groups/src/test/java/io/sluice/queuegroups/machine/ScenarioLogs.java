@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +60,16 @@ final class ScenarioLogs {
             StampsTest.class,
             StickyKeysTest.class,
             TakeoverTest.class,
-            UnresumableConsumersTest.class);
+            UnresumableConsumersTest.class,
+            AbortedRecordsTest.class,
+            AwaitedClientsTest.class,
+            DeadLettersTest.class,
+            ExchangeRatesTest.class,
+            FurtherPartitionsTest.class,
+            KafkaTransactionsTest.class,
+            KeptSubscriptionsTest.class,
+            LastUseTest.class,
+            UnroutedMessagesTest.class);
 
     /** The types of the fields through which a test reaches its harnesses. */
     private static final List<Class<?>> HOLDERS =
@@ -96,6 +106,8 @@ final class ScenarioLogs {
         ValueSource listed = test.getAnnotation(ValueSource.class);
         if (listed != null) {
             LongStream.of(listed.longs()).forEach(values::add);
+            IntStream.of(listed.ints()).forEach(values::add);
+            values.addAll(List.of(listed.strings()));
             for (boolean value : listed.booleans()) {
                 values.add(value);
             }
@@ -116,7 +128,7 @@ final class ScenarioLogs {
         ReflectionSupport.invokeMethod(test, instance, arguments);
     }
 
-    private static <T> List<List<ByteBuffer>> logsOf(T owner, Consumer<T> scenario) {
+    static <T> List<List<ByteBuffer>> logsOf(T owner, Consumer<T> scenario) {
         List<List<ByteBuffer>> logs = harnesses(owner).map(ScenarioLogs::watch).toList();
         scenario.accept(owner);
         return logs;
@@ -154,8 +166,7 @@ final class ScenarioLogs {
         if (owner instanceof TwoShards two) {
             return two.shards.stream();
         }
-        return Stream.of(owner.getClass().getDeclaredFields())
-                .filter(field -> HOLDERS.contains(field.getType()))
+        return ReflectionSupport.streamFields(owner.getClass(), field -> HOLDERS.contains(field.getType()), ORDER)
                 .flatMap(field -> harnesses(
                         ReflectionSupport.tryToReadFieldValue(field, owner).getOrThrow(IllegalStateException::new)))
                 .distinct();
