@@ -148,8 +148,14 @@ class ReleasedMachineTest {
         writer.tryAdd(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
         ByteBuffer raise = writer.finish(0).position(ShardEntry.HEADER_BYTES);
         ByteBuffer both = ByteBuffer.allocate(entry.remaining() + raise.remaining());
-        return both.put(entry.duplicate())
+        // An encrypted entry has a trailer behind its commands.
+        int commandsEnd = ShardEntry.HEADER_BYTES;
+        for (int left = entry.getInt(COUNT_AT); left > 0; left--) {
+            commandsEnd += Integer.BYTES + entry.getInt(commandsEnd);
+        }
+        return both.put(entry.slice(0, commandsEnd))
                 .put(raise)
+                .put(entry.duplicate().position(commandsEnd))
                 .putInt(COUNT_AT, entry.getInt(COUNT_AT) + 1)
                 .flip();
     }
