@@ -1,18 +1,10 @@
 package io.sluice.gateway.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.json.jackson.JacksonCodec;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,79 +15,19 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the fields of one request; the first that is wrong is remembered, and later reads answer their default. */
+/**
+ * Reads the fields of one request; the first that is wrong is remembered, and later reads answer their default. A new
+ * field must be listed in {@link JsonRequestParser}.
+ */
 final class JsonFields {
     /** An id is kept until its request has an answer. */
     private static final int MAX_ID_CHARS = 256;
-
-    /** Each takes 50 bytes and more on the heap, and as few as three in the text. */
-    static final int MAX_NODES = 262_144;
-
-    static final String TOO_MANY_NODES =
-            "the message has more than " + MAX_NODES + " objects, arrays, names and strings: send less at once";
 
     private final JsonObject object;
     private @Nullable String problem;
 
     JsonFields(JsonObject object) {
         this.object = object;
-    }
-
-    static JsonObject parse(Buffer bytes) {
-        return bytes.length() <= StreamReadConstraints.DEFAULT_MAX_STRING_LEN
-                ? new JsonObject(bytes)
-                : parse(bytes.toString());
-    }
-
-    /** Whether the parsed form would be far larger than the text. */
-    static boolean hasTooManyNodes(Buffer bytes) {
-        if (bytes.length() > StreamReadConstraints.DEFAULT_MAX_STRING_LEN) {
-            return hasTooManyNodes(bytes.toString());
-        }
-        return bytes.length() > MAX_NODES && hasTooManyNodes(JacksonCodec.createParser(bytes));
-    }
-
-    static boolean hasTooManyNodes(String text) {
-        return text.length() > MAX_NODES && hasTooManyNodes(JacksonCodec.createParser(text));
-    }
-
-    /** Only the parser knows what is a comment, and which encoding the bytes have. It builds no strings here. */
-    private static boolean hasTooManyNodes(JsonParser parser) {
-        int count = 0;
-        try (parser) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                boolean isNode =
-                        token.isStructStart() || token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
-                if (isNode && ++count > MAX_NODES) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (IOException malformed) {
-            // Parsing ends at the same place, and says why.
-            return false;
-        }
-    }
-
-    /** @throws DecodeException unless the text is a JSON object */
-    static JsonObject parse(String text) {
-        if (text.length() <= StreamReadConstraints.DEFAULT_MAX_STRING_LEN) {
-            return new JsonObject(text);
-        }
-        // The parser of Vert.x refuses a body of that length. The transport has bounded it.
-        JsonFactory factory = JsonFactory.builder()
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxStringLength(text.length())
-                        .build())
-                .build();
-        try {
-            if (JacksonCodec.fromParser(factory.createParser(text), Object.class) instanceof JsonObject object) {
-                return object;
-            }
-        } catch (IOException e) {
-            throw new DecodeException("cannot read the text", e);
-        }
-        throw new DecodeException("not an object");
     }
 
     /** What is wrong, naming the field, or null. */
@@ -226,6 +158,8 @@ final class JsonFields {
                     fail(field + "." + entry.getKey() + " must be a string");
                 }
             }
+        } else if (value instanceof JsonRequestParser.TooManyHeaders headers) {
+            fail(headers.count() + " headers, at most " + MessageValidator.MAX_HEADERS + " are allowed");
         } else if (value != null) {
             fail(field + " must be an object of strings");
         }
@@ -267,6 +201,7 @@ final class JsonFields {
             numbers[i] = value instanceof Integer || value instanceof Long ? ((Number) value).longValue() : 0;
             if (numbers[i] < 1) {
                 fail(field + "[" + i + "] must be a whole number of at least 1");
+                return new long[0];
             }
         }
         return Arrays.stream(numbers).sorted().distinct().toArray();

@@ -100,14 +100,10 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         if (answered) {
             return;
         }
-        if (JsonFields.hasTooManyNodes(body)) {
-            fail(ErrorCode.TOO_LARGE, JsonFields.TOO_MANY_NODES, 0);
-            return;
-        }
         JsonFields fields;
         try {
-            fields = new JsonFields(JsonFields.parse(body).put("id", 1));
-        } catch (DecodeException | ClassCastException e) {
+            fields = new JsonFields(JsonRequestParser.parse(body).put("id", 1));
+        } catch (DecodeException e) {
             refuse("the body must be one JSON object");
             return;
         }

@@ -76,14 +76,10 @@ final class JsonRequests implements WireReceiver {
      * known.
      */
     private void serve(String text) {
-        if (JsonFields.hasTooManyNodes(text)) {
-            connection.broken(JsonFields.TOO_MANY_NODES);
-            return;
-        }
         JsonFields fields;
         try {
-            fields = new JsonFields(JsonFields.parse(text));
-        } catch (DecodeException | ClassCastException e) {
+            fields = new JsonFields(JsonRequestParser.parse(text));
+        } catch (DecodeException e) {
             connection.broken("the message is not a JSON object: " + shortened(text));
             return;
         }
