@@ -522,7 +522,7 @@ public record SluiceConfig(
                     value = "50",
                     min = "0",
                     max = "10000",
-                    doc = "queues with series of their own on each node, stuck ones before busy ones")
+                    doc = "busy queues with series of their own on each node, and as many stuck ones")
             int maxQueueSeries) {}
 
     /** Following single messages. The budgets hold for each tenant on each node. */

@@ -24,7 +24,7 @@ public interface Meters {
      * Series of things that come and go, such as queues; read when scraped.
      *
      * @param columns each is one series of each thing
-     * @param most finds up to so many things, those that matter most
+     * @param most finds the things that matter most, up to so many for each criterion
      */
     default void table(List<Column> columns, IntFunction<List<Row>> most) {}
 

@@ -152,7 +152,9 @@ final class StuckQueuesTest {
 
         List<String> after = having("unattended", 50);
         assertThat(after).hasSize(50).contains("single").containsAll(before.subList(0, 49));
-        assertThat(meters.series("sluice_queue_waiting", 50)).hasSize(50);
+        assertThat(meters.series("sluice_queue_waiting", 50))
+                .as("50 stuck queues and a busy one")
+                .hasSize(51);
         assertThat(meters.series("sluice_stuck_left_out", 50)).containsExactly(Map.entry("tenant acme", 9_951.0));
         assertThat(walk()).isGreaterThan(85);
         assertThat(node.stuck().addTo(details(10_099), 10_099).figures())
@@ -267,6 +269,18 @@ final class StuckQueuesTest {
     }
 
     @Test
+    void aStuckSubscriptionTakesNoSeriesFromTheOneThatIsFurthestBehind() {
+        MqttTopic topic = new MqttTopic(FormatVersion.NEWEST, Map.of("subscriptions", Map.of("backend", "b")));
+        h = topic.h;
+        topic.device("d", "a").leave();
+        topic.publish("a", 1, 5, 8);
+        topic.publish("b", 1, 2, 8);
+
+        assertThat(having("stuck", 1)).containsExactly("q10 backend");
+        assertThat(meters.series("sluice_subscription_lag", 1).values()).containsExactlyInAnyOrder(2.0, 5.0);
+    }
+
+    @Test
     void anAbsentSessionIsNotStuck() {
         MqttTopic topic = new MqttTopic(FormatVersion.NEWEST, Map.of("subscriptions", Map.of("backend", "#")));
         h = topic.h;
@@ -304,7 +318,7 @@ final class StuckQueuesTest {
 
         assertThat(having("new_dead_letters", 2)).containsExactly("q10", "q11 b");
         assertThat(meters.series("sluice_subscription_new_dead_letters", 1).values())
-                .containsExactly(2.0);
+                .containsExactly(2.0, 0.0);
         h.nowMs += 301_000;
         assertThat(having("new_dead_letters", 50)).isEmpty();
     }

@@ -109,7 +109,7 @@ public final class QueueTraffic {
         }
     }
 
-    /** @param steadyMs a monotonic clock @param stuck chooses up to so many queues that come before the busy ones */
+    /** @param steadyMs a monotonic clock @param stuck chooses up to so many queues to show beside the busy ones */
     QueueTraffic(LongSupplier steadyMs, IntFunction<List<StuckItem>> stuck) {
         this.stuck = stuck;
         this.steadyMs = steadyMs;
@@ -184,7 +184,7 @@ public final class QueueTraffic {
                     : flow.statsAt(steadyMs.getAsLong());
             rows.add(row(item.place(), stats, item.signs()));
         }
-        rows.addAll(busiest(most - rows.size(), taken));
+        rows.addAll(busiest(most, taken));
         return rows;
     }
 
@@ -192,7 +192,6 @@ public final class QueueTraffic {
         long nowMs = steadyMs.getAsLong();
         List<Map.Entry<Long, Flow>> busiest = flows.entrySet().stream()
                 .filter(entry -> !LocalQueueIds.isLocal(entry.getKey())
-                        && !taken.contains(entry.getKey())
                         && entry.getValue().place.hasTenant())
                 .sorted(Comparator.comparingDouble((Map.Entry<Long, Flow> entry) ->
                                 entry.getValue().perSecond(nowMs) * (shown.contains(entry.getKey()) ? STAYS : 1))
@@ -203,7 +202,9 @@ public final class QueueTraffic {
         List<Meters.Row> rows = new ArrayList<>();
         busiest.forEach(entry -> {
             ids.add(entry.getKey());
-            rows.add(row(entry.getValue().place, entry.getValue().statsAt(nowMs), StuckItem.Signs.NONE));
+            if (!taken.contains(entry.getKey())) {
+                rows.add(row(entry.getValue().place, entry.getValue().statsAt(nowMs), StuckItem.Signs.NONE));
+            }
         });
         shown = ids;
         return rows;

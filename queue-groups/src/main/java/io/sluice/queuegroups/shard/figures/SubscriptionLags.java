@@ -38,7 +38,7 @@ final class SubscriptionLags {
     private final Map<Integer, Map<Long, Topic>> byShard = new ConcurrentHashMap<>();
     private final IntFunction<List<StuckItem>> stuck;
 
-    /** @param stuck chooses up to so many subscriptions that come before the others */
+    /** @param stuck chooses up to so many subscriptions to show beside those that are furthest behind */
     SubscriptionLags(IntFunction<List<StuckItem>> stuck) {
         this.stuck = stuck;
     }
@@ -90,7 +90,7 @@ final class SubscriptionLags {
         List<Meters.Row> rows = new ArrayList<>();
         stuck.apply(most).forEach(item -> rows.add(newest(item).row(item.signs())));
         Set<List<String>> taken = rows.stream().map(Meters.Row::tags).collect(Collectors.toSet());
-        rows.addAll(furthestBehind(most - rows.size(), taken));
+        rows.addAll(furthestBehind(most, taken));
         return rows;
     }
 
@@ -114,8 +114,8 @@ final class SubscriptionLags {
                 .flatMap(Topic::entries)
                 .sorted(Comparator.comparingLong((Entry entry) -> entry.stats.lag())
                         .reversed())
-                .filter(entry -> !taken.contains(entry.labels()))
                 .limit(most)
+                .filter(entry -> !taken.contains(entry.labels()))
                 .map(entry -> entry.row(StuckItem.Signs.NONE))
                 .toList();
     }

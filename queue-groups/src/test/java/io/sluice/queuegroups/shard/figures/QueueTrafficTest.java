@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.figures.QueueTraffic.Place;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class QueueTrafficTest {
     private final AtomicLong clockMs = new AtomicLong(1_000_000);
     private final RecordingMeters meters = new RecordingMeters();
-    private final QueueTraffic traffic = new QueueTraffic(clockMs::get, most -> List.of());
+    private final List<StuckItem> stuck = new ArrayList<>();
+    private final QueueTraffic traffic = new QueueTraffic(clockMs::get, most -> stuck);
     private final long[] accepted = {1_000_000, 0, 0};
 
     @BeforeEach
@@ -90,5 +92,16 @@ class QueueTrafficTest {
         clockMs.addAndGet(120_000);
         traffic.forgetQuiet();
         assertThat(busiest(10)).isEmpty();
+    }
+
+    @Test
+    void stuckQueuesTakeNoSeriesFromTheBusiestOnes() {
+        flow(20, 100, 80, 1_000);
+        for (int queue : List.of(7, 2)) {
+            Place place = new Place(0, () -> "acme", "orders/" + queue, false, "");
+            stuck.add(new StuckItem(new StuckItem.Key(queue, ""), 1, place, stats(0), null, StuckItem.Signs.NONE));
+        }
+
+        assertThat(busiest(2)).containsExactly("orders/7", "orders/2", "orders/0");
     }
 }
