@@ -68,19 +68,29 @@ class DataLossGuardsTest {
 
     @Test
     void aBackupThatFailsDeletesNoOlderOne() throws IOException {
+        assertThat(backupsAfterFailedCopy(1)).containsExactly("0", "1");
+    }
+
+    @Test
+    void aBackupThatWouldNotFitFirstDeletesThoseBeyondKeep() throws IOException {
+        assertThat(backupsAfterFailedCopy(1L << 60)).containsExactly("1");
+    }
+
+    /** The copy fails at its first file, which has a wrong checksum. */
+    private List<String> backupsAfterFailedCopy(long secondFileBytes) throws IOException {
         BackupFolder folder = new BackupFolder(dir);
         folder.lock().close();
         BackupManifest.Log control = new BackupManifest.Log("control", 1, 0, 100, List.of());
         folder.commit("0", new BackupManifest("sluice", 3, 9, List.of(control)));
         folder.commit("1", new BackupManifest("sluice", 3, 9, List.of(control)));
         String begun = "{'format':3,'logs':[{'name':'control','cluster':'sluice','lastIndex':102,"
-                + "'files':[{'name':'state/a','bytes':1}]}]}";
+                + "'files':[{'name':'state/a','bytes':1},{'name':'state/b','bytes':" + secondFileBytes + "}]}]}";
         String wrongChecksum = "{'last':{},'sha256':'" + "0".repeat(64) + "'}";
 
         assertThat(run(Map.of("POST", begun, "GET", wrongChecksum), "backup", dir.toString(), "--keep=1"))
                 .isOne();
         assertThat(err.toString()).contains("cannot write");
-        assertThat(folder.ids()).containsExactly("0", "1");
+        return folder.ids();
     }
 
     @Test

@@ -111,7 +111,7 @@ public final class BackupCommand implements Runnable {
             ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
 
             BackupDownload download = new BackupDownload(api, folder, (long) rate << 20, full, progress);
-            BackupManifest manifest = download.run();
+            BackupManifest manifest = download.run(keep == null ? Integer.MAX_VALUE : keep);
             progress.end("Backup %s is complete and verified: %s bytes, of which %s were copied."
                     .formatted(download.id(), Figures.count(manifest.bytes()), Figures.count(download.copiedBytes())));
             if (download.sharesFiles() && store.locksFiles()) {

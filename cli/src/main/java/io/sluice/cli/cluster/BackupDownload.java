@@ -31,6 +31,9 @@ final class BackupDownload {
     /** A restore or a recovery advances the control log by about twice as many entries. */
     private static final long RESTORED_ENTRY_COUNT = 1 << 23;
 
+    /** An estimate of the space that a backup needs beside its files. */
+    private static final long MANIFEST_BYTES = 1 << 20;
+
     private final AdminApi api;
     private final BackupFolder folder;
     private final long bytesPerSecond;
@@ -73,7 +76,8 @@ final class BackupDownload {
         return sharesFiles;
     }
 
-    BackupManifest run() throws IOException {
+    /** @param keepCount older backups of this cluster beyond so many are deleted first if the new one would not fit */
+    BackupManifest run(int keepCount) throws IOException {
         JsonNode recorded = patiently(() -> api.get(AdminApi.path("backups"))).path("last");
         branch = recorded.path("branch")
                 .asText(BackupIds.branch(recorded.path("id").asText()));
@@ -97,6 +101,7 @@ final class BackupDownload {
             if (last != null) {
                 checkOwner(last, begun, !own.isEmpty(), !recorded.isMissingNode());
             }
+            makeSpace(begun, keepCount);
             manifest = store(begun);
         } catch (IOException | RuntimeException e) {
             try {
@@ -118,6 +123,22 @@ final class BackupDownload {
     private JsonNode begin() {
         path = AdminApi.path("backups", id());
         return patiently(() -> api.post(path, null));
+    }
+
+    private void makeSpace(JsonNode begun, int keepCount) {
+        long newBytes = MANIFEST_BYTES;
+        for (JsonNode log : begun.path("logs")) {
+            for (JsonNode file : log.path("files")) {
+                if (!known.containsKey(file.path("name").asText())) {
+                    newBytes += file.path("bytes").asLong();
+                }
+            }
+        }
+        try {
+            folder.makeSpace(newBytes, branch, keepCount);
+        } catch (IOException e) {
+            progress.end("No backup was deleted in advance: " + e.getMessage());
+        }
     }
 
     private BackupManifest store(JsonNode begun) throws IOException {

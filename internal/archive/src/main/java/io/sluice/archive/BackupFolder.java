@@ -243,6 +243,14 @@ public final class BackupFolder {
         return ids.isEmpty() ? List.of() : displacedBy(ids.get(ids.size() - 1), keepCount);
     }
 
+    /** Deletes the {@link #surplus} of a branch, but only if the store lacks the space for so many more bytes. */
+    public void makeSpace(long bytes, String branch, int keepCount) throws IOException {
+        List<String> surplus = store.lacksSpaceFor(bytes) ? surplus(branch, keepCount) : List.of();
+        if (!surplus.isEmpty()) {
+            delete(surplus);
+        }
+    }
+
     /** Frees a disk of what a failed backup has copied. In an object store it stays for the next one. */
     public void abandon() throws IOException {
         if (store instanceof DiskStore) {

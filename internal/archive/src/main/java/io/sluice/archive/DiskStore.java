@@ -74,6 +74,12 @@ record DiskStore(Path path) implements BackupStore {
     }
 
     @Override
+    public boolean lacksSpaceFor(long bytes) {
+        // A file system that does not report its space has a size of 0.
+        return path.toFile().getTotalSpace() > 0 && path.toFile().getUsableSpace() < bytes;
+    }
+
+    @Override
     public void touch(String name) throws IOException {
         Files.createDirectories(path.resolve(name).getParent());
         Files.write(path.resolve(name), new byte[1]);
