@@ -132,6 +132,11 @@ final class KeySession implements AdapterClient {
         closeWhenDone();
     }
 
+    /** The time of a monotonic clock. */
+    long nowMs() {
+        return services.timers().nowNs() / 1_000_000;
+    }
+
     Peer peer() {
         return gateway.peer;
     }

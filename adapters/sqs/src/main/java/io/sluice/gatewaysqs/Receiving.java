@@ -3,6 +3,7 @@ package io.sluice.gatewaysqs;
 import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.spi.Operations.Pulled;
 import io.sluice.gateway.spi.session.EscapedText;
+import io.sluice.gateway.spi.session.ReceiveWait;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaysqs.message.AttributeFilter;
 import io.sluice.gatewaysqs.message.ReceivedView;
@@ -32,9 +33,6 @@ final class Receiving {
     private static final int MAX_BYTES = 1 << 20;
     static final int MAX_WAIT_SECONDS = 20;
     static final int MAX_VISIBILITY_SECONDS = 43_200;
-    /** How long received messages wait for memory to grow in. */
-    private static final int ROOM_WAIT_MS = 2_000;
-
     private static final Fault NO_ROOM = new Fault(
             Fault.Code.REQUEST_THROTTLED, "The node is short of memory for this tenant's answers. Receive again.");
 
@@ -95,6 +93,8 @@ final class Receiving {
         private final UnaryOperator<String> sourceArn;
         private final boolean fifo;
         private final boolean returns;
+        private long startedMs;
+        private int leaseMs;
 
         /**
          * @param sourceArn of a queue in the same group, by its name
@@ -110,6 +110,8 @@ final class Receiving {
         }
 
         void start(Pull pull) {
+            startedMs = session.nowMs();
+            leaseMs = pull.leaseMs();
             reply.whenGone(this::cancel);
             session.request(core -> core.receive(this, pull), this::received, this);
         }
@@ -126,12 +128,17 @@ final class Receiving {
                     all.stream().mapToLong(item -> item.message().remaining()).sum();
             long textBytes = items.stream().mapToLong(Poll::textBytes).sum();
             session.peer().holdUnsent(storedBytes);
-            Reservation.awaitOutput(session.peer(), textBytes, ROOM_WAIT_MS).onSuccess(room -> {
+            long receivedMs = session.nowMs();
+            int waitMs = Math.max(ReceiveWait.RENEW_AFTER_MS, ReceiveWait.maxMs(leaseMs, receivedMs - startedMs));
+            Reservation.awaitOutput(session.peer(), textBytes, waitMs).onSuccess(room -> {
                 session.peer().holdUnsent(-storedBytes);
                 if (room == null) {
                     giveBack(receipts(items));
                     reply.refuse(NO_ROOM);
                 } else {
+                    if (!returns && session.nowMs() - receivedMs >= ReceiveWait.RENEW_AFTER_MS) {
+                        settle(SettleReceipts.Action.EXTEND, leaseMs, receipts(items), () -> {});
+                    }
                     answer(items, room);
                 }
             });
@@ -177,7 +184,7 @@ final class Receiving {
                 giveBack(receipts);
             });
             if (returns && !items.isEmpty()) {
-                settle(SettleReceipts.Action.REQUEUE, receipts, answer);
+                settle(SettleReceipts.Action.REQUEUE, 0, receipts, answer);
             } else {
                 answer.run();
             }
@@ -198,14 +205,14 @@ final class Receiving {
         /** The client never got them, so it did not fail with them either. */
         private void giveBack(List<byte[]> receipts) {
             if (!receipts.isEmpty()) {
-                settle(SettleReceipts.Action.RELEASE, receipts, () -> {});
+                settle(SettleReceipts.Action.RELEASE, 0, receipts, () -> {});
             }
         }
 
         /** Messages that could not be returned come back when their lease ends. */
-        private void settle(SettleReceipts.Action action, List<byte[]> receipts, Runnable then) {
+        private void settle(SettleReceipts.Action action, int delayMs, List<byte[]> receipts, Runnable then) {
             session.request(
-                    core -> core.settleReceipts(action, 0, receipts),
+                    core -> core.settleReceipts(action, delayMs, receipts),
                     settled -> then.run(),
                     (fault, retryAfterMs) -> then.run());
         }

@@ -81,7 +81,7 @@ final class ReceivingTest {
         Runnable relieve = rig.crowd();
 
         receive();
-        rig.time.pass(1_000);
+        rig.time.pass(14_000);
         assertThat(answers).isEmpty();
         rig.time.pass(1_500);
         assertThat(answers).singleElement().asString().contains("RequestThrottled");
@@ -92,5 +92,23 @@ final class ReceivingTest {
         assertThat(answers.get(1).contains("<Body>" + "x".repeat(900_000) + "</Body>"))
                 .isTrue();
         assertThat(session.peer().memory().unsent().usedBytes()).isZero();
+    }
+
+    @Test
+    void aReceiveOutlastsAShortageAndGetsItsWholeVisibilityTimeout() {
+        session.open(new Credential.Key("acme", AdapterRig.KEY));
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(900_000, 'x'));
+        Runnable relieve = rig.crowd();
+        receive();
+        rig.passEverywhere(14_000);
+        relieve.run();
+
+        rig.passEverywhere(28_000);
+        receive();
+        rig.passEverywhere(4_000);
+        receive();
+        rig.passEverywhere(100);
+
+        assertThat(answers).extracting(answer -> answer.contains("<Body>")).containsExactly(true, false, true);
     }
 }

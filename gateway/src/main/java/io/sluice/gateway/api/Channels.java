@@ -10,14 +10,6 @@ import io.vertx.core.Promise;
 public final class Channels {
     private Channels() {}
 
-    /** Closes at once. The channel's own {@code close} is that of Vert.x, which waits for the client to read. */
-    public static void abort(Channel channel) {
-        ChannelHandlerContext first = channel.pipeline().firstContext();
-        if (first != null) {
-            var unused = first.close();
-        }
-    }
-
     /** A number that changes when the socket takes a part of the writes that wait. Only on the channel's event loop. */
     public static long writeProgress(Channel channel) {
         ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();

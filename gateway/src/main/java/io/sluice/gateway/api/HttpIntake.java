@@ -69,7 +69,7 @@ public final class HttpIntake extends ChannelDuplexHandler {
 
     /** Closes at once, whatever is still unsent. */
     public static void abort(HttpConnection connection) {
-        Channels.abort(VertxSockets.channel(connection));
+        VertxSockets.abort(VertxSockets.channel(connection));
     }
 
     /** See {@link Channels#writeProgress}. */
@@ -154,6 +154,6 @@ public final class HttpIntake extends ChannelDuplexHandler {
 
     private void abort() {
         aborted = true;
-        Channels.abort(vertx.channel());
+        VertxSockets.abort(vertx.channel());
     }
 }

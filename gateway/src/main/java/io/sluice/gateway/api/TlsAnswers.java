@@ -5,6 +5,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
+import io.sluice.vertxaccess.VertxSockets;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -45,7 +46,7 @@ public final class TlsAnswers extends ChannelDuplexHandler {
     public void write(ChannelHandlerContext context, Object record, ChannelPromise written) {
         var unused = context.write(record, written);
         if (watching && !sendsData && isOneTooMany()) {
-            Channels.abort(context.channel());
+            VertxSockets.abort(context.channel());
         }
     }
 

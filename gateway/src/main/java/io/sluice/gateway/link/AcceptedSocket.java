@@ -6,7 +6,6 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
-import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.api.ClientNetwork;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.vertxaccess.RequestProgress;
@@ -183,7 +182,7 @@ public final class AcceptedSocket {
             heap.add(HEAD_COPIES * (bytes - before));
             // It was admitted as a small one. On a new socket, the request is served once.
             if (before == 0 && !heap.hasRoomFor(0)) {
-                Channels.abort(open);
+                VertxSockets.abort(open);
             }
         }
     }
@@ -262,7 +261,7 @@ public final class AcceptedSocket {
         Channel open = channel;
         SocketLimits.Entry own = entry;
         if (open != null && own != null && !own.mayStay()) {
-            Channels.abort(open);
+            VertxSockets.abort(open);
         }
     }
 
@@ -292,7 +291,7 @@ public final class AcceptedSocket {
             allow(firstMs);
         } else if (open != null && deadlineNs - System.nanoTime() <= 0) {
             open.pipeline().fireUserEventTriggered(new Late(firstMs));
-            Channels.abort(open);
+            VertxSockets.abort(open);
             return;
         }
         checkDeadline();

@@ -8,6 +8,7 @@ import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.vertxaccess.VertxSockets;
 import java.util.function.LongSupplier;
 
 /** What a socket and a WebSocket share: the channel, its place among the sessions, and its memory. */
@@ -79,6 +80,6 @@ abstract class ChannelWire implements Wire {
     /** Not through the socket, which would wait for the client to read what was written. */
     @Override
     public void abort() {
-        Channels.abort(channel);
+        VertxSockets.abort(channel);
     }
 }

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
-import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.api.ClientNetwork;
 import io.sluice.gateway.api.HttpIntake;
 import io.sluice.gateway.binary.BinaryGreeting;
@@ -18,6 +17,7 @@ import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
+import io.sluice.vertxaccess.VertxSockets;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -172,7 +172,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
             context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
             context.pipeline().remove(this);
             if (hungUp) {
-                Channels.abort(context.channel());
+                VertxSockets.abort(context.channel());
             }
         }
     }
@@ -206,7 +206,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         int bytes = Math.max(0, gathered.readableBytes() - KEY_LOGIN_BYTES);
         channel.closeFuture().addListener(closed -> members.keptBytes.addAndGet(-bytes));
         if (members.keptBytes.addAndGet(bytes) > MOST_KEPT_BYTES && bytes > 0) {
-            Channels.abort(channel);
+            VertxSockets.abort(channel);
         }
     }
 

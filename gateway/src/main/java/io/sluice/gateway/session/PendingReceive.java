@@ -11,6 +11,7 @@ import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.spi.Operations.Pulled;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.session.ReceiveWait;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
@@ -35,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 /** One RECEIVE of a client, until it is answered. <em>Confined to:</em> the connection's event loop. */
 final class PendingReceive implements PullReceive.Client, PartitionPull.Listener {
     private static final int MOST_BYTES = 1 << 20;
-
-    /** How long received messages wait for the memory of their text, and at most half of their lease. */
-    private static final int ROOM_WAIT_MS = 2_000;
 
     private static final String NO_ROOM =
             "the node has no memory for an answer of this size now: ask again, or for fewer messages";
@@ -242,6 +240,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         private int count;
         private long bytes;
         private long textBytes;
+        private boolean renewsLease;
 
         Answer(QueueRef from, List<Delivered> runs, ShardEvent.Received event) {
             this.from = from;
@@ -267,14 +266,27 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         void awaitRoom() {
             unsent = this;
             scope.peer.holdUnsent(bytes);
-            int waitMs = Math.min(ROOM_WAIT_MS, Objects.requireNonNull(wish).leaseMs() / 2);
-            scope.loop.timers().after(Math.max(1, waitMs), () -> {
-                if (unsent != null) {
+            long elapsedMs = (scope.loop.timers().nowNs() - startedNs) / 1_000_000;
+            refuseAfter(ReceiveWait.maxMs(leaseMs(), elapsedMs));
+            run();
+        }
+
+        private int leaseMs() {
+            return Objects.requireNonNull(wish).leaseMs();
+        }
+
+        /** Waits in short steps, since a timer keeps the connection in memory. */
+        private void refuseAfter(int leftMs) {
+            int stepMs = Math.min(leftMs, ReceiveWait.RENEW_AFTER_MS);
+            scope.loop.timers().after(stepMs, () -> {
+                if (unsent != null && leftMs > stepMs) {
+                    renewsLease = true;
+                    refuseAfter(leftMs - stepMs);
+                } else if (unsent != null) {
                     giveBack();
                     refused(Refusal.of(ErrorCode.THROTTLED, NO_ROOM));
                 }
             });
-            run();
         }
 
         @Override
@@ -282,6 +294,9 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
             Reservation text = scope.reserveAnswer(textBytes, this);
             if (text != null) {
                 unsent = null;
+                if (renewsLease) {
+                    settleAll(SettleReceiptsCommand.Action.EXTEND, leaseMs());
+                }
                 send(text);
                 endWait();
             }
@@ -298,18 +313,22 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         /** Without a failure. Messages that the shard does not take back return when their lease ends. */
         void giveBack() {
             endWait();
+            settleAll(SettleReceiptsCommand.Action.RELEASE, 0);
+        }
+
+        private void settleAll(SettleReceiptsCommand.Action action, int delayMs) {
             scope.flow.operations.settled(count);
             Route route = scope.route(from);
             for (ShardEvent.Received.Part part : event.parts()) {
                 for (int i = 0; i < part.count(); i++) {
-                    Settlement release = new Settlement(
+                    Settlement settlement = new Settlement(
                             from.queueId(),
                             event.subscriptionId(),
                             part.firstTag() + i,
                             part.firstPosition() + i,
-                            SettleReceiptsCommand.Action.RELEASE,
-                            0);
-                    scope.loop.receipts.settle(route, release, held -> {});
+                            action,
+                            delayMs);
+                    scope.loop.receipts.settle(route, settlement, held -> {});
                 }
             }
         }

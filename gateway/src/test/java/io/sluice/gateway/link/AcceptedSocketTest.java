@@ -9,7 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.sluice.gateway.api.Channels;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
@@ -58,7 +58,7 @@ final class AcceptedSocketTest {
     @Test
     void socketWhoseClientReadsNothingIsClosedAllTheSame() {
         channel.writeOutbound(Unpooled.copyLong(1));
-        Channels.abort(channel);
+        VertxSockets.abort(channel);
         channel.runPendingTasks();
         assertThat(channel.isOpen()).isFalse();
         assertThat(limits.openCount()).isZero();

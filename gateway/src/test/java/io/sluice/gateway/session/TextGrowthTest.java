@@ -54,7 +54,7 @@ final class TextGrowthTest {
     @Test
     void aReceiveIsThrottledAndItsMessagesReturn() {
         link.accept(connection, new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
-        rig.time.pass(2_100);
+        rig.time.pass(15_100);
         assertThat(link.last(Failure.class).code()).isEqualTo(ErrorCode.THROTTLED);
 
         relieve.run();
@@ -93,5 +93,20 @@ final class TextGrowthTest {
         rig.time.pass(3_000);
         assertThat(link.last(Received.class).items()).hasSize(2);
         assertThat(link.all(Failure.class)).isEmpty();
+    }
+
+    @Test
+    void aReceiveOutlastsAShortageAndGetsItsWholeLease() {
+        link.accept(connection, new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        rig.passEverywhere(14_000);
+        relieve.run();
+        assertThat(link.all(Failure.class)).isEmpty();
+        assertThat(link.last(Received.class).items()).hasSize(2);
+
+        link.accept(connection, new Receive(2, 10, 0, 60_000, 30_000, AdapterRig.JOBS));
+        rig.passEverywhere(28_000);
+        assertThat(link.all(Received.class)).hasSize(1);
+        rig.passEverywhere(4_000);
+        assertThat(link.all(Received.class)).hasSize(2);
     }
 }

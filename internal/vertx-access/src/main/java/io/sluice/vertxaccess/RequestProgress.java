@@ -1,6 +1,7 @@
 package io.sluice.vertxaccess;
 
 import io.netty.channel.Channel;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpConnection;
 
@@ -15,7 +16,12 @@ public final class RequestProgress {
     }
 
     public static void report(HttpConnection connection) {
-        Runnable listener = VertxSockets.channel(connection).attr(LISTENER).get();
+        Channel channel = VertxSockets.channel(connection);
+        IdleStateHandler idleTimeout = channel.pipeline().get(IdleStateHandler.class);
+        if (idleTimeout != null) {
+            channel.eventLoop().execute(idleTimeout::resetWriteTimeout);
+        }
+        Runnable listener = channel.attr(LISTENER).get();
         if (listener != null) {
             listener.run();
         }

@@ -65,4 +65,12 @@ public final class VertxSockets {
     public static Buffer wrap(ByteBuf bytes) {
         return BufferInternal.buffer(bytes);
     }
+
+    /** Closes at once. The channel's own {@code close} is that of Vert.x, which waits for the client to read. */
+    public static void abort(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+            var unused = first.close();
+        }
+    }
 }

@@ -10,6 +10,9 @@ import java.util.List;
  * @param position a place in the log for MESSAGES, an offset for IMAGE
  */
 public record ExportAsk(Step step, long exportId, long tenantId, List<GroupRef> groups, long position) {
+    /** The refusal of a PAUSE that can succeed later. Nodes of other releases send and recognize this exact text. */
+    public static final String NO_MEMORY = "its leader has no memory for another export until one ends";
+
     /** The id of a group. */
     public record GroupRef(long id) {}
 

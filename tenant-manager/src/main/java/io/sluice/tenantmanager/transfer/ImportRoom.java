@@ -28,8 +28,8 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     private static final int IMAGE_COPIES = 10;
 
     private final long maxBytes;
-    private final long usedBytes;
-    private final long patienceMs;
+    private long usedBytes;
+    private final TransferQueue.Ticket ticket;
     private final HeapAccount heap;
     private final HeapReservation reserved;
     private boolean begun;
@@ -37,11 +37,11 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     private long recordBytes;
     private long totalBytes;
 
-    /** @param patienceMs how long it waits for the loan, if the account has no room */
-    ImportRoom(long maxBytes, HeapAccount heap, long patienceMs) {
+    /** @param ticket waits for the loan, if the account has no room */
+    ImportRoom(long maxBytes, HeapAccount heap, TransferQueue.Ticket ticket) {
         this.maxBytes = maxBytes;
         this.usedBytes = heap.usedBytes();
-        this.patienceMs = patienceMs;
+        this.ticket = ticket;
         this.heap = heap;
         this.reserved = new HeapReservation(heap, HeapAccount.IMPORTED, HeapReservation.Kind.IMPORT, new Object());
     }
@@ -83,12 +83,22 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
     }
 
     private void await(BooleanSupplier granted, String refusal) throws IOException {
-        Waits.retrying(patienceMs, () -> {
+        if (granted.getAsBoolean()) {
+            return;
+        }
+        long beforeBytes = tenantBytes();
+        ticket.awaitMemory(() -> {
             if (!granted.getAsBoolean()) {
-                throw TransferRefused.unavailable(refusal);
+                throw TransferRefused.noMemory(refusal);
             }
             return reserved;
         });
+        // The import that it has waited for has added a tenant.
+        usedBytes += Math.max(0, tenantBytes() - beforeBytes);
+    }
+
+    private long tenantBytes() {
+        return heap.usedBytes() - heap.heldBytes(HeapAccount.IMPORTED);
     }
 
     /**
@@ -108,11 +118,16 @@ final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
             throw refusal("the tenant's state takes more than 1/" + SAFE_SHARE + " of the heap: raise SLUICE_HEAP");
         }
         long decodedBytes = Math.max(stateBytes, totalBytes);
+        requireHeap(decodedBytes, imageBytes);
+        await(reserved::borrow, "this node imports another large tenant: wait until that ends");
+        requireHeap(decodedBytes, imageBytes);
+    }
+
+    private void requireHeap(long decodedBytes, long imageBytes) throws TransferRefused {
         if (decodedBytes > maxBytes * USABLE_PERCENT / 100 - usedBytes - 2 * imageBytes) {
             throw refusal("the tenant's state does not fit into a heap of " + (maxBytes >> 20)
                     + " MB: raise SLUICE_HEAP to " + heapMb(usedBytes + 3 * decodedBytes) + "m");
         }
-        await(reserved::borrow, "this node imports another large tenant: wait until that ends");
     }
 
     private static TransferRefused refusal(String why) {

@@ -56,7 +56,7 @@ final class TenantExport implements AutoCloseable {
         this.shards = shards;
     }
 
-    /** Has the shards keep the tenant's state as it is now. */
+    /** Has the shards keep the tenant's state as it is now. After a failure it holds nothing, and may be repeated. */
     TenantManifest capture(String name) throws IOException {
         return Waits.retrying(PATIENCE_MS, () -> {
             try {
@@ -79,11 +79,11 @@ final class TenantExport implements AutoCloseable {
         tenantId = tenant.id();
         reserved = new HeapReservation(heap, tenantId, HeapReservation.Kind.EXPORT, exportId);
         if (!reserved.cover(PIECE_BYTES)) {
-            throw TransferRefused.unavailable("this node has no memory for another export: wait until one ends");
+            throw TransferRefused.noMemory("this node has no memory for another export: wait until one ends");
         }
         List<GroupRecord> groups = TenantManifest.groupsOnDisk(tenant);
         byShard = groups.stream().collect(Collectors.groupingBy(GroupRecord::shard));
-        askAll(Step.PAUSE);
+        pause();
         Map<Long, CapturedGroup> captured = new HashMap<>();
         askAll(Step.CAPTURE).forEach(group -> captured.put(group.id(), group));
         resume();
@@ -98,6 +98,15 @@ final class TenantExport implements AutoCloseable {
                 state.identities().trustOf(name),
                 contents,
                 null);
+    }
+
+    private void pause() throws IOException {
+        try {
+            askAll(Step.PAUSE);
+        } catch (TransferRefused e) {
+            String reason = e.refused().message();
+            throw reason.contains(ExportAsk.NO_MEMORY) ? TransferRefused.noMemory(reason) : e;
+        }
     }
 
     private void requireSettled(TenantRecord tenant) throws TransferRefused {

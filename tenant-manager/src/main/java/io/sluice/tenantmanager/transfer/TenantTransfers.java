@@ -33,7 +33,8 @@ import java.util.function.Function;
 public final class TenantTransfers implements AutoCloseable {
     private static final int MOST_AT_ONCE = 4;
     private static final int RECORD_HEAP_SHARE = 16;
-    private static final long ROOM_WAIT_MS = 30_000;
+    private static final long MEMORY_POLL_MS = 500;
+    private static final long MAX_MEMORY_WAIT_MS = TimeUnit.HOURS.toMillis(24);
     private static final long SWEEP_MS = 10_000;
     private static final long LONGEST_IMPORT_MS = TimeUnit.HOURS.toMillis(24);
 
@@ -42,6 +43,8 @@ public final class TenantTransfers implements AutoCloseable {
     private final TenantManagerEnvironment parts;
     private final List<String> importing = new CopyOnWriteArrayList<>();
     private final Semaphore places = new Semaphore(MOST_AT_ONCE);
+    private final TransferQueue waitingExports = new TransferQueue(MEMORY_POLL_MS, MAX_MEMORY_WAIT_MS);
+    private final TransferQueue waitingImports = new TransferQueue(MEMORY_POLL_MS, MAX_MEMORY_WAIT_MS);
     private final HeapList heap;
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "sluice-transfer");
@@ -60,11 +63,12 @@ public final class TenantTransfers implements AutoCloseable {
     }
 
     /** @param target asked for the stream once the state is captured; the stream may block */
-    public Future<TransferSummary> export(String name, Requester by, Function<TransferSummary, OutputStream> target) {
+    public Future<TransferSummary> export(
+            String name, Requester by, TransferClient client, Function<TransferSummary, OutputStream> target) {
         return start(() -> {
             Waits.done(step(new ControlCommand.Note("export tenant", name, ""), by));
             try (TenantExport export = new TenantExport(control.state(), parts.shards(), parts.heap())) {
-                TenantManifest manifest = export.capture(name);
+                TenantManifest manifest = waitingExports.enter(client).awaitMemory(() -> export.capture(name));
                 List<String> notes = List.of();
                 if (control.state().has(FormatFeature.SIZED_EXPORTS)) {
                     long heapBytes = Waits.on(
@@ -80,10 +84,11 @@ public final class TenantTransfers implements AutoCloseable {
     }
 
     /** Fails with {@link TransferRefused}, or with another IOException that says what is wrong with the archive. */
-    public Future<TransferSummary> importFrom(InputStream source, ImportOrder order, Requester by) {
+    public Future<TransferSummary> importFrom(
+            InputStream source, ImportOrder order, Requester by, TransferClient client) {
         return start(() -> {
             long maxBytes = Runtime.getRuntime().maxMemory();
-            try (ImportRoom room = new ImportRoom(maxBytes, parts.heap(), ROOM_WAIT_MS)) {
+            try (ImportRoom room = new ImportRoom(maxBytes, parts.heap(), waitingImports.enter(client))) {
                 ArchiveReader archive = new ArchiveReader(source, maxBytes / RECORD_HEAP_SHARE, room);
                 TenantImport work = new TenantImport(
                         control, parts.shards(), parts.cluster().self(), archive, order, room);

@@ -8,14 +8,29 @@ import java.io.IOException;
 public final class TransferRefused extends IOException {
     private static final long serialVersionUID = 1L;
     private final transient Refused refused;
+    private final boolean lacksMemory;
 
     TransferRefused(Refused refused) {
+        this(refused, false);
+    }
+
+    private TransferRefused(Refused refused, boolean lacksMemory) {
         super(refused.message());
+        this.lacksMemory = lacksMemory;
         this.refused = refused;
     }
 
     static TransferRefused unavailable(String message) {
         return new TransferRefused(new Refused(ControlResult.Reason.UNAVAILABLE, "", message));
+    }
+
+    /** Another transfer has the memory that this one needs. */
+    static TransferRefused noMemory(String message) {
+        return new TransferRefused(new Refused(ControlResult.Reason.UNAVAILABLE, "", message), true);
+    }
+
+    boolean lacksMemory() {
+        return lacksMemory;
     }
 
     public Refused refused() {

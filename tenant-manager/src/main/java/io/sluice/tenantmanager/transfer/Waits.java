@@ -34,14 +34,16 @@ public final class Waits {
         }
     }
 
-    /** Repeats the attempt while it is refused as unavailable. */
+    /** Repeats the attempt while it is refused as unavailable. Waiting for memory is left to the caller. */
     static <T> T retrying(long patienceMs, Attempt<T> attempt) throws IOException {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
         while (true) {
             try {
                 return attempt.run();
             } catch (TransferRefused e) {
-                if (e.refused().reason() != ControlResult.Reason.UNAVAILABLE || System.nanoTime() - endNs > 0) {
+                if (e.lacksMemory()
+                        || e.refused().reason() != ControlResult.Reason.UNAVAILABLE
+                        || System.nanoTime() - endNs > 0) {
                     throw e;
                 }
                 pause(PAUSE_MS);

@@ -17,6 +17,7 @@ import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.LocalsPage;
@@ -66,6 +67,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -79,6 +81,9 @@ public final class RecordingShards implements DataShards {
     public volatile long queueBytes = 400;
 
     public volatile long subscriptionRuns;
+
+    /** Replaces the responses to the steps of exports. */
+    public volatile Function<ExportAsk, Future<?>> exports = ask -> Future.failedFuture("no exports");
 
     /** One call. */
     public record Call(
@@ -341,7 +346,8 @@ public final class RecordingShards implements DataShards {
 
     @Override
     public <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query) {
-        return answer(shard, query).map(question.answer()::cast);
+        Future<?> response = query instanceof ExportAsk export ? exports.apply(export) : answer(shard, query);
+        return response.map(question.answer()::cast);
     }
 
     private Future<?> answer(int shard, Record query) {

@@ -20,6 +20,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -396,5 +397,24 @@ class TenantAccessIT {
         server.delete("/tenants/acme");
         server.put("/tenants/acme", "{}");
         assertThat(server.get("/tenants/acme/audit").raw().body()).doesNotContain("key reader");
+    }
+
+    @Test
+    void peeksAndSearchesAreServedAtWhicheverStepMemoryIsRefused() throws Exception {
+        String path = "/tenants/acme/groups/orders/queues/created/messages";
+        for (String query : List.of("", "?text=four")) {
+            for (int grantCount = 0; grantCount < 3; grantCount++) {
+                AtomicInteger left = new AtomicInteger(grantCount);
+                server.manager.chargePages((tenantId, weight, bytes) -> left.getAndDecrement() > 0 ? () -> {} : null);
+                Answer page = get(path + query, reader);
+                // The previous peek ends just after its response.
+                for (int i = 0; i < 1_000 && page.status() == 429; i++) {
+                    page = get(path + query, reader);
+                }
+                assertThat(page.status()).isEqualTo(200);
+                assertThat(page.json().getJsonArray("messages").encode()).contains("four");
+                assertThat(page.json().getInteger("examined", 1)).isOne();
+            }
+        }
     }
 }

@@ -18,10 +18,11 @@ class ImportRoomTest {
     private static final long MB = 1 << 20;
 
     private final HeapAccount heap = new HeapAccount(260 * MB);
+    private final TransferQueue.Ticket impatient = new TransferQueue(1, 0).enter(() -> {});
 
     private ImportRoom admit(long heapMb, long usedMb, Long stateBytes) throws IOException {
         heap.charge(1, HeapUse.BACKLOG, usedMb * MB - heap.usedBytes());
-        ImportRoom room = new ImportRoom(heapMb * MB, heap, 0);
+        ImportRoom room = new ImportRoom(heapMb * MB, heap, impatient);
         room.admit(80 << 20, 80 * MB, stateBytes);
         return room;
     }
@@ -40,7 +41,7 @@ class ImportRoomTest {
         ArchiveWriter writer = new ArchiveWriter(archive, 0);
         writer.write(new Item.ImagePart(ByteBuffer.allocate(1 << 20)));
         writer.finish();
-        try (ImportRoom room = new ImportRoom(512 * MB, heap, 0)) {
+        try (ImportRoom room = new ImportRoom(512 * MB, heap, impatient)) {
             room.partEnded();
             ArchiveReader cut =
                     new ArchiveReader(new ByteArrayInputStream(archive.toByteArray(), 0, 100), 2 * MB, room);
@@ -56,11 +57,11 @@ class ImportRoomTest {
     @Test
     void aFullNodeTakesTheLargestRecordAndImageOfOneImportAtATime() throws IOException {
         heap.charge(1, HeapUse.BACKLOG, 300 * MB);
-        ImportRoom first = new ImportRoom(512 * MB, heap, 0);
+        ImportRoom first = new ImportRoom(512 * MB, heap, impatient);
         first.admitRecord(32 << 20);
         first.admit(16 << 20, 16 * MB, null);
 
-        ImportRoom second = new ImportRoom(512 * MB, heap, 0);
+        ImportRoom second = new ImportRoom(512 * MB, heap, impatient);
         assertThatThrownBy(() -> second.admitRecord(1 << 20)).hasMessageContaining("no memory for another import");
         first.close();
         second.admitRecord(1 << 20);
@@ -69,8 +70,8 @@ class ImportRoomTest {
     @Test
     void importsOnAFullNodeNeedTheLoanOnlyForOneImageAtATime() throws IOException {
         heap.charge(1, HeapUse.BACKLOG, 300 * MB);
-        try (ImportRoom first = new ImportRoom(512 * MB, heap, 0);
-                ImportRoom second = new ImportRoom(512 * MB, heap, 0)) {
+        try (ImportRoom first = new ImportRoom(512 * MB, heap, impatient);
+                ImportRoom second = new ImportRoom(512 * MB, heap, impatient)) {
             first.partEnded();
             second.partEnded();
             second.admitRecord(30 << 20);
@@ -92,5 +93,26 @@ class ImportRoomTest {
         assertThatThrownBy(() -> admit(512, 200, 120 * MB)).hasMessageContaining("SLUICE_HEAP to 801m");
         admit(801, 200, 120 * MB).close();
         assertThatThrownBy(() -> admit(512, 0, null)).hasMessageContaining("1/32");
+    }
+
+    @Test
+    void anImportWaitsUntilTheOtherOneEnds() throws IOException {
+        ImportRoom first = admit(512, 0, 120 * MB);
+        try (ImportRoom second = new ImportRoom(512 * MB, heap, new TransferQueue(1, 60_000).enter(first::close))) {
+            second.admit(80 << 20, 80 * MB, 120 * MB);
+            assertThatThrownBy(() -> admit(512, 0, 120 * MB)).hasMessageContaining("another large tenant");
+        }
+    }
+
+    @Test
+    void anImportMustFitBesideTheTenantThatItHasWaitedFor() throws IOException {
+        ImportRoom first = admit(512, 0, 120 * MB);
+        TransferQueue.Ticket ticket = new TransferQueue(1, 60_000).enter(() -> {
+            heap.charge(2, HeapUse.BACKLOG, 120 * MB);
+            first.close();
+        });
+        try (ImportRoom second = new ImportRoom(512 * MB, heap, ticket)) {
+            assertThatThrownBy(() -> second.admit(80 << 20, 80 * MB, 120 * MB)).hasMessageContaining("SLUICE_HEAP");
+        }
     }
 }

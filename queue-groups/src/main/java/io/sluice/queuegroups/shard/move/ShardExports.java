@@ -85,7 +85,7 @@ public final class ShardExports {
             var reserved = new HeapReservation(tenants.heap(), ask.tenantId(), HeapReservation.Kind.EXPORT, id);
             long copyBytes = STATE_COPIES * stateBytes.applyAsLong(ask.tenantId());
             if (!reserved.cover(copyBytes + (long) PIECE_COPIES * here.pieceBytes())) {
-                return Future.failedFuture(refusal("its leader has no memory for another export until one ends"));
+                return Future.failedFuture(refusal(ExportAsk.NO_MEMORY));
             }
             OpenExport added = new OpenExport(machine.term(), reserved);
             exports.put(id, added);

@@ -21,8 +21,10 @@ import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.DataShards;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Looks at the messages of a defined or local queue, and searches them. */
 public final class MessageHandlers {
     private static final int DEFAULT_MESSAGES = 20;
-    private static final String NO_ROOM =
-            "the node has no memory for these messages now: try again, or with a smaller limit";
+    private static final long MAX_LOAN_SEND_MS = 10_000;
 
     private final Vertx vertx;
     private final ControlState state;
@@ -44,6 +45,7 @@ public final class MessageHandlers {
     private final DataShards shards;
     private final Directory directory;
     private final BodyMemory memory;
+    private final PageLoan loan;
 
     /** Tenants that look just now, have not read what they asked for, or have to pay for it first. */
     private final Set<Long> busy = ConcurrentHashMap.newKeySet();
@@ -54,6 +56,7 @@ public final class MessageHandlers {
         this.state = control.state();
         this.directory = control.directory();
         this.memory = memory;
+        this.loan = new PageLoan(vertx, MAX_LOAN_SEND_MS);
         this.admission = admission;
         this.shards = shards;
     }
@@ -64,9 +67,9 @@ public final class MessageHandlers {
         Wish wish = new Wish(
                 request.longParameter("after", 0),
                 request.intParameter("limit", DEFAULT_MESSAGES),
-                MessageSearch.of(request));
+                MessageSearch.of(request) != null);
         QueueRecord defined = group.queues().get(request.path("queue"));
-        if (wish.search != null && request.caller().isOperator()) {
+        if (wish.isSearch && request.caller().isOperator()) {
             request.refuse(
                     Problem.forbidden("keys, headers and bodies are the tenant's: search with a key that may consume"));
         } else if (defined != null) {
@@ -76,7 +79,7 @@ public final class MessageHandlers {
         }
     }
 
-    private record Wish(long after, int limit, @Nullable MessageSearch search) {}
+    private record Wish(long after, int limit, boolean isSearch) {}
 
     private void peekLocal(Request request, TenantRecord tenant, GroupRecord group, Wish wish) {
         String name = request.path("queue");
@@ -102,9 +105,9 @@ public final class MessageHandlers {
                 at.queue().id(),
                 Peek.Part.valueOf(request.parameter("state", "ready").toUpperCase(Locale.ROOT)),
                 wish.after,
-                wish.search == null ? wish.limit : MessageSearch.STEP_MESSAGES,
+                wish.isSearch ? MessageSearch.STEP_MESSAGES : wish.limit,
                 !request.caller().isOperator(),
-                wish.search != null && state.has(FormatFeature.BROKER_PROTOCOLS));
+                wish.isSearch && state.has(FormatFeature.BROKER_PROTOCOLS));
         if (peek.content() && !busy.add(tenantId)) {
             request.refuse(new Problem(
                     429,
@@ -117,50 +120,77 @@ public final class MessageHandlers {
         }
         TenantView view = directory.tenant(tenantId);
         PageCharge charge = new PageCharge(memory, tenantId, view == null ? 1 : view.weight());
-        if (peek.content() && !charge.coverRead()) {
-            busy.remove(tenantId);
-            request.refuse(Problem.unavailable(NO_ROOM));
-            return;
-        }
-        PeekWalk walk = new PeekWalk(shards, at.parts(), peek);
-        walk.read()
-                .onFailure(failure -> request.shardFailed(at.group(), failure))
-                .compose(read -> answer(request, peek, wish, walk, read, charge))
+        PageRequest page = new PageRequest(request, at, peek, wish.limit);
+        page.serve(charge)
+                .compose(served -> served ? Future.succeededFuture(true) : loan.run(page::serveOnLoan))
+                .eventually(() -> page.paid)
                 .onComplete(over -> {
-                    charge.close();
                     if (peek.content()) {
                         busy.remove(tenantId);
                     }
                 });
     }
 
-    /** Completes once the answer is paid for and sent: answers that a client never reads would fill the memory. */
-    private Future<?> answer(
-            Request request, Peek peek, Wish wish, PeekWalk walk, PeekedMessages read, PageCharge charge) {
-        MessageSearch search = wish.search;
-        return request.offLoop(() -> Optional.ofNullable(charge.select(read, search, wish.limit)))
-                .onFailure(request.ctx()::fail)
-                .compose(shown -> {
-                    long waitMs =
-                            peek.content() ? pay(peek, read.messages(), search == null ? 0 : search.plainBytes()) : 0;
-                    Future<Void> sent = Future.succeededFuture();
-                    if (shown.isEmpty()) {
-                        request.refuse(Problem.unavailable(NO_ROOM));
-                    } else {
-                        sent = request.answer(
-                                200,
-                                () -> search == null
-                                        ? page(walk, shown.get())
-                                        : page(walk, shown.get())
-                                                .put("examined", search.examinedCount())
-                                                .put("unread", search.unreadCount())
-                                                .put("waitMs", waitMs));
-                    }
-                    sent.onComplete(taken -> charge.close());
-                    return waitMs == 0
-                            ? sent
-                            : Future.join(sent, vertx.timer(waitMs)).mapEmpty();
-                });
+    /** One peek or search. <em>Confined to:</em> one thread at a time. */
+    private final class PageRequest {
+        private final Request request;
+        private final QueuePath at;
+        private final Peek peek;
+        private final int limit;
+        private boolean hasLoan;
+
+        /** Completes when the tenant's rates have covered the messages that were read. */
+        private Future<?> paid = Future.succeededFuture();
+
+        PageRequest(Request request, QueuePath at, Peek peek, int limit) {
+            this.request = request;
+            this.at = at;
+            this.peek = peek;
+            this.limit = limit;
+        }
+
+        /** Completes once the client's socket has taken the response, or with false if the memory was refused. */
+        Future<Boolean> serve(PageCharge charge) {
+            if (peek.content() && !charge.coverRead()) {
+                return Future.succeededFuture(false);
+            }
+            MessageSearch search = MessageSearch.of(request);
+            PeekWalk walk = new PeekWalk(shards, at.parts(), peek);
+            return walk.read()
+                    .onFailure(failure -> request.shardFailed(at.group(), failure))
+                    .compose(read -> request.offLoop(() -> Optional.ofNullable(charge.select(read, search, limit)))
+                            .onFailure(request.ctx()::fail)
+                            .compose(shown -> shown.isEmpty()
+                                    ? Future.succeededFuture(false)
+                                    : respond(walk, search, read, shown.get()).map(true)))
+                    .andThen(ended -> charge.close());
+        }
+
+        Future<Boolean> serveOnLoan() {
+            hasLoan = true;
+            return request.ctx().response().closed() ? Future.succeededFuture(false) : serve(PageCharge.onLoan());
+        }
+
+        private Future<Void> respond(
+                PeekWalk walk, @Nullable MessageSearch search, PeekedMessages read, PeekedMessages shown) {
+            long waitMs = peek.content() ? pay(peek, read.messages(), search == null ? 0 : search.plainBytes()) : 0;
+            if (waitMs > 0) {
+                paid = vertx.timer(waitMs);
+            }
+            Future<Void> sent = request.answer(
+                    200,
+                    () -> search == null
+                            ? page(walk, shown)
+                            : page(walk, shown)
+                                    .put("examined", search.examinedCount())
+                                    .put("unread", search.unreadCount())
+                                    .put("waitMs", waitMs));
+            if (hasLoan) {
+                HttpConnection connection = request.ctx().request().connection();
+                loan.watch(sent, () -> VertxSockets.abort(VertxSockets.channel(connection)));
+            }
+            return sent;
+        }
     }
 
     /** What was read counts as delivered, or looking would be a way around the tenant's rates. Returns the wait. */

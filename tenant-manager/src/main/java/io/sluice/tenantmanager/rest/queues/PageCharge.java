@@ -32,6 +32,11 @@ final class PageCharge {
         this.weight = weight;
     }
 
+    /** For the peek that has the {@link PageLoan}. It charges no tenant, and is never refused. */
+    static PageCharge onLoan() {
+        return new PageCharge((tenantId, weight, bytes) -> () -> {}, 0, 1);
+    }
+
     /** Returns false without room. */
     boolean coverRead() {
         return hold(READ_BYTES);

@@ -86,7 +86,8 @@ public final class TransferHandlers {
                 .importFrom(
                         new UploadStream(request.ctx().request()),
                         new ImportOrder(name, dryRun, request.isTrue("holdExpiry")),
-                        request.requester())
+                        request.requester(),
+                        () -> keepAlive(request))
                 .onSuccess(summary -> request.answer(dryRun ? 200 : 201, summary.toJson()))
                 .onFailure(failure -> onLoop(request, () -> failed(request, failure)));
     }
@@ -94,10 +95,21 @@ public final class TransferHandlers {
     private void export(Request request) {
         TenantRecord tenant = request.tenant(state);
         transfers
-                .export(tenant.name(), request.requester(), summary -> download(request, summary))
+                .export(
+                        tenant.name(),
+                        request.requester(),
+                        () -> keepAlive(request),
+                        summary -> download(request, summary))
                 .onSuccess(summary ->
                         onLoop(request, () -> request.ctx().response().end()))
                 .onFailure(failure -> onLoop(request, () -> failed(request, failure)));
+    }
+
+    private static void keepAlive(Request request) throws IOException {
+        if (request.ctx().response().closed()) {
+            throw new IOException("the client disconnected while the transfer waited for memory");
+        }
+        RequestProgress.report(request.ctx().request().connection());
     }
 
     private static OutputStream download(Request request, TransferSummary summary) {

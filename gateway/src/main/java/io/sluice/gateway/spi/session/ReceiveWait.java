@@ -1,0 +1,17 @@
+package io.sluice.gateway.spi.session;
+
+/** The limits for pulled messages that wait for the memory of their response (docs/adr/0230). Safe for any thread. */
+public final class ReceiveWait {
+    /** After a wait of this length, the messages' lease starts again, so the client has the time that it asked for. */
+    public static final int RENEW_AFTER_MS = 2_000;
+
+    /** HTTP clients commonly time out after 30 s. */
+    private static final int MAX_REQUEST_MS = 25_000;
+
+    private ReceiveWait() {}
+
+    /** @param elapsedMs since the client's request arrived */
+    public static int maxMs(int leaseMs, long elapsedMs) {
+        return (int) Math.max(1, Math.min(leaseMs / 2, Math.max(RENEW_AFTER_MS, MAX_REQUEST_MS - elapsedMs)));
+    }
+}

@@ -1,0 +1,33 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+@VertxTest
+final class PageLoanTest {
+    @Test
+    void peeksRunInOrderAfterAClientThatDoesNotRead(Vertx vertx) throws Exception {
+        PageLoan loan = new PageLoan(vertx, 1);
+        List<Integer> served = new CopyOnWriteArrayList<>();
+        Promise<Void> unread = Promise.promise();
+        Future<?> first = loan.run(unread::future);
+        Future<?> second = loan.run(() -> Future.succeededFuture(served.add(2)));
+        Future<?> third = loan.run(() -> Future.succeededFuture(served.add(3)));
+        assertThat(served).isEmpty();
+
+        loan.watch(unread.future(), () -> unread.tryFail("disconnected"));
+
+        Future.all(second, third).await(60, TimeUnit.SECONDS);
+        assertThat(served).containsExactly(2, 3);
+        assertThatThrownBy(() -> first.await(60, TimeUnit.SECONDS)).hasMessage("disconnected");
+    }
+}
