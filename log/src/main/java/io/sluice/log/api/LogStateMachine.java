@@ -23,7 +23,10 @@ public interface LogStateMachine {
     /** Applies one committed entry; {@code entry} is read-only and stays valid as long as it is referenced. */
     void apply(long index, ByteBuffer entry);
 
-    /** Everything committed before the election has been applied; effects may be performed from now on. */
+    /**
+     * Everything committed before the election has been applied; effects may be performed from now on.
+     * {@link ReplicatedLog#isLeader} turns true before this call, but can be false for a while within the term.
+     */
     void onLeading(long term);
 
     /** This replica no longer leads; effects must not be performed. */

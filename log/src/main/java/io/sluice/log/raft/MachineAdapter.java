@@ -138,9 +138,10 @@ final class MachineAdapter implements StateMachine {
 
     @Override
     public void onLeaderStart(long term) {
-        calls.run(() -> machine.onLeading(term));
+        // The machine starts work on other threads, and that work asks whether the log leads.
         leader = self;
         leadingTerm = term;
+        calls.run(() -> machine.onLeading(term));
     }
 
     @Override

@@ -37,8 +37,8 @@ public final class MemoryLog implements ReplicatedLog {
         CompletableFuture.runAsync(
                         () -> {
                             entries.forEach(this::apply);
-                            machine.onLeading(1);
                             leading = true;
+                            machine.onLeading(1);
                         },
                         applyThread)
                 .join();

@@ -34,6 +34,8 @@ final class ListMachine implements LogStateMachine {
     /** The last term in which this replica led. */
     volatile long ledTerm;
 
+    volatile Runnable whenLeading = () -> {};
+
     @Override
     public boolean mayLead() {
         return mayLead;
@@ -66,6 +68,7 @@ final class ListMachine implements LogStateMachine {
     @Override
     public void onLeading(long term) {
         ledTerm = term;
+        whenLeading.run();
         leading.countDown();
     }
 

@@ -2,11 +2,16 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.subscription.Pulls;
+import io.sluice.queuegroups.machine.subscription.Subscriber;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
 
-/** Finds the origins that own a producer, a consumer or a presence, or sent a pull receive: sorted, each once. */
+/**
+ * Finds the origins that own a producer, an attached consumer or a presence, or sent a pull receive: sorted, each once.
+ *
+ * <p>It skips the groups and queues that GATEWAY_LOST skips. Otherwise a leader would log that command without end.
+ */
 public final class OriginSearch implements QueueSearch<long[]>, QueueWalk.Visitor {
     private final Groups groups;
     private final QueueWalk walk = new QueueWalk();
@@ -23,6 +28,9 @@ public final class OriginSearch implements QueueSearch<long[]>, QueueWalk.Visito
 
     @Override
     public int group(GroupMachine group) {
+        if (group.isStill()) {
+            return 0;
+        }
         group.producers().forEachOwner(origins::add);
         group.presences().forEachOrigin(origins::add);
         return group.producers().size() + group.presences().size();
@@ -30,18 +38,23 @@ public final class OriginSearch implements QueueSearch<long[]>, QueueWalk.Visito
 
     @Override
     public int queue(GroupMachine group, Queue queue) {
-        int consumers = 0;
+        if (group.isStill() || group.queues().kept().isFrozen(queue.definition().queueId())) {
+            return 0;
+        }
+        int units = 0;
         for (Subscription subscription : queue.subscriptions()) {
-            subscription
-                    .subscribers()
-                    .forEach(subscriber -> origins.add(subscriber.client().origin()));
-            consumers += subscription.subscribers().size();
+            for (Subscriber subscriber : subscription.subscribers()) {
+                if (subscriber.attached()) {
+                    origins.add(subscriber.client().origin());
+                }
+            }
+            units += Math.max(1, subscription.subscribers().size());
             Pulls pulls = subscription.pulls();
             if (pulls != null) {
                 pulls.forEachOrigin(origins::add);
             }
         }
-        return consumers;
+        return units;
     }
 
     @Override

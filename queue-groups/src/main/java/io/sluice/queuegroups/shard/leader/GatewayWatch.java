@@ -3,7 +3,9 @@ package io.sluice.queuegroups.shard.leader;
 import io.sluice.queuegroups.api.Origin;
 import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,15 +56,6 @@ final class GatewayWatch {
         Gateway known = byNode.get(origin.node());
         if (known == null || known.boot < origin.boot()) {
             add(origin, nowMs);
-        }
-    }
-
-    /** A group came here that holds something of this origin: if it was given up already, this must be repeated. */
-    void expectAgain(Origin origin, long nowMs) {
-        expect(origin, nowMs);
-        Gateway known = byNode.get(origin.node());
-        if (known != null && known.boot == origin.boot()) {
-            known.lost = false;
         }
     }
 
@@ -128,12 +121,18 @@ final class GatewayWatch {
         return lost;
     }
 
-    /** That it is lost could not be logged: it will be named again. */
-    void notLogged(Lost lost) {
-        Gateway gateway = byNode.get(lost.node());
-        if (gateway != null) {
-            gateway.lost = false;
+    /** Returns the losses that cover those origins of the state that are already given up, each loss once. */
+    Set<Lost> lostAmong(List<Origin> origins, long nowMs) {
+        Set<Lost> lost = new LinkedHashSet<>();
+        for (Origin origin : origins) {
+            Gateway known = byNode.get(origin.node());
+            if (known != null && known.lost) {
+                lost.add(new Lost(origin.node(), known.boot, graceLeftMs(known, nowMs)));
+            } else if (known != null && known.boot > origin.boot()) {
+                lost.add(new Lost(origin.node(), known.boot - 1, graceMs));
+            }
         }
+        return lost;
     }
 
     private Gateway add(Origin origin, long nowMs) {

@@ -8,18 +8,18 @@ import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.bus.LoopReport;
-import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.dispatch.EventOutbox;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.queuegroups.shard.figures.ShardFigures.Held;
 import io.sluice.queuegroups.shard.leader.GatewayWatch.Lost;
+import io.sluice.queuegroups.shard.leader.Reconciliation.Leader;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.WorkerExecutor;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,17 +38,11 @@ public final class Recovery {
     private final LongSupplier steadyMs;
     private final Origin self;
     private final GatewayWatch watch;
-    private final long resumeGraceMs;
+    private final Reconciliation<long[]> gateways;
     private final ConsumerSync sync = new ConsumerSync();
+    private boolean owesGreeting;
     private long lookedCount = -1;
     private Future<Void> looking = Future.succeededFuture();
-
-    /** What it needs of the leader. */
-    interface Leader {
-        boolean leads();
-
-        void propose(Pending pending);
-    }
 
     /** What it knows of the machine, looked up on another thread and told on the shard's context. */
     record Reads(WorkerExecutor worker, ShardStateMachine machine, ShardFigures figures) {
@@ -103,8 +97,9 @@ public final class Recovery {
         this.leader = leader;
         this.steadyMs = steadyMs;
         this.self = new Origin(node.number(), node.boot(), 0);
-        this.resumeGraceMs = patience.resumeGraceMs();
         this.watch = new GatewayWatch(patience.lostAfterMs(), patience.resumeGraceMs());
+        this.gateways = new Reconciliation<>(
+                "gateways", leader, steadyMs, () -> look().compose(looked -> reads.origins()), this::reconcile);
     }
 
     /**
@@ -112,63 +107,29 @@ public final class Recovery {
      */
     void leading() {
         watch.reset(nowMs());
-        heard(self);
-        look().compose(looked -> reads.origins()).onSuccess(this::took).onFailure(Recovery::failed);
+        noteAlive(self);
+        owesGreeting = true;
+        gateways.request();
     }
 
-    private void took(long[] origins) {
-        if (!leader.leads()) {
-            return;
-        }
-        for (long origin : origins) {
-            expect(Origin.unpack(origin));
-            outbox.greet(origin);
-        }
-        giveUpOlderBoots(origins);
-        tell(sync.all());
-    }
-
-    /**
-     * A group came to this shard, or continues after a hold: repeats the loss of gateways that were given up meanwhile.
-     */
+    /** A group came to this shard, or continues after a hold. Its gateways may have been given up meanwhile. */
     void groupsCame() {
-        reads.origins().onSuccess(this::expectAgain).onFailure(Recovery::failed);
+        gateways.request();
     }
 
-    private void expectAgain(long[] origins) {
-        if (!leader.leads()) {
-            return;
+    /** Watches every origin of the state, and returns a GATEWAY_LOST for those that are gone. */
+    private List<ShardCommand> reconcile(long[] packed) {
+        List<Origin> origins = LongStream.of(packed)
+                .mapToObj(Origin::unpack)
+                .filter(origin -> !origin.equals(Origin.INTERNAL))
+                .toList();
+        origins.forEach(origin -> watch.expect(origin, nowMs()));
+        if (owesGreeting) {
+            owesGreeting = false;
+            LongStream.of(packed).forEach(outbox::greet);
+            tell(sync.all());
         }
-        for (long packed : origins) {
-            Origin origin = Origin.unpack(packed);
-            if (watch.isOutdated(origin)) {
-                give(new Lost(origin.node(), origin.boot(), resumeGraceMs), failure -> groupsCame());
-            } else {
-                watch.expectAgain(origin, nowMs());
-            }
-        }
-        giveUpOlderBoots(origins);
-    }
-
-    /**
-     * A group may have brought something of a boot after which a newer one had come to this shard already.
-     *
-     * @param origins sorted
-     */
-    private void giveUpOlderBoots(long[] origins) {
-        for (int i = 0; i + 1 < origins.length; i++) {
-            Origin origin = Origin.unpack(origins[i]);
-            Origin next = Origin.unpack(origins[i + 1]);
-            if (origin.node() == next.node() && origin.boot() < next.boot()) {
-                give(new Lost(origin.node(), origin.boot(), resumeGraceMs), failure -> groupsCame());
-            }
-        }
-    }
-
-    private void expect(Origin origin) {
-        if (!watch.isOutdated(origin)) {
-            watch.expect(origin, nowMs());
-        }
+        return watch.lostAmong(origins, nowMs()).stream().map(Recovery::command).toList();
     }
 
     /**
@@ -182,11 +143,16 @@ public final class Recovery {
         if (watch.isOutdated(origin)) {
             return false;
         }
+        noteAlive(origin);
+        return true;
+    }
+
+    private void noteAlive(Origin origin) {
         Lost outdated = watch.heard(origin, nowMs());
         if (outdated != null) {
-            give(outdated, failure -> {});
+            // A round would come after the first commands of the new boot, which may need a lock of the old one.
+            gateways.propose(command(outdated));
         }
-        return true;
     }
 
     /** Whether it is a DECLARE of an exclusive queue whose owner may be gone. Clients take a lock as final. */
@@ -217,9 +183,10 @@ public final class Recovery {
     void tick() {
         if (leader.leads()) {
             for (Lost lost : watch.look(nowMs())) {
-                give(lost, failure -> watch.notLogged(lost));
+                gateways.propose(command(lost));
             }
         }
+        gateways.poll();
         look().onFailure(Recovery::failed).onSuccess(looked -> {
             if (leader.leads()) {
                 tell(sync.round());
@@ -254,13 +221,8 @@ public final class Recovery {
         outbox.flush();
     }
 
-    private void give(Lost lost, Consumer<Throwable> notLogged) {
-        ShardCommand command = new GatewayLostCommand(lost.node(), lost.boot(), lost.graceMs()).forShard();
-        leader.propose(new Pending(command, failure -> {
-            if (failure != null) {
-                notLogged.accept(failure);
-            }
-        }));
+    private static ShardCommand command(Lost lost) {
+        return new GatewayLostCommand(lost.node(), lost.boot(), lost.graceMs()).forShard();
     }
 
     private long nowMs() {

@@ -6,6 +6,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.GrantUnackedCommand;
 import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> the shard's context.
  */
-public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
+public final class ShardLeader implements Proposer.Listener, Reconciliation.Leader {
     private static final int COUNT_PAUSE_MS = 20;
 
     private final Context context;
@@ -49,14 +50,13 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     private final StateHashes hashes;
     private final FanOuts fanOuts;
     private final BacklogWalks walks;
-    private final UnackedGrants grants;
+    private final Reconciliation<List<GrantUnackedCommand>> grants;
     private final EventOutbox outbox;
     private final ShardMeters meters;
     private final WorkerExecutor worker;
     private Runnable afterEntry = () -> {};
     private boolean closing;
     private boolean counting;
-    private boolean granting;
     private long grantedAtCount = -1;
     private boolean limitsProposed;
     private long leadingSinceNs = System.nanoTime();
@@ -99,7 +99,12 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
         this.recovery = new Recovery(reads, outbox, this, parts.steadyMs(), node, parts.patience());
         this.walks = new BacklogWalks(reads, clock);
         this.hashes = new StateHashes(machine, parts.steadyMs(), this::propose);
-        this.grants = intake.heap().grants();
+        this.grants = new Reconciliation<>(
+                "unacked grants",
+                this,
+                parts.steadyMs(),
+                this::dueGrants,
+                due -> due.stream().map(GrantUnackedCommand::forShard).toList());
         this.fanOuts = new FanOuts(machine, this::propose);
     }
 
@@ -173,20 +178,18 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
         }
     }
 
-    /** One look at a time, after the count of the state, so that the account knows what earlier grants have cost. */
     private void grantUnacked() {
         long changeCount = machine.changeCount();
-        if (granting || !leads() || changeCount == grantedAtCount) {
-            return;
+        if (changeCount != grantedAtCount) {
+            grantedAtCount = changeCount;
+            grants.markDue();
         }
-        granting = true;
-        grantedAtCount = changeCount;
-        recovery.look().compose(counted -> ask(grants::due)).onComplete(due -> {
-            granting = false;
-            if (due.succeeded()) {
-                due.result().forEach(grant -> propose(new Pending(grant.forShard(), failure -> {})));
-            }
-        });
+        grants.poll();
+    }
+
+    /** Counts the state first, so that the account knows what earlier grants have cost. */
+    private Future<List<GrantUnackedCommand>> dueGrants() {
+        return recovery.look().compose(counted -> ask(intake.heap().grants()::due));
     }
 
     /** One count at a time, and a pause after it: it holds the machine. */
@@ -242,7 +245,13 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
 
     @Override
     public boolean leads() {
-        return !closing && log.isLeader();
+        // The log leads a moment before the machine knows the term, which the first entry needs for its OUTAGE.
+        return !closing && log.isLeader() && term() != 0;
+    }
+
+    @Override
+    public long term() {
+        return machine.term();
     }
 
     /** This replica leads from now on. */

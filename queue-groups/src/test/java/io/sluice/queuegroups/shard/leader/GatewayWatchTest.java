@@ -85,8 +85,13 @@ class GatewayWatchTest {
     @Test
     void aLossThatCouldNotBeLoggedIsNamedAgain() {
         watch.heard(new Origin(2, 5, 0), nowMs);
-        watch.notLogged(pass(10_000).get(0));
-        assertThat(pass(500)).containsExactly(new Lost(2, 5, 0));
+        List<Origin> inState = List.of(new Origin(2, 5, 0), new Origin(2, 5, 1));
+        assertThat(watch.lostAmong(inState, nowMs)).isEmpty();
+        pass(10_000);
+        assertThat(watch.lostAmong(inState, nowMs)).containsExactly(new Lost(2, 5, 0));
+
+        watch.heard(new Origin(2, 5, 0), nowMs);
+        assertThat(watch.lostAmong(inState, nowMs)).as("the gateway is back").isEmpty();
     }
 
     @Test

@@ -151,6 +151,19 @@ final class LeaderHarness implements AutoCloseable {
         }
     }
 
+    /** As {@link #pass}, but the gateway stays alive, and each step waits for the leader's lookups and proposals. */
+    void passAlive(long ms) throws Exception {
+        for (long left = ms; left > 0; left -= 500) {
+            report();
+            pass(500);
+            // A round has two lookups in a row, on the leader's only worker.
+            for (int lookup = 0; lookup < 2; lookup++) {
+                leader.ask(now -> true).await(10, TimeUnit.SECONDS);
+                awaitIdle();
+            }
+        }
+    }
+
     void leadAgain() throws Exception {
         run(leader::leading);
     }

@@ -6,13 +6,19 @@ import static io.sluice.queuegroups.shard.leader.LeaderHarness.QUEUE;
 import static io.sluice.queuegroups.shard.leader.LeaderHarness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.GrantUnackedCommand;
+import io.sluice.queuegroups.api.command.HoldGroupCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.bus.EventBatch;
+import io.sluice.queuegroups.machine.store.Ledger;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.nio.file.Path;
@@ -82,6 +88,70 @@ class RecoveryTest {
         Effect.Deliver again = shard.next(Effect.Deliver.class);
         assertThat(again.sender()).isEqualTo(3);
         assertThat(again.deliveryCount()).isEqualTo(2);
+    }
+
+    private long[] origins() {
+        return shard.machine.search(now -> now.consumers().origins());
+    }
+
+    private void subscribeElsewhere() throws Exception {
+        Origin elsewhere = new Origin(5, 1, 0);
+        shard.sendFrom(elsewhere, subscribe(elsewhere, 7));
+        shard.awaitIdle();
+    }
+
+    @Test
+    void anEarlierBootIsGivenUpThoughTheFirstProposalsFail() throws Exception {
+        subscribeElsewhere();
+        long before = gatewaysLost();
+        shard.log.refuse(2);
+        shard.sendFrom(new Origin(5, 2, 0));
+        shard.passAlive(3_000);
+
+        assertThat(origins()).containsExactly(ORIGIN.pack());
+        assertThat(gatewaysLost()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void aHeldGroupCausesNoEntriesAndLosesItsDeadGatewayAfterTheHold() throws Exception {
+        shard.send(new RaiseVersionCommand(3).forShard());
+        subscribeElsewhere();
+        shard.send(new HoldGroupCommand(9, HoldGroupCommand.Step.HOLD).forGroup(TENANT, GROUP));
+        shard.passAlive(11_000);
+        long before = gatewaysLost();
+        shard.passAlive(3 * Reconciliation.PERIOD_MS);
+        assertThat(gatewaysLost()).isEqualTo(before);
+
+        // No event tells the leader of this.
+        shard.send(new HoldGroupCommand(9, HoldGroupCommand.Step.LIFT).forGroup(TENANT, GROUP));
+        shard.passAlive(3 * Reconciliation.PERIOD_MS);
+        assertThat(origins()).containsExactly(ORIGIN.pack());
+        assertThat(gatewaysLost()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void aGrantIsCorrectedThoughTheFirstProposalFails() throws Exception {
+        shard.send(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        shard.awaitIdle();
+        shard.send(new GrantUnackedCommand(TENANT, 1_000).forShard());
+        shard.awaitIdle();
+        assertThat(grantedRuns()).isEqualTo(1_000);
+
+        shard.log.refuse(1);
+        shard.passAlive(2_000);
+        assertThat(grantedRuns()).isZero();
+    }
+
+    private long grantedRuns() {
+        return shard.machine.read(now ->
+                now.ledgers().all().stream().mapToLong(Ledger::grantedRuns).sum());
+    }
+
+    @Test
+    void aLeaderTakesNoCommandBeforeItsMachineKnowsTheTerm() throws Exception {
+        shard.machine.onFollowing("");
+        shard.send(subscribe(ORIGIN, 3));
+        assertThat(shard.failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
     }
 
     @Test
