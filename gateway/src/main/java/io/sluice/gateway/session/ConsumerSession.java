@@ -517,6 +517,11 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         } else if (handle != 0) {
             deliveries.listener().consumerClosed(handle, Refusal.of(code, message));
         }
+        if (code == ErrorCode.INTERNAL) {
+            // The leader may not have logged the consumer's end. The client is not at fault, so no message fails.
+            lastFailingTag = null;
+            end(0, false);
+        }
         finish();
     }
 

@@ -44,7 +44,8 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
         } else if (event instanceof ShardEvent.ConsumerState now) {
             left |= !now.attached();
             settled(now.epoch(), now.settledFrames());
-        } else if (event instanceof ShardEvent.ConsumerClosed) {
+        } else if (event instanceof ShardEvent.ConsumerClosed closed && closed.code() != ErrorCode.INTERNAL) {
+            // INTERNAL reports unreadable bodies, and does not prove that the consumer's end is logged.
             end();
         } else if (event instanceof ShardEvent.Failed failed) {
             failed(failed.code());

@@ -344,6 +344,23 @@ final class LostMessagesTest extends ClientOfLossyShard {
                 .containsOnly(1L);
     }
 
+    @Test
+    void aConsumerWhoseBodiesCannotBeReadIsUnsubscribedThoughTheLeaderLoggedNothing() {
+        consumerWithFour(4);
+        ShardCommand subscribe = harness.shards.last(CommandType.SUBSCRIBE);
+        harness.shards.drop(CommandType.UNSUBSCRIBE, 2);
+        ShardEvent unreadable = new ShardEvent.ConsumerClosed(subscribe.sender(), 1, ErrorCode.INTERNAL, "unreadable");
+
+        // The leader says so for each delivery.
+        harness.shards.tell(subscribe.origin(), unreadable);
+        harness.shards.tell(subscribe.origin(), unreadable);
+        pass(10_000);
+
+        assertThat(client.link.all(ConsumerClosed.class)).hasSize(1);
+        assertThat(harness.shards.consumers()).isZero();
+        assertThat(harness.shards.ready(Harness.ACME_CREATED)).isEqualTo(4);
+    }
+
     // When nothing is lost
 
     @Test

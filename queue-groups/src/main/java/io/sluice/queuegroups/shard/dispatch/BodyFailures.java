@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
  * so that its messages return to their queue, and damage ends the node. What the consumer is told names nothing of
  * other tenants.
  *
+ * <p>The leader's UNSUBSCRIBE can fail, or end with the node. So the gateway also unsubscribes a consumer that is
+ * closed with {@code INTERNAL}, and retransmits that command to any later leader.
+ *
  * <p>Safe for any thread.
  */
 public final class BodyFailures {
