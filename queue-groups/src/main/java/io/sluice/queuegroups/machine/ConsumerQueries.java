@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine;
 
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.Effects;
@@ -11,6 +12,7 @@ import io.sluice.queuegroups.machine.group.OriginSearch;
 import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.move.Moves;
 import io.sluice.queuegroups.machine.queue.Queue;
+import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /** Tells the leader and the gateways of consumers, so that losses on the bus are found. Changes no state. */
@@ -23,7 +25,7 @@ public final class ConsumerQueries {
         this.moves = moves;
     }
 
-    /** Origins that own something here, sorted, each once. A new leader starts a timer for each. */
+    /** Origins that own something that GATEWAY_LOST would release, sorted, each once. The leader watches them. */
     public QueueSearch<long[]> origins() {
         return new OriginSearch(groups);
     }
@@ -39,6 +41,14 @@ public final class ConsumerQueries {
                     .forEach(subscriber -> visitor.accept(
                             subscriber.state(), subscriber.client().origin()));
         }
+    }
+
+    /** Returns the parts of an earlier delivery that are still unacked, with their current locations in the log. */
+    public List<Effect.Deliver> locate(long groupId, long origin, Effect.Deliver deliver) {
+        GroupMachine group = groups.find(groupId);
+        return group == null || group.quarantinedIndex() != 0
+                ? List.of()
+                : group.consumers().locate(origin, deliver);
     }
 
     /** Answers a gateway about one of its consumers: with deliveries, or that it does not exist. Changes nothing. */

@@ -7,6 +7,7 @@ import io.sluice.log.api.ReplicatedLog;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -56,6 +57,7 @@ import io.sluice.queuegroups.shard.seal.EntrySealer;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
+import java.util.List;
 
 /**
  * Puts a shard together around its open replica: the group verticles behind the machine, the leader before the log.
@@ -105,7 +107,8 @@ final class ShardParts {
         BodyFailures failures = new BodyFailures(name, env.fatal(), this::propose);
         Contention contention = node.router().contention();
         LoopDispatchers dispatchers = new LoopDispatchers(
-                () -> new LoopDispatcher(outbox(), new Bodies(messages, LANE_CACHE_BYTES), contention), failures);
+                () -> new LoopDispatcher(outbox(), new Bodies(messages, this::locate, LANE_CACHE_BYTES), contention),
+                failures);
         this.queue = new FairQueue(QUANTUM_BYTES, this::weight, new HeavyTenants(contention));
         this.verticles = new GroupVerticles(
                 deployer,
@@ -283,6 +286,10 @@ final class ShardParts {
 
     private int weight(long tenantId) {
         return tenantId == 0 ? NODE_WEIGHT : env.tenants().weight(tenantId);
+    }
+
+    private List<Effect.Deliver> locate(long groupId, long origin, Effect.Deliver deliver) {
+        return machine.read(now -> now.consumers().locate(groupId, origin, deliver));
     }
 
     /** Asked by those who have the machine. */

@@ -17,6 +17,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.DeliveryLocations;
 import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.SharedPrefetches;
 import io.sluice.queuegroups.machine.subscription.Subscriber;
@@ -236,6 +237,29 @@ public final class Consumers {
             subscription(subscriber).resend(subscriber, ask, emit);
             emit.accept(client, subscriber.state());
         }
+    }
+
+    /** Locates a delivery to a consumer or a pull receive again; see {@link DeliveryLocations}. Changes nothing. */
+    public List<Effect.Deliver> locate(long origin, Effect.Deliver deliver) {
+        Queue queue = queues.find(deliver.queueId());
+        Subscriber holder =
+                queue == null ? null : holder(queue, new ClientKey(origin, deliver.sender()), deliver.epoch());
+        return queue == null || holder == null ? List.of() : DeliveryLocations.of(deliver, holder, queue.definition());
+    }
+
+    private @Nullable Subscriber holder(Queue queue, ClientKey client, int epoch) {
+        Subscriber consumer = get(client);
+        if (consumer != null) {
+            return consumer.epoch() == epoch ? consumer : null;
+        }
+        for (Subscription subscription : queue.subscriptions()) {
+            Pulls pulls = subscription.pulls();
+            Subscriber holder = pulls == null ? null : pulls.holderOf(client);
+            if (holder != null) {
+                return holder;
+            }
+        }
+        return null;
     }
 
     public static Effect unknown(long sender, int epoch) {

@@ -76,6 +76,11 @@ public final class Pulls {
         return holder;
     }
 
+    /** Returns the holder of the leases if this request's response can still be repeated, else null. */
+    public @Nullable Subscriber holderOf(ClientKey request) {
+        return answers.find(request) == null ? null : holder;
+    }
+
     /** A request that is new, or may have lost its answer. @param selector its own, in a work queue */
     public void ask(PullRequest request, Selector selector) {
         ClientKey client = request.client();

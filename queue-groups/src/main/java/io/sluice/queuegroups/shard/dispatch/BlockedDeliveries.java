@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.shard.dispatch.Bodies.EntryContent;
+import io.vertx.core.AsyncResult;
 import it.unimi.dsi.fastutil.longs.Long2ObjectRBTreeMap;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,11 +32,7 @@ final class BlockedDeliveries {
     private final Bodies bodies;
     private final Map<Consumer, Blocked> byConsumer = new LinkedHashMap<>();
 
-    private @Nullable Miss lastMiss;
-
     private record Consumer(long origin, long sender) {}
-
-    private record Miss(Consumer consumer, long index) {}
 
     BlockedDeliveries(QueueGroupVerticle verticle, Bodies bodies) {
         this.verticle = verticle;
@@ -82,23 +79,9 @@ final class BlockedDeliveries {
                 blocked.end();
                 verticle.giveUp(blocked.consumer.origin(), first, failure);
             } else {
-                released(blocked);
+                blocked.released(first);
             }
         }
-    }
-
-    /**
-     * The messages were settled or relocated while their delivery waited. As after a loss on the bus, the gateway asks
-     * for what it still lacks. Only a state that names the same entry again is wrong.
-     */
-    private void released(Blocked blocked) {
-        Effect.Deliver first = blocked.first();
-        Miss miss = new Miss(blocked.consumer, first.index());
-        blocked.end();
-        if (miss.equals(lastMiss)) {
-            verticle.giveUp(miss.consumer().origin(), first, new IOException("the log lacks an entry that is in use"));
-        }
-        lastMiss = miss;
     }
 
     /** The deliveries of one consumer. */
@@ -108,6 +91,8 @@ final class BlockedDeliveries {
 
         /** By first tag. A gateway asks again for deliveries that are late, and the repeat takes their place. */
         private final Long2ObjectRBTreeMap<Effect.Deliver> deliveries = new Long2ObjectRBTreeMap<>();
+
+        private boolean locating;
 
         Blocked(Consumer consumer, DeliveryWindow window) {
             this.consumer = consumer;
@@ -138,6 +123,32 @@ final class BlockedDeliveries {
             }
             while (!deliveries.isEmpty() && first().index() == index && window.maySend()) {
                 deliverFirst(content);
+            }
+            run();
+        }
+
+        /** The messages were settled or relocated while their delivery waited. Later deliveries keep waiting. */
+        void released(Effect.Deliver stale) {
+            if (!locating) {
+                locating = true;
+                bodies.locate(verticle, consumer.origin(), stale)
+                        .onComplete(parts -> verticle.onContext(() -> located(stale, parts), () -> {}));
+            }
+        }
+
+        private void located(Effect.Deliver stale, AsyncResult<List<Effect.Deliver>> parts) {
+            locating = false;
+            if (byConsumer.get(consumer) != this) {
+                return;
+            }
+            if (parts.failed() || parts.result().stream().anyMatch(part -> part.index() == stale.index())) {
+                end();
+                IOException failure = new IOException("the log lacks an entry that is in use", parts.cause());
+                verticle.giveUp(consumer.origin(), stale, failure);
+                return;
+            }
+            if (deliveries.remove(stale.firstTag(), stale)) {
+                parts.result().forEach(part -> deliveries.putIfAbsent(part.firstTag(), part));
             }
             run();
         }

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.dispatch;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.shard.seal.LoggedMessages;
+import io.vertx.core.Future;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,13 +28,15 @@ public final class Bodies {
     private static final int COPY_BELOW_SHARE = 2;
 
     private final StoredMessageReader reader;
+    private final DeliveryLocator locator;
     private final EntryCache cache;
     /** Entries from disk have their own, so that a replay does not evict those of live traffic. */
     private final EntryCache diskCache;
 
     private final Long2ObjectOpenHashMap<List<QueueGroupVerticle>> waiting = new Long2ObjectOpenHashMap<>();
 
-    public Bodies(StoredMessageReader reader, long cacheBytes) {
+    public Bodies(StoredMessageReader reader, DeliveryLocator locator, long cacheBytes) {
+        this.locator = locator;
         this.reader = reader;
         this.cache = new EntryCache(cacheBytes);
         this.diskCache = new EntryCache(cacheBytes);
@@ -83,6 +86,11 @@ public final class Bodies {
                         .mapToLong(next -> BodyReaders.READ_BYTES + next.bytes())
                         .sum();
         reader.inTurn(verticle.tenantId(), bytes, log -> readNow(log, index, following, verticle, window));
+    }
+
+    /** Locates a delivery whose entry was released, at its tenant's cost. Completes on any thread. */
+    Future<List<Effect.Deliver>> locate(QueueGroupVerticle verticle, long origin, Effect.Deliver deliver) {
+        return reader.compute(verticle.tenantId(), () -> locator.locate(verticle.groupId(), origin, deliver));
     }
 
     private void readNow(

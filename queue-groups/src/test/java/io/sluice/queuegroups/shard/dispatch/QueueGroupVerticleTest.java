@@ -69,13 +69,18 @@ class QueueGroupVerticleTest {
     private final LoopDispatchers dispatchers = dispatchers();
     private QueueGroupVerticle group;
 
+    /** What the state says about a delivery whose entry was released. */
+    private volatile List<Effect.Deliver> located = List.of();
+
     private LoopDispatchers dispatchers() {
         BodyFailures failures = new BodyFailures("shard-0", (log, cause) -> fatal.add(cause), proposed::add);
         return new LoopDispatchers(
                 () -> new LoopDispatcher(
                         new EventOutbox(vertx.eventBus(), 0, () -> 1, () -> 1, () -> Sharing.UNKNOWN),
                         new Bodies(
-                                new StoredMessageReader(new LoggedMessages(disk, tenantId -> null), readers), 1 << 20),
+                                new StoredMessageReader(new LoggedMessages(disk, tenantId -> null), readers),
+                                (groupId, origin, stale) -> located,
+                                1 << 20),
                         contention),
                 failures);
     }
@@ -260,20 +265,32 @@ class QueueGroupVerticleTest {
     }
 
     @Test
-    void entryThatIsReleasedWhileItsDeliveryWaitsClosesNoConsumer() throws Exception {
-        disk.releasedIndex = 1;
-        disk.cold(1, 2);
-        disk.permits.release(3);
-        post(deliver(5, 1, 1), deliver(6, 2, 7));
-        assertThat(tags(1)).containsExactly(7L);
-
-        // The gateway asks again, and the state has the message in entry 9 by now.
-        post(deliver(5, 9, 1));
-        assertThat(tags(1)).containsExactly(1L);
+    void messagesThatAreRelocatedWhileTheirDeliveryWaitsArriveInOrderWithoutARequest() throws Exception {
+        located = List.of(deliver(5, 2, 1));
+        releaseEntryOfFirstDelivery();
+        assertThat(tags(3)).containsExactly(1L, 11L, 21L);
         assertThat(proposed).isEmpty();
+    }
 
-        // A state that still refers to the entry is a fault.
-        post(deliver(5, 1, 2));
+    @Test
+    void messagesThatAreSettledWhileTheirDeliveryWaitsDoNotHoldUpLaterOnes() throws Exception {
+        releaseEntryOfFirstDelivery();
+        assertThat(tags(2)).containsExactly(11L, 21L);
+        assertThat(proposed).isEmpty();
+    }
+
+    private void releaseEntryOfFirstDelivery() throws InterruptedException {
+        disk.cold(1, 2);
+        post(deliver(5, 1, 1), deliver(5, 9, 11), deliver(5, 9, 21), new ShardEvent.Confirmed(1, 1, 1));
+        next();
+        disk.releasedIndex = 1;
+        disk.permits.release(2);
+    }
+
+    @Test
+    void aStateThatRefersToAReleasedEntryClosesTheConsumer() throws Exception {
+        located = List.of(deliver(5, 1, 1));
+        releaseEntryOfFirstDelivery();
         assertThat(((ShardEvent.ConsumerClosed) next()).code()).isEqualTo(ErrorCode.INTERNAL);
     }
 

@@ -1,0 +1,43 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.store.Run;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the log entries that hold the messages of an earlier delivery now. It changes no state. */
+public final class DeliveryLocations {
+    private DeliveryLocations() {}
+
+    /** Returns the parts of the delivery that are still unacked, by ascending tag, with their current locations. */
+    public static List<Effect.Deliver> of(Effect.Deliver deliver, Subscriber holder, QueueDefinition queue) {
+        List<Effect.Deliver> parts = new ArrayList<>();
+        long lastTag = deliver.firstTag() + deliver.count() - 1;
+        long previousTag = deliver.previousTag();
+        Lease first = holder.leaseOf(deliver.firstTag());
+        for (Lease lease : holder.leases(first == null ? deliver.firstTag() : first.firstTag(), lastTag)) {
+            long fromTag = Math.max(lease.firstTag(), deliver.firstTag());
+            long toTag = Math.min(lease.lastTag(), lastTag);
+            Run run = lease.run().part((int) (fromTag - lease.firstTag()), (int) (toTag - fromTag + 1));
+            parts.add(new Effect.Deliver(
+                    deliver.sender(),
+                    deliver.epoch(),
+                    previousTag,
+                    fromTag,
+                    run.count(),
+                    deliver.deliveryCount(),
+                    deliver.queueId(),
+                    deliver.timestampMs(),
+                    run.index(),
+                    run.ordinal(),
+                    deliver.settledFrames(),
+                    run.bytes(),
+                    deliver.deadLetter(),
+                    queue.offsetOf(run),
+                    deliver.failureCount()));
+            previousTag = toTag;
+        }
+        return parts;
+    }
+}
