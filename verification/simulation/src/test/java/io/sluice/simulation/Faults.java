@@ -45,6 +45,9 @@ final class Faults {
                 }
             }
             case KILL -> kill(node, ms);
+            case KILL_WITH_CONSUMERS -> killWithConsumers(node, ms);
+            case OWN_PROPOSALS_FAIL -> cluster.rafts.forEach(raft -> raft.faults.failOwnProposals(ms));
+            case LEADS_LATE -> cluster.rafts.forEach(raft -> raft.faults.delayNewLeaders(ms));
             case FREEZE -> freeze(node, ms);
             case CUT_PAIR -> cut(Network.PORTS, node, other, ms);
             case CUT_ONE_WAY -> cutOneWay(Network.PORTS, node, others(node), ms);
@@ -97,6 +100,15 @@ final class Faults {
             cluster.holdersAt(node).forEach(cluster::disconnected);
             node.kill();
             later(ms, () -> restart(node));
+        }
+    }
+
+    private void killWithConsumers(SimNode node, long ms) {
+        if (node.process().alive()) {
+            cluster.subscribers.stream()
+                    .filter(subscriber -> subscriber.client.node().equals(node.id))
+                    .forEach(SimSubscriber::abandon);
+            kill(node, ms);
         }
     }
 
@@ -163,6 +175,7 @@ final class Faults {
     void heal() {
         over = true;
         cluster.network.heal();
+        cluster.rafts.forEach(raft -> raft.faults.heal());
         for (SimNode node : cluster.nodes()) {
             node.clockErrorMs = 0;
             if (node.process().alive()) {

@@ -18,6 +18,7 @@ final class SimRaft {
 
     final World world;
     final Network network;
+    final LeaderFaults faults;
     final Map<String, SimReplica> replicas = new LinkedHashMap<>();
     /** State of the machine at an index, the same wherever it is taken. */
     final Snapshots snapshots;
@@ -37,6 +38,7 @@ final class SimRaft {
     SimRaft(World world, Network network, Snapshots snapshots) {
         this.world = world;
         this.network = network;
+        this.faults = new LeaderFaults(world);
         this.snapshots = snapshots;
     }
 

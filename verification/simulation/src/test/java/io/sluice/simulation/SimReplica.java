@@ -41,6 +41,7 @@ final class SimReplica {
     private long commit;
     private long applied;
     private long heardNs;
+    private long leadsFromMs;
     private long electionTimer;
     private boolean applying;
     /** Plants a fault: as a follower it leaves out the next entry. */
@@ -383,6 +384,7 @@ final class SimReplica {
             }
             if (leads && !ready && applied >= ownFirst) {
                 ready = true;
+                leadsFromMs = raft.faults.leadsFromMs();
                 machine.onLeading(term);
             }
         }
@@ -403,6 +405,20 @@ final class SimReplica {
 
         @Override
         public CompletionStage<Long> append(ByteBuffer entry) {
+            if (!raft.faults.fails(entry)) {
+                return store(entry);
+            }
+            if (raft.world.chance(0.1)) {
+                var unused = store(entry);
+            }
+            CompletableFuture<Long> failed = new CompletableFuture<>();
+            owner.after(
+                    raft.world.drawNs(5_000, 20_000),
+                    () -> failed.completeExceptionally(new LogUnavailableException("the outcome is unknown")));
+            return failed;
+        }
+
+        private CompletionStage<Long> store(ByteBuffer entry) {
             CompletableFuture<Long> done = new CompletableFuture<>();
             if (!leads || owner != process) {
                 owner.after(0, () -> done.completeExceptionally(new NotLeaderException(leader)));
@@ -424,7 +440,7 @@ final class SimReplica {
 
         @Override
         public boolean isLeader() {
-            return leads && ready && owner == process;
+            return leads && ready && owner == process && raft.world.nowMs() >= leadsFromMs;
         }
 
         @Override

@@ -63,6 +63,12 @@ final class SimSubscriber implements SimClient.Use {
         return resumedCount;
     }
 
+    /** The next connection does not resume this consumer, so only the shard can return its unacked messages. */
+    void abandon() {
+        consumerId = 0;
+        holder.disturb();
+    }
+
     boolean hasSubscribed() {
         return subscribed;
     }

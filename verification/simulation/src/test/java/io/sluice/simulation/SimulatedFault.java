@@ -12,6 +12,12 @@ enum SimulatedFault {
     MOVE_LEADER,
     /** A node is killed and starts again, with a higher boot number. */
     KILL,
+    /** As {@link #KILL}, but the node's consumers die with it: their clients subscribe again, and resume nothing. */
+    KILL_WITH_CONSUMERS,
+    /** Entries with a leader's own commands fail, though it stays leader. Some of them are committed nevertheless. */
+    OWN_PROPOSALS_FAIL,
+    /** The log of a new leader denies for 500 ms that it leads, as during a transfer of leadership that fails. */
+    LEADS_LATE,
     /** A node is frozen for a while, then continues. */
     FREEZE,
     /** Two nodes do not hear each other. */
