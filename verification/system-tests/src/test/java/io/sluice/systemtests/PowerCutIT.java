@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class PowerCutIT {
     private static final int CUTS = Integer.getInteger("sluice.test.cuts", 12);
+    private static final int CUTS_PER_REUSE = 4;
     private static final int SEEDS_WITHOUT_FORCE = 150;
     private static final int MANY_SEGMENTS = 512 << 10;
     private static final int ONE_SEGMENT = 4 << 20;
@@ -38,7 +39,7 @@ class PowerCutIT {
         CrashFiles files = new CrashFiles(seed);
         try {
             for (int cut = 0; cut < CUTS; cut++) {
-                liveUntilThePowerFails(files, random);
+                liveUntilThePowerFails(files, random, cut % CUTS_PER_REUSE == 0);
             }
             liveToTheEnd(files, MANY_SEGMENTS);
         } catch (IOException | AssertionError e) {
@@ -48,13 +49,18 @@ class PowerCutIT {
         assertThat(history.confirmedCount()).as("%s", history).isEqualTo(history.publishedCount());
     }
 
-    private void liveUntilThePowerFails(CrashFiles files, Random random) throws Exception {
+    /** @param afterReuse whether the cut waits until the log writes to a file that a snapshot had linked */
+    private void liveUntilThePowerFails(CrashFiles files, Random random, boolean afterReuse) throws Exception {
         if (random.nextInt(4) == 0) {
             failWhileRecovering(files, random);
         }
-        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, MANY_SEGMENTS)) {
+        SnapshotLinkFiles links = new SnapshotLinkFiles(files);
+        try (ShardsNode node = ShardsNode.start(dir, links, ++boot, MANY_SEGMENTS)) {
             ShardClient.open(node, history, progress);
-            files.crashAfter(1 + random.nextInt(300));
+            if (afterReuse) {
+                Eventually.holds(() -> links.reusedCount() > 0, () -> "no linked segment was reused: " + history);
+            }
+            files.crashAfter(1 + random.nextInt(afterReuse ? 20 : 300));
             node.fatal().get(90, TimeUnit.SECONDS);
         }
         files.crash();
@@ -62,7 +68,7 @@ class PowerCutIT {
 
     private void failWhileRecovering(CrashFiles files, Random random) {
         files.crashAfter(1 + random.nextInt(12));
-        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, MANY_SEGMENTS)) {
+        try (ShardsNode node = ShardsNode.start(dir, new SnapshotLinkFiles(files), ++boot, MANY_SEGMENTS)) {
             assertThat(node.fatal()).succeedsWithin(90, TimeUnit.SECONDS);
         } catch (IOException e) {
             assertThat(files.isCrashed()).as("the node did not start: %s", e).isTrue();
@@ -71,7 +77,7 @@ class PowerCutIT {
     }
 
     private void liveToTheEnd(CrashFiles files, int segmentBytes) throws IOException {
-        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, segmentBytes)) {
+        try (ShardsNode node = ShardsNode.start(dir, new SnapshotLinkFiles(files), ++boot, segmentBytes)) {
             ShardClient client = ShardClient.open(node, history, progress);
             int confirmed = history.confirmedCount();
             Eventually.holds(() -> history.confirmedCount() > confirmed + 100, () -> "nothing confirmed: " + history);
@@ -93,7 +99,7 @@ class PowerCutIT {
     @Test
     void endsWhenAForceFailsAndHasConfirmedNothingOfIt() throws Exception {
         CrashFiles files = new CrashFiles(1);
-        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, MANY_SEGMENTS)) {
+        try (ShardsNode node = ShardsNode.start(dir, new SnapshotLinkFiles(files), ++boot, MANY_SEGMENTS)) {
             ShardClient.open(node, history, progress);
             Eventually.holds(() -> history.confirmedCount() > 500, () -> "not confirmed: " + history);
             files.failForce();
@@ -119,7 +125,7 @@ class PowerCutIT {
     private long lostWithoutForce(Path folder, long seed) throws Exception {
         dir = folder;
         CrashFiles files = new CrashFiles(seed);
-        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, ONE_SEGMENT)) {
+        try (ShardsNode node = ShardsNode.start(dir, new SnapshotLinkFiles(files), ++boot, ONE_SEGMENT)) {
             files.ignoreForce();
             ShardClient.open(node, history, progress);
             Eventually.holds(() -> history.confirmedCount() > 500, () -> "not confirmed: " + history);
