@@ -152,6 +152,8 @@ public enum FormatFeature {
     MEMBER_EPOCHS(5),
     /** A deleted queue can be merged into the queue that has taken its name. */
     QUEUE_MERGES(5),
+    /** An internal queue has its role as a field, and no policy or permission reaches it by its internal name. */
+    QUEUE_ROLES(6),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */

@@ -931,6 +931,9 @@ paths:
         - $ref: "#/components/parameters/UndeleteAs"
         - $ref: "#/components/parameters/HoldExpiry"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       responses:
         "200":
           $ref: "#/components/responses/DeletionEnded"
@@ -959,6 +962,9 @@ paths:
         - $ref: "#/components/parameters/UndeleteAs"
         - $ref: "#/components/parameters/HoldExpiry"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
         - $ref: "#/components/parameters/Force"
       responses:
         "200":
@@ -1531,6 +1537,9 @@ paths:
         - $ref: "#/components/parameters/DeletionId"
         - $ref: "#/components/parameters/UndeleteAs"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       responses:
         "200":
           $ref: "#/components/responses/DeletionEnded"
@@ -5400,6 +5409,11 @@ components:
               $ref: "#/components/schemas/QueueName"
             status:
               $ref: "#/components/schemas/ReadyStatus"
+            mergesInto:
+              description: >-
+                The queue into which this one is being merged; empty for an ordinary queue. Only queues whose names
+                begin with `amq.merging.` have it, from format version 6 on.
+              type: string
             labels:
               description: Missing where there are none.
               type: object

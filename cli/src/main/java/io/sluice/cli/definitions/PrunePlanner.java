@@ -84,7 +84,7 @@ final class PrunePlanner {
                         usedLater.add(deadLetterQueue(group + "/" + name, known.getOrDefault(name, queue), queue)));
         Map<String, JsonNode> left = missing(before, stays, "queues");
         // It has the rest of a merge, which deletes it.
-        left.keySet().removeIf(name -> name.startsWith("amq.merging."));
+        left.keySet().removeIf(name -> isMergeSource(group, name));
         if (known.values().stream().anyMatch(PrunePlanner::needsDefaultDeadLetters)) {
             // The node has made it. A later run deletes it if no queue needs it any more.
             left.remove(QueueOption.DEFAULT_DEAD_LETTER_QUEUE);
@@ -107,6 +107,17 @@ final class PrunePlanner {
             }
             left.keySet().removeAll(unused);
         }
+    }
+
+    /** A source of format 5 has no role, and is known by its redrive. A queue whose state is not known is spared. */
+    private boolean isMergeSource(String group, String name) {
+        if (!name.startsWith("amq.merging.")) {
+            return false;
+        }
+        JsonNode queue = requests.api().get(AdminApi.groupPath(tenant, group, "queues", name));
+        return queue.has("mergesInto")
+                ? !queue.path("mergesInto").asText().isEmpty()
+                : queue.has("redrive") || !queue.path("status").asText().equals("ready");
     }
 
     private static boolean needsDefaultDeadLetters(JsonNode queue) {

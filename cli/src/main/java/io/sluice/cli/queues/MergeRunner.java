@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.terminal.Printer;
 
 /**
  * Follows a merge while its messages move. The server goes on if this is interrupted.
@@ -15,7 +16,17 @@ record MergeRunner(AdminOptions admin, TenantItem queue, String path) {
     /** Each request waits for about two seconds. */
     private static final int MOST_IDLE_REQUESTS = 2;
 
+    /** Reports the consequences also if the merge does not finish. */
     void follow(ObjectNode answer) {
+        try {
+            finish(answer);
+        } catch (CliException e) {
+            Printer.consequences(answer).forEach(admin::say);
+            throw e;
+        }
+    }
+
+    private void finish(ObjectNode answer) {
         JsonNode merge = answer.path("merge");
         for (int idle = 0; !merge.path("finished").asBoolean() && !isOnlyDelayed(merge); ) {
             long left = merge.path("left").asLong();

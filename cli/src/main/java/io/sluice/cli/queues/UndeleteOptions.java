@@ -3,7 +3,6 @@ package io.sluice.cli.queues;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminOptions;
-import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.HoldExpiry;
 import io.sluice.cli.options.TenantItem;
@@ -25,8 +24,8 @@ final class UndeleteOptions {
             description = "which one of `deleted list`; else the last one that had messages")
     private @Nullable Long id;
 
-    @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)
-    private boolean dryRun;
+    @Mixin
+    private DropOptions drops;
 
     @Mixin
     private HoldExpiry hold;
@@ -37,7 +36,7 @@ final class UndeleteOptions {
 
     void undelete(AdminOptions admin, TenantItem item, String path) {
         String chosen = DropOptions.with(DropOptions.with(path, "as", as), "id", id);
-        JsonNode answer = admin.api().post(hold.addTo(DropOptions.with(chosen, "dryRun", dryRun)), null);
+        JsonNode answer = admin.api().post(hold.addTo(drops.addTo(chosen)), null);
         if (answer.has("merge")) {
             String same = id == null
                     ? DropOptions.with(path, "id", answer.at("/undeleted/id").textValue())

@@ -38,7 +38,7 @@ public final class Printer {
     }
 
     /** What a change does to messages, a line for each. {@code !} marks what drops some, or is in use. */
-    static List<String> consequences(JsonNode answer) {
+    public static List<String> consequences(JsonNode answer) {
         List<String> lines = new ArrayList<>();
         for (JsonNode each : answer.path("consequences")) {
             boolean drops = each.path("drops").asBoolean();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public enum CommandType {
     /** Definition, from the control shard. */
     DEFINE_GROUP(1, 1, 3),
-    DEFINE_QUEUE(2, 1, 3, 4, 5),
+    DEFINE_QUEUE(2, 1, 3, 4, 5, 6),
     DELETE_QUEUE(3),
     DELETE_GROUP(4),
     PURGE_QUEUE(5, 1, 4),
@@ -164,6 +164,7 @@ public enum CommandType {
         known |= this == FORWARD && FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0;
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.PARTITION_POLICIES.isIn(layout) ? 0b1 : 0;
+        known |= this == DEFINE_QUEUE && FormatFeature.QUEUE_ROLES.isIn(layout) ? 0b10 : 0;
         known |= layout >= overLimitSince() ? ShardCommand.OVER_LIMIT : 0;
         known |= FormatFeature.QUOTAS_ACROSS_SHARDS.isIn(layout) && makesCounted() ? ShardCommand.ELSEWHERE : 0;
         return knows(layout) && (flags & ~known) == 0;

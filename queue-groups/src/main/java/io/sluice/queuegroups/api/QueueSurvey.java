@@ -26,7 +26,7 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
 
     private static final String MERGE_PREFIX = "amq.merging.";
 
-    /** What a query counts. All but the first need format version 5, and their answer is one number. */
+    /** What a query counts. All but the first need format version 5. Only the first and the last have rows. */
     public enum Subject {
         QUEUES,
         /**
@@ -37,7 +37,9 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
         /** The messages that delayed exchanges hold. */
         DELAYED,
         /** Dead letters that no queue counts, since theirs was deleted or has another dead-letter exchange by now. */
-        LEFT_BEHIND
+        LEFT_BEHIND,
+        /** As {@link #QUEUES}, for deleted queues that would return as merge sources. It needs format version 6. */
+        MERGE_SOURCES
     }
 
     /**
@@ -90,6 +92,11 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
             return new Proposed(queueId, true, ByteBuffer.wrap(options.toBytes()));
         }
 
+        /** A queue that would get another name. Nodes of all formats match policies by the alias. */
+        public static Proposed renamed(long queueId, QueueOptions options, String name) {
+            return of(queueId, options.with(QueueOption.ALIAS, name));
+        }
+
         public QueueOptions decoded() {
             return QueueOptions.ofBytes(bytesOf(options));
         }
@@ -119,7 +126,7 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
     }
 
     /**
-     * The messages that would leave a queue by the change.
+     * The messages that would leave a queue by the change; for a deleted queue or group, by its undeletion.
      *
      * @param overflowing those beyond its new bounds, also once its outboxes are forwarded; for a bound of bytes by
      *     their average size

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param named the settings of the living subscription with the query's name; empty if the name is free
  * @param obstacle why it cannot be kept or brought back, for people; empty if it can
- * @param messages those that it has not acked, also if only its stream holds them
+ * @param messages those that it has not acked, also if only its stream holds them. For a deleted subscription,
+ *     those that it would lose on its return; a node of release 0.5 reports 0
  * @param bytes of the messages that it holds itself
  * @param runs about how many runs the shard would visit in one step, to keep it or to bring it back
  * @param nextId subscriptions that are made from now on have this id, or a higher one

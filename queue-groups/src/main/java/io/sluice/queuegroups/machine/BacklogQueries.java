@@ -1,11 +1,11 @@
 package io.sluice.queuegroups.machine;
 
 import io.sluice.protocol.BindingSpec;
-import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -159,7 +159,7 @@ public final class BacklogQueries {
             return false;
         }
         // An exchange also takes delayed messages to ordinary queues. Those have had a consumer.
-        return queue.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
+        return queue.role().kind() == QueueRole.Kind.DEAD_LETTERS
                 || deadLetterQueueIds.contains(queue.queueId())
                 || (stats.consumed() == 0 && !keysByExchange.isEmpty() && followsDeadLetterExchange(queue));
     }
@@ -182,7 +182,7 @@ public final class BacklogQueries {
         scannedCount++;
         if (source.hasDeadLetterQueue()) {
             deadLetterQueueIds.add(source.deadLetterQueueId());
-        } else if (source.hasDeadLetterExchange() && !DelayHeader.isDelayQueue(source.name())) {
+        } else if (source.hasDeadLetterExchange() && !source.isDelayQueue()) {
             String exchange = source.options().get(QueueOption.DEAD_LETTER_EXCHANGE);
             String key = source.options().get(QueueOption.DEAD_LETTER_KEY);
             keysByExchange

@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.Peek;
@@ -87,7 +86,7 @@ public final class QueueQueries {
     /** Whether it is the hidden queue of a delayed exchange, whose messages leave as dead letters would. */
     public boolean isDelayQueue(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
-        return queue != null && DelayHeader.isDelayQueue(queue.definition().name());
+        return queue != null && queue.definition().isDelayQueue();
     }
 
     /** Messages for somebody who only looks; null where there is no such queue. */

@@ -33,7 +33,7 @@ public final class RouteProbes {
             QueueDefinition queue =
                     Objects.requireNonNull(group.queues().find(id)).definition();
             String alias = queue.options().get(QueueOption.ALIAS);
-            if (DelayHeader.isDelayQueue(queue.name())) {
+            if (queue.isDelayQueue()) {
                 delayedBy.add(DelayHeader.exchangeOf(queue.name()));
             } else {
                 queues.add(alias.isEmpty() ? queue.name() : alias);

@@ -68,7 +68,7 @@ final class ShardAnswers {
         fromMachine(ShardQuestion.DURABLES, (machine, query) -> machine.groups().durables(query));
         fromMachine(
                 ShardQuestion.SUBSCRIPTION_SURVEY,
-                (machine, query) -> machine.groups().subscriptionSurvey(query));
+                (machine, query) -> machine.groups().subscriptionSurvey(query, nowMs(machine)));
         fromMachine(ShardQuestion.ROUTE, RouteProbes::answer);
         fromMachine(
                 ShardQuestion.OUTBOXES, (machine, query) -> machine.outboxes().loads(query));

@@ -82,7 +82,7 @@ class KeptSubscriptionsTest {
                 .findStored(QUEUE)
                 .named()
                 .deleted()
-                .survey(new SubscriptionSurvey.Query(GROUP, QUEUE, name, deletionId));
+                .survey(new SubscriptionSurvey.Query(GROUP, QUEUE, name, deletionId), h.nowMs);
     }
 
     private List<Harness.Sent> tell(long controlIndex, Step step, long deletionId, String name, long belowId) {
@@ -465,5 +465,24 @@ class KeptSubscriptionsTest {
             case 3 -> clients.move(h.nextControlIndex(), FormatVersion.NEWEST);
             default -> clients.pass(random.nextInt(1_000));
         }
+    }
+
+    @Test
+    void theSurveyCountsWhatLimitsAndTheTimeToLiveTakeOnItsReturn() {
+        define("topic", Map.of("subscriptions", Map.of("s", "#")));
+        publish(5);
+        define("topic", Map.of());
+        long id = delete("s");
+        assertThat(survey("s", id).messages()).isZero();
+
+        define("topic", Map.of("ttlMs", 1_000));
+        clients.pass(2_000);
+        assertThat(survey("s", id).messages()).isEqualTo(5);
+
+        define("topic", Map.of("maxMessages", 2, "overflow", "drop-oldest"));
+        assertThat(survey("s", id).messages()).isEqualTo(3);
+        undelete(id, "s");
+        publish(1);
+        assertThat(living().get(0).lag()).isEqualTo(2);
     }
 }

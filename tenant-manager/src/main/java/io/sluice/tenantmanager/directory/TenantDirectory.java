@@ -203,7 +203,11 @@ public final class TenantDirectory implements Directory {
             return new AuthResult.Refused(
                     ErrorCode.TENANT_SUSPENDED, "tenant '" + entry.view().name() + "' is suspended: ask the operator");
         }
-        return granted;
+        return new AuthResult.Granted(
+                RolePermissions.of(granted.principal(), state),
+                granted.secretId(),
+                granted.keySeed(),
+                granted.external());
     }
 
     public RecentLogins recentLogins() {

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The confirmed messages that wait in outboxes for the queues of one group, in whichever shard. Immutable.
@@ -37,8 +38,12 @@ record Arrivals(Map<Long, Arriving> byQueue) {
     private static final long OTHER_SHARD_WAIT_MS = 500;
 
     static Future<Arrivals> at(GroupRecord group, ControlState state, DataShards shards) {
-        TenantRecord tenant = state.has(FormatFeature.KEPT_RESULTS) ? state.ownerOf(group.id()) : null;
-        if (tenant == null) {
+        return at(state.ownerOf(group.id()), group, state, shards);
+    }
+
+    static Future<Arrivals> at(
+            @Nullable TenantRecord tenant, GroupRecord group, ControlState state, DataShards shards) {
+        if (tenant == null || !state.has(FormatFeature.KEPT_RESULTS)) {
             return Future.succeededFuture(NONE);
         }
         GroupRecord home = tenant.groups().getOrDefault(Partitions.home(group.name()), group);

@@ -68,6 +68,10 @@ public sealed interface ChangeOrder {
                     Removal.nothing(note.target().split(":", 2)[0]));
         }
 
+        Direct forecasting(Function<Requester, Future<Forecast>> losses) {
+            return new Direct(note, denial, obstacle, losses, act, removal);
+        }
+
         Direct removing(Removal removed) {
             return new Direct(note, denial, obstacle, forecast, act, removed);
         }

@@ -1,7 +1,10 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.api.FlowAccess;
 import io.sluice.tenantmanager.api.Principal;
@@ -120,9 +123,10 @@ record ChangePermissions(ControlState state, boolean force) {
     }
 
     private @Nullable String ofNamesake(Principal key, String group, String name) {
-        if (QueueSurvey.isMergeName(name)) {
+        if (QueueMerges.isReserved(state, name)) {
             // The next merge would take its messages for those of a deleted queue.
-            return "the name '" + name + "' is reserved for `queue undelete --merge`: choose another one";
+            return "the name '" + name + "' is reserved for `queue undelete --merge`: choose another one, or "
+                    + FormatVersion.REMEDY;
         }
         return force ? FlowAccess.deniedRead(key, group, name, QueueSurvey.asideName(name)) : null;
     }
@@ -138,17 +142,26 @@ record ChangePermissions(ControlState state, boolean force) {
     }
 
     static @Nullable String ofItem(Principal key, TenantRecord tenant, DeletedItem item) {
-        return manage(key, tenant.present(item.home()).name(), item.isGroup() ? ALL : item.queue());
+        return manage(key, tenant.present(item.home()).name(), item.isGroup() ? ALL : permissionName(item));
+    }
+
+    private static String permissionName(DeletedItem item) {
+        QueueRole role = item.queueIn(item.home()).role();
+        return role.hasOrigin() ? role.origin() : item.queue();
     }
 
     /** Under another name, its messages and its routes come under other permissions. */
     private @Nullable String ofReturn(
             Principal key, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem to) {
         String group = tenant.present(item.home()).name();
-        if (!item.isGroup() && group.equals(to.group()) && to.queue().equals(QueueSurvey.mergeName(item.queue()))) {
+        if (!item.isGroup()
+                && group.equals(to.group())
+                && state.has(FormatFeature.QUEUE_MERGES)
+                && to.merges(item.queue())) {
             // Its messages and its routes end up under the name that they had.
-            return first(
-                    Stream.of(ofItem(key, tenant, item), FlowAccess.deniedRead(key, group, item.queue(), to.queue())));
+            return first(Stream.of(
+                    ofItem(key, tenant, item),
+                    to.merge() == null ? FlowAccess.deniedRead(key, group, item.queue(), to.queue()) : null));
         }
         String denied = first(Stream.of(
                 ofItem(key, tenant, item),
@@ -161,7 +174,7 @@ record ChangePermissions(ControlState state, boolean force) {
         }
         QueueOptions options = item.queueIn(item.home()).options();
         return first(Stream.of(
-                FlowAccess.deniedMove(key, group, item.queue(), to.queue()),
+                FlowAccess.deniedMove(key, group, permissionName(item), to.queue()),
                 RoutingAccess.deniedAnew(key, group, to.queue(), QueueOptions.DEFAULT, options)));
     }
 

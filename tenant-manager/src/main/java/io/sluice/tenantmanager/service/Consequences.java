@@ -65,6 +65,7 @@ final class Consequences {
         return defines
                 || command instanceof OffboardingCommand.PurgeTenant
                 || command instanceof KeepingCommand.UndeleteItem
+                || command instanceof KeepingCommand.UndeleteSubscription
                 || DeletionQuestions.tenantOf(command) != null;
     }
 
@@ -90,6 +91,7 @@ final class Consequences {
             questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
             questions.addAll(GrowthConsequences.about(shards, before, after));
             questions.addAll(sinks.about(before, after));
+            questions.addAll(new UndeletionQuestions(surveys).about(command, after));
             questions.addAll(aboutMoves(done, after));
         }
         return displaced(command, before).compose(erased -> {
@@ -160,7 +162,7 @@ final class Consequences {
     }
 
     /** For a change that the control shard does not decide. */
-    private static Future<Forecast> ask(List<ConsequenceQuestion> questions, Requester requester) {
+    static Future<Forecast> ask(List<ConsequenceQuestion> questions, Requester requester) {
         return ask(new Forecast(NO_DEFINITION, new ArrayList<>()), questions, requester);
     }
 

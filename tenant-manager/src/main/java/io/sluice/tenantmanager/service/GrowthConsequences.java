@@ -57,7 +57,7 @@ final class GrowthConsequences {
     }
 
     private static List<Consequence> ofBounds(GroupRecord group, QueueRecord topic, HomePolicies policies) {
-        PolicySpec policy = policies.choose(topic.name(), topic.options());
+        PolicySpec policy = policies.choose(topic, topic.options());
         QueueOptions options = policy == null ? topic.options() : policy.over(topic.options());
         if (options.get(QueueOption.MAX_MESSAGES) == 0 && options.get(QueueOption.MAX_BYTES) == 0) {
             return List.of();

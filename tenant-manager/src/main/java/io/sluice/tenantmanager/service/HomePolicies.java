@@ -1,15 +1,16 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.NamePattern;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
-import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.PolicyPage;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -90,14 +91,22 @@ final class HomePolicies {
 
     /** The policy that each partition of the queue has. */
     @Nullable
-    PolicySpec choose(String queue, QueueOptions own) {
+    PolicySpec choose(QueueRecord queue, QueueOptions own) {
         Ranked first = strongest(queue, own);
-        return first != null && first.reaches && first.spec.fitsPartitions(own) ? first.spec : null;
+        boolean applies =
+                first != null && (Partitions.count(own) == 1 || first.reaches && first.spec.fitsPartitions(own));
+        return first != null && applies ? queue.role().restrict(first.spec) : null;
+    }
+
+    /** The queue's options with those of its policy. */
+    QueueOptions effective(QueueRecord queue) {
+        PolicySpec policy = choose(queue, queue.options());
+        return policy == null ? queue.options() : policy.over(queue.options());
     }
 
     /** The policy that would change the queue if it had no partitions, but was put before format version 5. */
     @Nullable
-    PolicySpec passingOver(String queue, QueueOptions own) {
+    PolicySpec passingOver(QueueRecord queue, QueueOptions own) {
         Ranked first = strongest(queue, own);
         return first != null && !first.reaches && !first.spec.over(own).equals(own) ? first.spec : null;
     }
@@ -106,12 +115,12 @@ final class HomePolicies {
         return ranked.stream().map(Ranked::spec).toList();
     }
 
-    private @Nullable Ranked strongest(String queue, QueueOptions own) {
+    private @Nullable Ranked strongest(QueueRecord queue, QueueOptions own) {
         PolicyTarget target = PolicyTarget.of(own);
-        if (target == null || queue.equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)) {
+        String name = queue.role().policyName(queue.name(), own);
+        if (target == null || name == null) {
             return null;
         }
-        String name = own.get(QueueOption.ALIAS).isEmpty() ? queue : own.get(QueueOption.ALIAS);
         return ranked.stream()
                 .filter(each -> each.targets.contains(target) && each.pattern.isFoundIn(name))
                 .findFirst()

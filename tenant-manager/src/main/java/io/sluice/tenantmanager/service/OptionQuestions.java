@@ -171,7 +171,26 @@ record OptionQuestions(Surveys surveys) {
                                 .compose(known -> new RouteQuestions(surveys)
                                         .ofQueues(group, unbound(found, added, undeletes))
                                         .map(more -> Stream.concat(known.stream(), more.stream())
-                                                .toList())));
+                                                .toList()))
+                                .compose(known -> withPoliciesOfAsideNames(
+                                        known, group, found, unbound(found, added, undeletes))));
+    }
+
+    /** In format version 5, a replaced local queue gets the policy of its new name. */
+    private Future<List<Consequence>> withPoliciesOfAsideNames(
+            List<Consequence> known, GroupRecord group, QueueSurvey locals, List<Long> replacedIds) {
+        if (!surveys.state().has(FormatFeature.GUARDED_CHANGES)
+                || surveys.state().has(FormatFeature.QUEUE_ROLES)) {
+            return Future.succeededFuture(known);
+        }
+        List<QueueSurvey.Proposed> renamed = locals.queues().stream()
+                .filter(local -> replacedIds.contains(local.queueId()))
+                .map(local -> QueueSurvey.Proposed.renamed(
+                        local.queueId(), local.ownOptions(), QueueSurvey.asideName(local.name())))
+                .toList();
+        return surveys.some(group, renamed)
+                .map(found -> Stream.concat(known.stream(), excess(group, found).stream())
+                        .toList());
     }
 
     /** The local queues that are not taken over, and so lose their bindings. */
@@ -248,10 +267,14 @@ record OptionQuestions(Surveys surveys) {
                 + (alias.isEmpty() ? queue.name() : alias);
     }
 
-    private static List<Consequence> excess(GroupRecord group, QueueSurvey survey) {
+    static List<Consequence> excess(GroupRecord group, QueueSurvey survey) {
         return survey.queues().stream()
                 .flatMap(queue -> excess(group, queue).stream())
                 .toList();
+    }
+
+    private static String expiry(QueueSurvey.Excess excess) {
+        return excess.lifeMs() == 0 ? "the messages' own time to live" : "a time to live of " + excess.lifeMs() + " ms";
     }
 
     /** Bounds and TTL both take the oldest messages, so the greater count includes the other. */
@@ -260,8 +283,8 @@ record OptionQuestions(Surveys surveys) {
         List<Consequence> found = new ArrayList<>();
         long count = Math.max(excess.expiring(), excess.overflowing());
         if (count > 0) {
-            String cause = address(group, queue) + ": "
-                    + (count == excess.expiring() ? "a time to live of " + excess.lifeMs() + " ms" : "its new bound");
+            String cause =
+                    address(group, queue) + ": " + (count == excess.expiring() ? expiry(excess) : "its new bound");
             // The count may include messages that another queue or partition holds so far.
             String part = (excess.counted() ? "" : "up to ")
                     + (count > queue.messages()

@@ -64,7 +64,11 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
             NamePattern pattern = NamePattern.compile(policy.pattern());
             for (QueueRecord queue : divided) {
                 QueueOptions own = queue.options();
-                String name = own.get(QueueOption.ALIAS).isEmpty() ? queue.name() : own.get(QueueOption.ALIAS);
+                String name = queue.role().policyName(queue.name(), own);
+                // A merge source does without a policy that does not fit.
+                if (name == null || queue.role().hasOrigin()) {
+                    continue;
+                }
                 steps += (pattern.stateCount() + 1L) * name.length();
                 if (steps > MOST_STEPS) {
                     return "policies of group '" + group.name() + "' are too complex to compare with " + divided.size()
@@ -132,7 +136,7 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
             // An undeleted queue returns as it was, since putting the policy again could drop its messages.
             boolean returns = ControlState.indexOf(queue.id()) < queue.revision()
                     && !group.queues().containsKey(queue.name());
-            PolicySpec older = returns ? null : policies.passingOver(queue.name(), queue.options());
+            PolicySpec older = returns ? null : policies.passingOver(queue, queue.options());
             if (older != null && older.fitsPartitions(queue.options())) {
                 return "policy '" + older.name() + "' would change queue " + group.name() + "/" + queue.name()
                         + ", but was put before format version 5, and so passes over queues with partitions:"

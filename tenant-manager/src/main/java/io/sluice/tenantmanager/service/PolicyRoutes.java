@@ -4,9 +4,9 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.NamePattern;
 import io.sluice.protocol.PolicyKey;
 import io.sluice.protocol.PolicySpec;
-import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.tenantmanager.api.FlowAccess;
 import io.sluice.tenantmanager.api.PolicyAccess;
 import io.sluice.tenantmanager.api.Principal;
@@ -76,9 +76,10 @@ record PolicyRoutes(ControlService control, DataShards shards) {
             String denial = FlowAccess.deniedPush(key, group.name(), spec.name());
             QueueRecord queue = group.queues().get(spec.name());
             QueueOptions before = queue == null ? QueueOptions.DEFAULT : queue.options();
+            QueueRole role = queue == null ? QueueRole.initial(spec.name()) : queue.role();
             if (denial != null && RoutingAccess.sendsMore(before, before.with(spec.options()))) {
-                String alias = before.with(spec.options()).get(QueueOption.ALIAS);
-                pushed.add(new Pushed(alias.isEmpty() ? spec.name() : alias, denial));
+                Optional.ofNullable(role.policyName(spec.name(), before.with(spec.options())))
+                        .ifPresent(name -> pushed.add(new Pushed(name, denial)));
             }
         }
         return pushed;

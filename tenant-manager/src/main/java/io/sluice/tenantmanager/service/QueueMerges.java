@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -8,17 +9,20 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges a deleted queue into its successor, the queue that has taken its name. It is undeleted under
- * {@link QueueSurvey#mergeName}, its shards redrive it, and it is deleted when it is empty. That queue is all the state
+ * Merges a deleted queue into its successor, the queue that has taken its name. It is undeleted with the role of a
+ * merge source, its shards redrive it, and it is deleted when it is empty. That queue is all the state
  * of a merge, so any node can continue one. Safe for any thread.
  */
 public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, ChangeRequests changes) {
@@ -33,6 +37,13 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
      * @param finished whether its source is gone
      */
     public record Progress(long left, long delayed, boolean finished) {}
+
+    /** Whether the name is reserved for merges. Only format version 5 knows a merge source by its name. */
+    public static boolean isReserved(ControlState state, String name) {
+        return QueueSurvey.isMergeName(name)
+                && state.has(FormatFeature.QUEUE_MERGES)
+                && !state.has(FormatFeature.QUEUE_ROLES);
+    }
 
     /** Why the deleted queue cannot be merged into a queue with these options, or null. */
     public static @Nullable Refused refuse(String address, QueueOptions deleted, QueueOptions successor) {
@@ -56,13 +67,53 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
                                 + " partitions: give the new queue as many with `sluice queue put`, or use --as NAME");
     }
 
+    /** The name for the source of a new merge. From format version 6 on, it avoids those of ordinary queues. */
+    public String freeName(GroupRecord group, String successor) {
+        String free = QueueSurvey.mergeName(successor);
+        for (int number = 2;
+                state.has(FormatFeature.QUEUE_ROLES) && group.queues().containsKey(free);
+                number++) {
+            free = QueueSurvey.mergeName(successor + "." + number);
+        }
+        return free;
+    }
+
+    /**
+     * Finds the source of the merge that is under way. A source of format version 5 has no role in its record, so the
+     * audit log or its redrive must tell it from a client's queue of the same name.
+     *
+     * @param begunIds the deletions whose merges the audit log shows
+     */
+    public Future<Optional<QueueRecord>> source(
+            TenantRecord tenant, GroupRecord group, String successor, List<Long> begunIds) {
+        Optional<QueueRecord> byRole = group.queues().values().stream()
+                .filter(queue -> queue.role().mergesInto(successor))
+                .findFirst();
+        QueueRecord named = group.queues().get(QueueSurvey.mergeName(successor));
+        if (byRole.isPresent() || named == null || named.mergesInto() != null) {
+            return Future.succeededFuture(byRole);
+        } else if (begunIds.stream().anyMatch(id -> id > ControlState.indexOf(named.id()))) {
+            return Future.succeededFuture(Optional.of(named));
+        }
+        return new Redrives(shards)
+                .progress(new Redrives.Source(tenant, tenant.parts(group.name(), named.name())))
+                .map(last -> Optional.of(named)
+                        .filter(any -> last != null && last.to().equals(successor)));
+    }
+
+    /** Begins the redrive of a source, or resumes it. @param counts whether its losses are still to be counted */
+    public ChangeOrder redrive(Redrives.Source source, String successor, boolean counts) {
+        ChangeOrder.Direct order = new Redrives(shards).merge(source, successor);
+        var questions = new MergeQuestions(new Surveys(state, shards), source.parts(), successor, false);
+        return counts ? order.forecasting(requester -> Consequences.ask(questions.all(), requester)) : order;
+    }
+
     /**
      * Waits a moment for the source to run empty, and then deletes it.
      *
      * @param requester whose {@link Redrives#merge} was made
      */
-    public Future<Progress> finish(TenantRecord tenant, String group, String successor, Requester requester) {
-        String source = QueueSurvey.mergeName(successor);
+    public Future<Progress> finish(TenantRecord tenant, String group, String source, Requester requester) {
         var delete = ChangeOrder.of(new ControlCommand.DeleteQueue(tenant.name(), group, source));
         var onlyIfEmpty = new ChangeTerms(false, true, true, ChangeRequests.CONFIRM_WAIT_MS, Safety.NONE);
         return await(tenant.parts(group, source), MOST_LOOKS)

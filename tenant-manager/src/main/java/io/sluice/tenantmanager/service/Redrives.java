@@ -94,7 +94,7 @@ public record Redrives(DataShards shards) {
     }
 
     /** Continues a merge. The shards begin one by themselves, but stop if the successor goes. */
-    public ChangeOrder merge(Source from, String successor) {
+    ChangeOrder.Direct merge(Source from, String successor) {
         Function<QueuePart, RedriveCommand> command = part -> {
             QueueRecord defined = part.group().queues().get(successor);
             long toId = defined == null ? LocalQueueIds.of(part.group().id(), successor) : defined.id();
@@ -261,7 +261,7 @@ public record Redrives(DataShards shards) {
                 () -> pick(from, new PickMessagesCommand(from.queue().id(), true, 0, positions)));
     }
 
-    private static ChangeOrder order(
+    private static ChangeOrder.Direct order(
             Source from,
             Note note,
             Function<Principal, @Nullable String> denial,

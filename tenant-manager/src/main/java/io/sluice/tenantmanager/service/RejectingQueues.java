@@ -7,6 +7,7 @@ import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RabbitArguments;
+import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import java.util.ArrayList;
@@ -49,7 +50,8 @@ final class RejectingQueues {
 
     private static boolean wouldBeginToDrop(QueueRecord queue, PolicySpec policy) {
         QueueOptions own = queue.options();
-        return queue.labels().getOrDefault(RabbitArguments.LABEL, "").contains("x-overflow=reject-publish")
+        return queue.role().equals(QueueRole.ORDINARY)
+                && queue.labels().getOrDefault(RabbitArguments.LABEL, "").contains("x-overflow=reject-publish")
                 && own.get(QueueOption.OVERFLOW) == OverflowPolicy.REJECT
                 && policy.targets().contains(PolicyTarget.of(own))
                 && policy.over(own).get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST;

@@ -34,7 +34,8 @@ record SiblingDefinitions(ControlState state, DataShards shards, LongSupplier cl
     /** @param readings by the id of the home group; shared by the tasks that are sent together */
     Future<Void> define(ShardTask task, Map<Long, Future<Reading>> readings) {
         DefineQueueCommand plain = new DefineQueueCommand(
-                task.controlIndex(), task.queueId(), task.deadLetterQueueId(), task.queue(), task.options());
+                        task.controlIndex(), task.queueId(), task.deadLetterQueueId(), task.queue(), task.options())
+                .withMergesInto(task.mergesInto());
         TenantRecord tenant = Partitions.isSibling(task.group()) && state.has(FormatFeature.PARTITION_POLICIES)
                 ? state.ownerOf(task.groupId())
                 : null;
@@ -53,7 +54,7 @@ record SiblingDefinitions(ControlState state, DataShards shards, LongSupplier cl
         boolean added = !queue.ready() && ControlState.indexOf(queue.id()) > ControlState.indexOf(first.id());
         return readings.computeIfAbsent(home.id(), any -> read(home))
                 .map(reading -> plain.with(new DefineQueueCommand.Inherited(
-                        reading.readMs, reading.policies.choose(task.queue(), task.options()), added)))
+                        reading.readMs, reading.policies.choose(queue, task.options()), added)))
                 // A partition that is in use keeps its policy, so its change need not wait for partition 0.
                 .recover(silent -> queue.ready() ? Future.succeededFuture(plain) : Future.failedFuture(silent))
                 .compose(command -> send(task, command))
@@ -110,7 +111,7 @@ record SiblingDefinitions(ControlState state, DataShards shards, LongSupplier cl
         Chosen(long readMs, HomePolicies policies, GroupRecord second) {
             this(readMs, policies.everHadAny(), new HashMap<>());
             for (QueueRecord queue : second.queues().values()) {
-                byQueue.compute(queue.name(), (name, none) -> policies.choose(name, queue.options()));
+                byQueue.compute(queue.name(), (name, none) -> policies.choose(queue, queue.options()));
             }
         }
     }

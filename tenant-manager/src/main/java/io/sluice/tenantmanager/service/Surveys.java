@@ -113,14 +113,49 @@ public record Surveys(ControlState state, DataShards shards) {
         for (QueueRecord queue : sibling.queues().values()) {
             QueueSurvey.Proposed proposed = wanted.get(queue.id());
             if (proposed != null) {
-                PolicySpec policy =
-                        policies.choose(queue.name(), proposed.changes() ? proposed.decoded() : queue.options());
-                RoutingChange told =
-                        policy == null ? new RoutingChange.DeletePolicy("") : new RoutingChange.PutPolicy(policy);
-                sorted.computeIfAbsent(told, any -> new ArrayList<>()).add(proposed);
+                PolicySpec policy = policies.choose(queue, proposed.changes() ? proposed.decoded() : queue.options());
+                sorted.computeIfAbsent(assigning(policy), any -> new ArrayList<>())
+                        .add(proposed);
             }
         }
         return sorted;
+    }
+
+    private static RoutingChange assigning(@Nullable PolicySpec policy) {
+        return policy == null ? new RoutingChange.DeletePolicy("") : new RoutingChange.PutPolicy(policy);
+    }
+
+    /** One partition of a deleted queue, as it would return with that record. */
+    Future<QueueSurvey> returning(QueuePart part, String formerName) {
+        GroupRecord group = part.group();
+        QueueRecord queue = part.queue();
+        boolean renamed = !queue.name().equals(formerName);
+        List<QueueSurvey.Proposed> proposed = List.of(
+                renamed
+                        ? QueueSurvey.Proposed.renamed(queue.id(), queue.options(), queue.name())
+                        : QueueSurvey.Proposed.of(queue.id(), queue.options()));
+        QueueSurvey.Subject subject =
+                renamed && queue.role().hasOrigin() ? QueueSurvey.Subject.MERGE_SOURCES : QueueSurvey.Subject.QUEUES;
+        GroupRecord home = homeOf(group);
+        Future<byte[]> policy = home == null
+                ? Future.succeededFuture(new byte[0])
+                : HomePolicies.read(
+                        shards,
+                        home,
+                        policies -> assigning(policies.choose(queue, queue.options()))
+                                .toBytes());
+        return policy.compose(change -> pages(group, proposed, change, 0, subject, arrivals(group)));
+    }
+
+    /** All queues of a deleted group. @param restored its tenant after the undeletion */
+    Future<QueueSurvey> returning(GroupRecord group, TenantRecord restored) {
+        return pages(
+                group,
+                List.of(),
+                new byte[0],
+                0,
+                QueueSurvey.Subject.QUEUES,
+                Arrivals.at(restored, group, state, shards));
     }
 
     private Future<QueueSurvey> under(GroupRecord sibling, Map<RoutingChange, List<QueueSurvey.Proposed>> byPolicy) {
@@ -199,8 +234,17 @@ public record Surveys(ControlState state, DataShards shards) {
 
     private Future<QueueSurvey> pages(
             GroupRecord group, List<QueueSurvey.Proposed> queues, byte[] change, long presenceId) {
-        return arrivals(group)
-                .map(Arrivals::all)
+        return pages(group, queues, change, presenceId, QueueSurvey.Subject.QUEUES, arrivals(group));
+    }
+
+    private Future<QueueSurvey> pages(
+            GroupRecord group,
+            List<QueueSurvey.Proposed> queues,
+            byte[] change,
+            long presenceId,
+            QueueSurvey.Subject subject,
+            Future<Arrivals> arrivals) {
+        return arrivals.map(Arrivals::all)
                 .compose(arriving -> Future.future(done -> nextPage(
                         afterId -> shards.ask(
                                 group.shard(),
@@ -212,7 +256,7 @@ public record Surveys(ControlState state, DataShards shards) {
                                         ByteBuffer.wrap(change),
                                         presenceId,
                                         arriving,
-                                        QueueSurvey.Subject.QUEUES)),
+                                        subject)),
                         QueueSurvey.EMPTY,
                         done)));
     }

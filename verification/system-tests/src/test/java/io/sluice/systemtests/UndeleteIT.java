@@ -180,15 +180,91 @@ class UndeleteIT {
         assertThat(run("queue undelete g/q --merge")).contains("has 2 partitions");
         admin("PATCH", QUEUE + "?force=true", "{'partitions':3}");
         assertThat(run("queue undelete g/q --as q2 --dry-run")).contains("bound again", "--merge");
-        assertThat(runWith(makeKey("other", "'manage:g/a*'"), "queue put g/amq.merging.q"))
-                .contains("reserved");
 
         assertThat(runWith(own, "queue undelete g/q --merge")).contains("merged", "messages: 3");
-        assertThat(run("queue list") + run("deleted list")).doesNotContain("merging");
+        assertThat(run("queue list " + shop.name()) + run("deleted list"))
+                .contains("ready")
+                .doesNotContain("merging");
         try (SluiceClient client = shop.connect();
                 Inbox inbox = Inbox.of(client, "g/q")) {
             assertThat(inbox.take(6)).containsExactlyInAnyOrder("old", "old", "old", "new", "new", "new");
         }
+    }
+
+    private void limitByPolicy(String pattern, int maxLength) throws IOException {
+        admin(
+                "POST",
+                "/groups/g/policies",
+                "{'name':'p','pattern':'%s','definition':{'max-length':%d}}".formatted(pattern, maxLength));
+    }
+
+    @Test
+    void aMergeSparesAQueueWithItsInternalNameAndTakesNoPolicyOfThatName() throws Exception {
+        fill("{'partitions':2}", Message.of("old"));
+        limitByPolicy("^a", 1);
+        admin("DELETE", QUEUE, "");
+        shop.createQueue("g/q", "{\"partitions\":2}");
+        String other = makeKey("other", "'manage:g/a*','publish:g/a*','consume:g/a*'");
+        runWith(other, "queue put g/amq.merging.q");
+        runWith(other, "publish g/amq.merging.q foreign");
+
+        assertThat(run("queue undelete g/q --merge --keep-messages")).contains("merged the deleted queue");
+        try (SluiceClient client = shop.connect();
+                Inbox inbox = Inbox.of(client, "g/q")) {
+            assertThat(inbox.take(3)).containsOnly("old");
+        }
+        assertThat(admin("GET", "/groups/g/queues/amq.merging.q", "").getLong("depth"))
+                .isOne();
+    }
+
+    @Test
+    void permissionsPruningAndExportsKnowAMergeSourceByItsRole() throws Exception {
+        fill("{}", Message.of("old"));
+        admin("DELETE", QUEUE, "");
+        shop.createQueue("g/q", "{\"maxMessages\":1,\"overflow\":\"drop-oldest\"}");
+        shop.createQueue("g/amq.merging.mine", "{}");
+        assertThat(run("queue undelete g/q --merge --keep-messages")).contains("drops messages", "no room for 2 of 3");
+        assertThat(admin("POST", QUEUE + "/undelete?merge=true", "").encode()).contains("each publish drops");
+        assertThat(run("queue undelete g/q --merge --dry-run")).contains("! g/q: has no room for 2 of 2");
+
+        String other = makeKey("other", "'manage:g/a*','consume:g/a*'");
+        assertThat(runWith(other, "queue purge g/amq.merging.q --yes")).contains("needs the permission");
+        assertThat(runWith(other, "receive g/amq.merging.q")).contains("may not");
+        assertThat(runWith(makeKey("own", "'manage:g/q'"), "queue purge g/amq.merging.q --dry-run"))
+                .contains("2 messages");
+        Path file = Files.writeString(
+                dir.resolve("tenant.yml"), "tenant: " + shop.name() + "\ngroups: [{name: g, queues: [{name: q}]}]");
+        assertThat(run("apply --prune --dry-run -f " + file))
+                .contains("amq.merging.mine")
+                .doesNotContain("amq.merging.q");
+
+        Path archive = dir.resolve("shop.sluice");
+        run("tenant export " + shop.name() + " --file " + archive);
+        run("tenant import --as merging --file " + archive);
+        assertThat(new JsonObject(node.local().admin("GET", "/v1/tenants/merging/groups/g/queues/amq.merging.q", ""))
+                        .getString("mergesInto"))
+                .isEqualTo("q");
+        node.local().admin("PATCH", "/v1/tenants/merging" + QUEUE, "{\"maxMessages\":0}");
+        assertThat(run("queue undelete merging g/q --merge")).contains("merged the deleted queue");
+        assertThat(new JsonObject(node.local().admin("GET", "/v1/tenants/merging" + QUEUE, "")).getLong("depth"))
+                .isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,q,''", "2,q,''", "1,other,''", "1,q,' --subscription s'"})
+    void anUndeletionReportsWhatANewPolicyDrops(int partitions, String name, String subscription) throws Exception {
+        fill(
+                "{'form':'topic','subscriptions':{'s':'#'},'partitions':" + partitions + "}",
+                Message.of("old").withKey("k"));
+        admin("PATCH", QUEUE, "{'subscriptions':{}}");
+        run("queue delete g/q --yes" + subscription);
+        limitByPolicy("^" + name, 1);
+        String undelete = "queue undelete g/q" + subscription + (name.equals("q") ? "" : " --as " + name);
+        String loss = subscription.isEmpty() ? "drops 2 of 3 messages" : "loses up to 2 messages";
+
+        assertThat(run(undelete + " --dry-run")).contains("! g", loss);
+        assertThat(run(undelete + " --keep-messages")).contains("the change drops messages");
+        assertThat(run(undelete)).contains("undeleted", loss);
     }
 
     @Test
@@ -213,7 +289,7 @@ class UndeleteIT {
             channel.basicPublish("amq.topic", "mail.out", null, new byte[1]);
             channel.waitForConfirmsOrDie();
             assertThat(channel.messageCount("mail")).isEqualTo(2);
-            assertThat(run("queue list")).doesNotContain("merging");
+            assertThat(run("queue list " + shop.name())).contains("ready").doesNotContain("merging");
         }
     }
 

@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Layout 5 with flag 1 adds {@code u64 readMs, u8 added, u16 length, policy}.
  *
+ * <p>Layout 6 with flag 2 has {@code string mergesInto} directly after the options.
+ *
  * @param deadLetterQueueId 0 for none
  * @param inherited only for a further partition; null leaves its policy as it is
+ * @param mergesInto the successor of a merge source; empty for an ordinary queue with the name of one; otherwise null
  */
 public record DefineQueueCommand(
         long controlIndex,
@@ -25,9 +28,11 @@ public record DefineQueueCommand(
         long deadLetterQueueId,
         String name,
         QueueOptions options,
-        @Nullable Inherited inherited)
+        @Nullable Inherited inherited,
+        @Nullable String mergesInto)
         implements Payload {
     private static final int INHERITS = 1;
+    private static final int STATES_ROLE = 2;
 
     /**
      * What a further partition gets from partition 0.
@@ -54,8 +59,22 @@ public record DefineQueueCommand(
         this(controlIndex, queueId, deadLetterQueueId, name, options, null);
     }
 
+    public DefineQueueCommand(
+            long controlIndex,
+            long queueId,
+            long deadLetterQueueId,
+            String name,
+            QueueOptions options,
+            @Nullable Inherited inherited) {
+        this(controlIndex, queueId, deadLetterQueueId, name, options, inherited, null);
+    }
+
+    public DefineQueueCommand withMergesInto(@Nullable String successor) {
+        return new DefineQueueCommand(controlIndex, queueId, deadLetterQueueId, name, options, inherited, successor);
+    }
+
     public DefineQueueCommand with(Inherited from) {
-        return new DefineQueueCommand(controlIndex, queueId, deadLetterQueueId, name, options, from);
+        return new DefineQueueCommand(controlIndex, queueId, deadLetterQueueId, name, options, from, mergesInto);
     }
 
     @Override
@@ -65,12 +84,15 @@ public record DefineQueueCommand(
 
     @Override
     public int layout() {
+        if (mergesInto != null) {
+            return Math.max(options.since(), FormatFeature.QUEUE_ROLES.since());
+        }
         return Math.max(options.since(), inherited == null ? 1 : FormatFeature.PARTITION_POLICIES.since());
     }
 
     @Override
     public int flags() {
-        return inherited == null ? 0 : INHERITS;
+        return (inherited == null ? 0 : INHERITS) | (mergesInto == null ? 0 : STATES_ROLE);
     }
 
     @Override
@@ -78,6 +100,9 @@ public record DefineQueueCommand(
         byte[] set = options.toBytes();
         out.i64(controlIndex).i64(queueId).i64(deadLetterQueueId).string(name);
         out.u16(set.length).bytes(set);
+        if (mergesInto != null) {
+            out.string(mergesInto);
+        }
         if (inherited != null) {
             PolicySpec policy = inherited.policy;
             byte[] bytes = policy == null ? new byte[0] : new RoutingChange.PutPolicy(policy).toBytes();
@@ -89,7 +114,8 @@ public record DefineQueueCommand(
     }
 
     public static DefineQueueCommand read(PayloadReader in) {
-        var plain = new DefineQueueCommand(in.i64(), in.i64(), in.i64(), in.string(), in.value(QueueOptions::ofBytes));
+        var plain = new DefineQueueCommand(in.i64(), in.i64(), in.i64(), in.string(), in.value(QueueOptions::ofBytes))
+                .withMergesInto((in.flags() & STATES_ROLE) == 0 ? null : in.string());
         if ((in.flags() & INHERITS) == 0) {
             return in.whole(plain);
         }

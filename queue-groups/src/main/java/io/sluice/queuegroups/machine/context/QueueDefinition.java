@@ -14,6 +14,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RabbitArguments;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ValuesInForce;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -45,10 +46,12 @@ public record QueueDefinition(
         Ttl ttl,
         boolean orderedLate,
         boolean recent,
-        boolean mayOmitKeys) {
+        boolean mayOmitKeys,
+        QueueRole role) {
     private static final int RECENT = 1;
     private static final int PAUSED = 2;
     private static final int MAY_OMIT_KEYS = 4;
+    private static final int HAS_ORIGIN = 8;
 
     public QueueDefinition(long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options) {
         this(
@@ -60,7 +63,8 @@ public record QueueDefinition(
                 new Ttl(QueueSurvey.lifeMs(options), Ttl.UNCHANGED),
                 false,
                 false,
-                false);
+                false,
+                QueueRole.initial(name));
     }
 
     /** This one as the successor of another, from format version 2 on. */
@@ -84,7 +88,8 @@ public record QueueDefinition(
                 new Ttl(ttl.ms(), formerMs),
                 orderedLate,
                 recent,
-                mayOmitKeys);
+                mayOmitKeys,
+                role);
     }
 
     public QueueDefinition withPause(ExpiryPause pause) {
@@ -97,27 +102,44 @@ public record QueueDefinition(
                 ttl.with(pause),
                 orderedLate,
                 recent,
-                mayOmitKeys);
+                mayOmitKeys,
+                role);
     }
 
     private QueueDefinition withOrderedLate(boolean late) {
         return new QueueDefinition(
-                controlIndex, queueId, deadLetterQueueId, name, options, ttl, late, recent, mayOmitKeys);
+                controlIndex, queueId, deadLetterQueueId, name, options, ttl, late, recent, mayOmitKeys, role);
     }
 
     public QueueDefinition withId(long id) {
         return new QueueDefinition(
-                controlIndex, id, deadLetterQueueId, name, options, ttl, orderedLate, recent, mayOmitKeys);
+                controlIndex, id, deadLetterQueueId, name, options, ttl, orderedLate, recent, mayOmitKeys, role);
     }
 
     public QueueDefinition withRecent(boolean isRecent) {
         return new QueueDefinition(
-                controlIndex, queueId, deadLetterQueueId, name, options, ttl, orderedLate, isRecent, mayOmitKeys);
+                controlIndex, queueId, deadLetterQueueId, name, options, ttl, orderedLate, isRecent, mayOmitKeys, role);
     }
 
     public QueueDefinition withMayOmitKeys(boolean may) {
         return new QueueDefinition(
-                controlIndex, queueId, deadLetterQueueId, name, options, ttl, orderedLate, recent, may);
+                controlIndex, queueId, deadLetterQueueId, name, options, ttl, orderedLate, recent, may, role);
+    }
+
+    public QueueDefinition withRole(QueueRole other) {
+        return new QueueDefinition(
+                controlIndex, queueId, deadLetterQueueId, name, options, ttl, orderedLate, recent, mayOmitKeys, other);
+    }
+
+    /** The name under which clients know the queue. */
+    public String clientName() {
+        String alias = options.get(QueueOption.ALIAS);
+        return alias.isEmpty() ? name : alias;
+    }
+
+    /** Whether it holds the messages of a delayed exchange. */
+    public boolean isDelayQueue() {
+        return role.kind() == QueueRole.Kind.DELAYS;
     }
 
     /** Whether new messages share a run whatever their keys. */
@@ -464,7 +486,14 @@ public record QueueDefinition(
         }
         if (out.has(FormatFeature.SEPARATE_COPIES)) {
             boolean paused = !ttl.pause().equals(ExpiryPause.NONE);
-            out.u8((recent ? RECENT : 0) | (paused ? PAUSED : 0) | (mayOmitKeys ? MAY_OMIT_KEYS : 0));
+            out.u8((recent ? RECENT : 0)
+                    | (paused ? PAUSED : 0)
+                    | (mayOmitKeys ? MAY_OMIT_KEYS : 0)
+                    | (role.hasOrigin() ? HAS_ORIGIN : 0));
+            if (role.hasOrigin()) {
+                out.string(role.kind().name());
+                out.string(role.origin());
+            }
             if (paused) {
                 ttl.pause().write(out);
             }
@@ -482,6 +511,9 @@ public record QueueDefinition(
         read = read.withOrderedLate(in.has(FormatFeature.UNKNOWN_KEY_ORDER) && in.bool());
         int bits = in.has(FormatFeature.SEPARATE_COPIES) ? in.u8() : 0;
         read = read.withRecent((bits & RECENT) != 0).withMayOmitKeys((bits & MAY_OMIT_KEYS) != 0);
+        if ((bits & HAS_ORIGIN) != 0) {
+            read = read.withRole(new QueueRole(QueueRole.Kind.valueOf(in.string()), in.string()));
+        }
         return (bits & PAUSED) == 0 ? read : read.withPause(ExpiryPause.read(in));
     }
 }

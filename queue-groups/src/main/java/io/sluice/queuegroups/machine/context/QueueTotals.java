@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.machine.context;
 
 import io.sluice.protocol.DeadLetterReason;
-import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Effect;
@@ -254,7 +253,7 @@ public final class QueueTotals {
     }
 
     private void report(Run run, boolean deadLetter, String reason) {
-        if (context.shard().reportsDepartures() && !DelayHeader.isDelayQueue(definition.name())) {
+        if (context.shard().reportsDepartures() && !definition.isDelayQueue()) {
             Effect departed = new Effect.Departed(
                     context.tenantId(),
                     context.groupId(),

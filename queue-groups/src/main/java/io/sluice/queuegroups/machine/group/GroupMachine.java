@@ -250,6 +250,7 @@ public final class GroupMachine {
 
     /** @param area messages of the command @param firstOrdinal of the first in the entry @param acks with a publish */
     public void apply(CommandReader command, MessageArea area, int firstOrdinal, PulledAcks acks) {
+        upgradeRoles();
         switch (command.type()) {
             case KEEP_DELETED -> keep(KeepDeletedCommand.read(command.payload()));
             case DELETE_GROUP -> delete(command);
@@ -258,6 +259,12 @@ public final class GroupMachine {
             default -> handlers.apply(command, area, firstOrdinal, acks);
         }
         settleDue();
+    }
+
+    private void upgradeRoles() {
+        if (!deleted && queues.beginRoleUpgrade()) {
+            new RoleAssignment(context, queues, locals).upgrade(releases);
+        }
     }
 
     /** Whether it is deleted and may return. Clients cannot reach it, and time changes nothing in it. */
@@ -390,6 +397,7 @@ public final class GroupMachine {
 
     /** Lets what is due happen, as far as the budget goes. */
     public void tick(WorkBudget budget) {
+        upgradeRoles();
         releases.step(budget);
         if (deleted) {
             queueCommands.closeSome(budget);

@@ -134,14 +134,14 @@ public final class GroupQueries {
                 topic.all(), query, (id, name) -> group.presences().owns(query.queueId(), id, name));
     }
 
-    public SubscriptionSurvey subscriptionSurvey(SubscriptionSurvey.Query query) {
+    public SubscriptionSurvey subscriptionSurvey(SubscriptionSurvey.Query query, long nowMs) {
         GroupMachine group = groups.find(query.groupId());
         if (group != null && group.quarantinedIndex() != 0) {
             return new SubscriptionSurvey(List.of(), "the group is quarantined", 0, 0, 0, 0, 0);
         }
         Queue queue = group == null ? null : group.queues().find(query.queueId());
         NamedSubscriptions topic = queue == null ? null : queue.named();
-        return topic == null ? SubscriptionSurvey.NOTHING : topic.deleted().survey(query);
+        return topic == null ? SubscriptionSurvey.NOTHING : topic.deleted().survey(query, nowMs);
     }
 
     /** Rows for the usage records. */

@@ -11,6 +11,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -39,7 +40,7 @@ record QueueKeeper(
         GroupContext context, Queues queues, Consumers consumers, LocalQueues locals, PendingReleases releases) {
 
     /** As long as a deleted queue is kept. */
-    private static final long ASIDE_IDLE_MS = 7 * 86_400_000L;
+    static final long ASIDE_IDLE_MS = 7 * 86_400_000L;
 
     /** A deletion that is older than the queue's definition changes nothing. */
     void keepQueue(long queueId, long controlIndex) {
@@ -144,6 +145,7 @@ record QueueKeeper(
         if (local != null && command.isLossless() && takesOver(definition, local.definition())) {
             takeOver(local, queueId);
         }
+        definition = definition.withRole(new RoleAssignment(context, queues, locals).of(define));
         consumers.closeSelective(definition);
         define(definition.withMayOmitKeys(command.isLossless() && definition.isStream()), define.inherited());
         new DefaultDeadLetters(context, queues, locals, releases).defined(queueId);
@@ -151,7 +153,7 @@ record QueueKeeper(
             setAsideNamesake(queueId);
         }
         locals.defined(queueId);
-        routing.forEach(change -> bindAgain(change, definition.name()));
+        routing.forEach(change -> bindAgain(change, define.name()));
         QueueMerge merge = new QueueMerge(context, queues);
         if (returning != null && successor != null && merge.joins(returning, successor)) {
             merge.begin(returning, successor);
@@ -206,7 +208,7 @@ record QueueKeeper(
     private boolean takesOver(QueueDefinition defined, QueueDefinition local) {
         return locals.specOf(local.queueId()) != null
                 && queues.isUnused(defined.queueId())
-                && !defined.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
+                && defined.role().kind() != QueueRole.Kind.DEAD_LETTERS
                 && QueueSurvey.canTakeOver(local.options(), defined.options());
     }
 
@@ -246,6 +248,10 @@ record QueueKeeper(
                 queues.policies().own(local.definition()).options().with(QueueOption.ALIAS, "");
         QueueDefinition definition =
                 new QueueDefinition(0, LocalQueueIds.of(context.groupId(), aside), 0, aside, options);
+        if (context.shard().has(FormatFeature.QUEUE_ROLES)) {
+            definition =
+                    definition.withRole(QueueRole.replaced(local.definition().clientName()));
+        }
         closeClients(local, ErrorCode.NOT_FOUND, "queue " + name + " was replaced; its messages are in " + aside);
         changeId(local, definition.queueId());
         queues.rename(local, aside);

@@ -2,11 +2,11 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.exchange.RoutingRules;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins a merge: a queue that was undeleted under {@link QueueSurvey#mergeName} gives its successor its bindings, and
+ * Begins a merge: a queue that was undeleted as a merge source gives its successor its bindings, and
  * then all its messages by a redrive without end. The bindings move within one command, so no message enters both.
  */
 record QueueMerge(GroupContext context, Queues queues) {
@@ -25,16 +25,19 @@ record QueueMerge(GroupContext context, Queues queues) {
                 && successor != null
                 && source.backlog() != null
                 && successor.backlog() != null
-                && source.definition()
-                        .name()
-                        .equals(QueueSurvey.mergeName(successor.definition().name()));
+                && mergesInto(source.definition(), successor.definition().name());
+    }
+
+    private boolean mergesInto(QueueDefinition source, String name) {
+        return context.shard().has(FormatFeature.QUEUE_ROLES)
+                ? source.role().mergesInto(name)
+                : source.name().equals(QueueSurvey.mergeName(name));
     }
 
     /** Beginning it again does no harm. Returns how many messages are to go. */
     long begin(Queue source, Queue successor) {
         long sourceId = source.definition().queueId();
-        String alias = successor.definition().options().get(QueueOption.ALIAS);
-        String name = alias.isEmpty() ? successor.definition().name() : alias;
+        String name = successor.definition().clientName();
         RoutingRules rules = new RoutingRules(queues.exchanges(), context.ledger(), TenantCounts.NONE, false, false);
         for (RoutingChange change : queues.exchanges().changesThatBind(sourceId)) {
             if (change instanceof RoutingChange.Bind bind) {

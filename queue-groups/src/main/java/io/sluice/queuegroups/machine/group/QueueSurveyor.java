@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
@@ -8,6 +7,7 @@ import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -16,6 +16,8 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.QueueSums;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
+import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Ttl;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +61,7 @@ public final class QueueSurveyor {
         if (group == null) {
             return QueueSurvey.EMPTY;
         }
-        if (query.subject() != QueueSurvey.Subject.QUEUES) {
+        if (query.subject() != QueueSurvey.Subject.QUEUES && query.subject() != QueueSurvey.Subject.MERGE_SOURCES) {
             return new QueueSurvey(List.of(), 0, 0, new UnroutedMessages(group, group.queues()).count(query), false);
         }
         return query.presenceId() != 0
@@ -106,7 +109,7 @@ public final class QueueSurveyor {
         QueueSurvey.Arriving arriving = arrivals.getOrDefault(now.queueId(), QueueSurvey.Arriving.none(now.queueId()));
         long deadLetters = queues.outboxes().deadLetterCount(now);
         // Dead letters outlive their queue, but not their group or their delayed exchange.
-        boolean losesDeadLetters = query.queues().isEmpty() || DelayHeader.isDelayQueue(now.name());
+        boolean losesDeadLetters = query.queues().isEmpty() || now.isDelayQueue();
         return new QueueSurvey.Surveyed(
                 now.queueId(),
                 now.name(),
@@ -122,9 +125,26 @@ public final class QueueSurveyor {
                 queues.partitions().waitingCount(now),
                 QueueSums.storedBytes(queue),
                 queue.heap().totalBytes() + queues.exchanges().heapBytesOf(now.queueId()),
-                proposed.changes() || query.policyChange().hasRemaining()
-                        ? excess(queue, proposed.changes() ? proposed.decoded() : own, held, arriving)
+                proposed.changes()
+                                || query.policyChange().hasRemaining()
+                                || queues.kept().isFrozen(now.queueId())
+                        ? excess(
+                                queue,
+                                proposal(now, proposed.changes() ? proposed.decoded() : own, query.subject()),
+                                held,
+                                arriving)
                         : QueueSurvey.Excess.NONE);
+    }
+
+    /** A deleted queue may return with another role. See {@link QueueSurvey.Proposed#renamed}. */
+    private QueueDefinition proposal(QueueDefinition now, QueueOptions own, QueueSurvey.Subject subject) {
+        QueueDefinition proposed = new QueueDefinition(0, now.queueId(), 0, now.name(), own);
+        if (subject == QueueSurvey.Subject.MERGE_SOURCES) {
+            return proposed.withRole(QueueRole.mergeSource(now.clientName()));
+        }
+        boolean renamed =
+                queues.kept().has(now.queueId()) && !proposed.clientName().equals(now.clientName());
+        return proposed.withRole(renamed ? QueueRole.initial(proposed.clientName()) : now.role());
     }
 
     private static long retained(Queue queue, QueueStats stats) {
@@ -137,27 +157,33 @@ public final class QueueSurveyor {
         return queue.describe(new QueueDetails(stats, List.of(), null));
     }
 
-    private QueueSurvey.Excess excess(Queue queue, QueueOptions own, long held, QueueSurvey.Arriving arriving) {
+    private QueueSurvey.Excess excess(Queue queue, QueueDefinition proposed, long held, QueueSurvey.Arriving arriving) {
         QueueDefinition now = queue.definition();
         MessageLoad coming = new MessageLoad(arriving.messages(), arriving.bytes()).plus(overflows.deadLettersFor(now));
         if (held + coming.messages() == 0) {
             return QueueSurvey.Excess.NONE;
         }
-        QueueDefinition proposed = new QueueDefinition(0, now.queueId(), 0, now.name(), own);
+        QueueOptions own = proposed.options();
+        boolean returns = queues.kept().isFrozen(now.queueId());
         PolicySpec policy = queues.policies().choose(proposed, this::choose, policyChange);
         QueueDefinition next = new QueueDefinition(0, 0, 0, now.name(), policy == null ? own : policy.over(own))
                 .after(now, group.context().shard())
                 .withRecent(now.recent());
         long expiring = 0;
-        if (QueueSurvey.shortensLife(now.options(), next.options())) {
+        if (returns) {
+            // The messages of a delayed exchange expire in order to be delivered.
+            expiring = now.isDelayQueue() || now.isState() ? 0 : Math.min(held, expiringOnReturn(queue, next.ttl()));
+        } else if (QueueSurvey.shortensLife(now.options(), next.options())) {
             // The time of a forwarded message begins when it arrives.
             expiring = Math.min(held, expiring(queue, next.ttl()))
                     + (next.ttl().ms() <= QueueSurvey.SOON_MS ? arriving.messages() : 0);
         }
         long idleMs = policy == null || !LocalQueueIds.isLocal(now.queueId()) ? 0 : policy.idleMs();
         long formerIdleMs = queues.policies().idleMs(now.queueId());
+        // No message arrives in a queue that stays deleted.
+        long droppedAnyway = overflows.dropped(queue, now, returns ? new MessageLoad(0, 0) : coming);
         return new QueueSurvey.Excess(
-                Math.max(0, overflows.dropped(queue, next, coming) - overflows.dropped(queue, now, coming)),
+                Math.max(0, overflows.dropped(queue, next, coming) - droppedAnyway),
                 expiring,
                 next.ttl().ms(),
                 chunksLeft >= 0,
@@ -170,23 +196,40 @@ public final class QueueSurveyor {
         return policies.apply(name, target);
     }
 
-    /** Beyond the budget, a chunk whose oldest message expires counts as a whole. */
+    /** The grace period does not count towards the time to live, and nothing expires under an expiry hold. */
+    private long expiringOnReturn(Queue queue, Ttl next) {
+        long byMs = nowMs + QueueSurvey.SOON_MS;
+        Ttl after = next.with(next.pause().unlocked(nowMs));
+        Ttl before = queue.definition().ttl().with(after.pause());
+        return count(
+                queue,
+                chunk -> chunk.hasVersion1() || chunk.firstExpiryMs(after) <= byMs,
+                run -> after.expired(run, after.expiryMs(run) < before.expiryMs(run) ? byMs : nowMs));
+    }
+
     private long expiring(Queue queue, Ttl next) {
         long byMs = nowMs + QueueSurvey.SOON_MS;
         Ttl before = queue.definition().ttl();
         // A pause only puts the loss off.
         Ttl after = next.pause().isInForce() ? next.unpaused() : next;
+        return count(
+                queue,
+                chunk -> chunk.hasVersion1() || after.endMs(chunk.minTtlFromMs()) <= byMs,
+                run -> after.expiryMs(run) <= byMs && after.expiryMs(run) < before.expiryMs(run));
+    }
+
+    /** Beyond the budget, a chunk whose oldest message expires counts as a whole. */
+    private long count(Queue queue, Predicate<Chunk> mayExpire, Predicate<Run> expires) {
         long[] count = {0};
         queue.forEachDeliverable(
                 chunk -> {
-                    boolean concerned = chunk.hasVersion1() || after.endMs(chunk.minTtlFromMs()) <= byMs;
+                    boolean concerned = mayExpire.test(chunk);
                     if (concerned && --chunksLeft < 0) {
                         count[0] += chunk.messages();
                     }
                     return concerned && chunksLeft >= 0;
                 },
-                run -> count[0] +=
-                        after.expiryMs(run) <= byMs && after.expiryMs(run) < before.expiryMs(run) ? run.count() : 0);
+                run -> count[0] += expires.test(run) ? run.count() : 0);
         return count[0];
     }
 }

@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
@@ -81,7 +80,7 @@ record UsePages(GroupMachine group, long nowMs) {
         UsePage sources = queuesAfter(query.afterId(), group.queues()::after, MOST_ROWS, queue -> {
             QueueDefinition source = queue.definition();
             boolean loses = source.queueId() != query.queueId()
-                    && !DelayHeader.isDelayQueue(source.name())
+                    && !source.isDelayQueue()
                     && losesDeadLetters(source, search, query.queueId());
             return loses ? behindRoute(queue) : null;
         });

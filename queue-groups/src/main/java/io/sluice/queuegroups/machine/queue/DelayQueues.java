@@ -31,7 +31,7 @@ public final class DelayQueues implements Exchanges.DelayStore {
     }
 
     static boolean includes(Queue queue) {
-        return DelayHeader.isDelayQueue(queue.definition().name());
+        return queue.definition().isDelayQueue();
     }
 
     @Override

@@ -1,13 +1,12 @@
 package io.sluice.queuegroups.machine.queue;
 
-import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
-import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.PolicyQuery;
+import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -22,6 +21,7 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
@@ -92,7 +92,7 @@ public final class QueuePolicies {
 
     private @Nullable PolicySpec chooseAndCharge(QueueDefinition own) {
         if (!policies.isEmpty()) {
-            context.shard().selectorWork().add(context.tenantId(), policies.steps(clientName(own)), 0);
+            context.shard().selectorWork().add(context.tenantId(), policies.steps(matchedName(own)), 0);
         }
         return choose(own);
     }
@@ -110,33 +110,35 @@ public final class QueuePolicies {
             QueueDefinition own,
             BiFunction<String, PolicyTarget, @Nullable PolicySpec> choice,
             @Nullable RoutingChange change) {
-        // A pattern for all names must not drop what the machine keeps in queues of its own.
-        boolean exempt =
-                DelayHeader.isDelayQueue(own.name()) || own.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE);
-        PolicyTarget target = exempt ? null : PolicyTarget.of(own.options());
-        if (target == null || own.partitions() == 1) {
-            return target == null ? null : choice.apply(clientName(own), target);
+        String name = own.role().policyName(own.name(), own.options());
+        PolicyTarget target = PolicyTarget.of(own.options());
+        if (name == null || target == null) {
+            return null;
+        } else if (own.partitions() == 1) {
+            return own.role().restrict(choice.apply(name, target));
         }
         PolicySpec put = change instanceof RoutingChange.PutPolicy putting ? putting.policy() : null;
         PolicySpec policy;
         if (context.sibling()) {
             policy = change == null ? assigned.of(own.queueId()) : put;
         } else {
-            policy = choice.apply(clientName(own), target);
+            policy = choice.apply(name, target);
             policy =
                     policy != null && (policy.equals(put) || policies.reachesPartitions(policy.name())) ? policy : null;
         }
-        return policy != null && policy.fitsPartitions(own.options()) ? policy : null;
+        return policy != null && policy.fitsPartitions(own.options())
+                ? own.role().restrict(policy)
+                : null;
     }
 
-    private static String clientName(QueueDefinition queue) {
-        String alias = queue.options().get(QueueOption.ALIAS);
-        return alias.isEmpty() ? queue.name() : alias;
+    private static String matchedName(QueueDefinition queue) {
+        return queue.role().hasOrigin() ? queue.role().origin() : queue.clientName();
     }
 
     private static QueueDefinition with(QueueDefinition queue, QueueOptions options) {
         return new QueueDefinition(
-                queue.controlIndex(), queue.queueId(), queue.deadLetterQueueId(), queue.name(), options);
+                        queue.controlIndex(), queue.queueId(), queue.deadLetterQueueId(), queue.name(), options)
+                .withRole(queue.role());
     }
 
     /** The definition without the options of its policy. */
@@ -180,17 +182,22 @@ public final class QueuePolicies {
             }
             QueueDefinition current = queue.definition();
             sweptId = current.queueId();
-            budget.spend(policies.steps(clientName(current)));
+            budget.spend(policies.steps(matchedName(current)));
             if (!isUpToDate(current)) {
                 budget.spend(CHANGE_STEPS);
-                long formerIdleMs = idleMs(sweptId);
-                queues.define(own(current), none -> {}, releases);
-                if (idleMs(sweptId) != formerIdleMs) {
-                    idleTimeChanged.accept(sweptId);
-                }
+                reapply(current, releases);
             }
         }
         budget.charge();
+    }
+
+    /** Gives an existing queue the policy that matches this definition of it. */
+    public void reapply(QueueDefinition queue, PendingReleases releases) {
+        long formerIdleMs = idleMs(queue.queueId());
+        queues.define(own(queue), none -> {}, releases);
+        if (idleMs(queue.queueId()) != formerIdleMs) {
+            idleTimeChanged.accept(queue.queueId());
+        }
     }
 
     /** A kept queue gets its policy when it returns. */
@@ -230,7 +237,10 @@ public final class QueuePolicies {
 
     private @Nullable PolicySpec policyOf(Governed queue) {
         PolicySpec inherited = assigned.of(queue.queueId);
-        return inherited == null ? policies.named(queue.policy) : inherited;
+        QueueRole role = Objects.requireNonNull(queues.findStored(queue.queueId))
+                .definition()
+                .role();
+        return role.restrict(inherited == null ? policies.named(queue.policy) : inherited);
     }
 
     public long heapBytes() {

@@ -49,6 +49,9 @@ public final class Queues {
 
     private LongConsumer removed = queueId -> {};
 
+    /** Whether internal queues of a format before {@link FormatFeature#QUEUE_ROLES} may still lack their roles. */
+    private boolean rolesMissing;
+
     private record NamedId(String name, long queueId) {}
 
     public Queues(GroupContext context, boolean isHomeGroup) {
@@ -65,6 +68,7 @@ public final class Queues {
         this.exchanges = new Exchanges(context.ledger(), this::idOf, delays, context.useClock());
         this.policies = new QueuePolicies(context, this, exchanges.policies());
         this.kept = new KeptQueues(context.ledger());
+        this.rolesMissing = !context.shard().has(FormatFeature.QUEUE_ROLES);
         whenRemoved(kept::erased);
         whenRemoved(unstable::forget);
         whenRemoved(policies::forget);
@@ -83,6 +87,13 @@ public final class Queues {
     /** Whether no queue has or had this id. */
     public boolean isUnused(long queueId) {
         return queues.find(queueId) == null && !deleted.contains(queueId);
+    }
+
+    /** Returns true once, if the queues of an earlier format are to get their roles now. */
+    public boolean beginRoleUpgrade() {
+        boolean due = rolesMissing && context.shard().has(FormatFeature.QUEUE_ROLES) && !kept.isWholeGroup();
+        rolesMissing &= !due;
+        return due;
     }
 
     public UnstableStreams unstable() {
@@ -127,7 +138,7 @@ public final class Queues {
         return found != null && found.name.equals(mapped) ? found.queueId : 0;
     }
 
-    List<Queue> withPrefix(String prefix) {
+    public List<Queue> withPrefix(String prefix) {
         return byName.subSet(new NamedId(prefix, 0), new NamedId(prefix + Character.MAX_VALUE, 0)).stream()
                 .map(each -> queues.get(each.queueId))
                 .toList();
@@ -356,6 +367,9 @@ public final class Queues {
         if (out.has(FormatFeature.POLICIES)) {
             policies.write(out);
         }
+        if (out.has(FormatFeature.QUEUE_ROLES)) {
+            out.bool(rolesMissing);
+        }
     }
 
     public void read(StateReader in) {
@@ -376,6 +390,7 @@ public final class Queues {
         if (in.has(FormatFeature.POLICIES)) {
             policies.read(in);
         }
+        rolesMissing = !in.has(FormatFeature.QUEUE_ROLES) || in.bool();
     }
 
     public void verify() {

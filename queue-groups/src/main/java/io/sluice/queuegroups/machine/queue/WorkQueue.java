@@ -353,6 +353,11 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     }
 
     @Override
+    public String mergeTarget() {
+        return redrive.mergeTarget();
+    }
+
+    @Override
     public int discard(LongSortedSet positions) {
         return pick(positions, run -> {
             totals.drop(run, DropReason.DISCARDED);

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.control.command;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,32 @@ public sealed interface KeepingCommand extends ControlCommand {
         }
     }
 
-    /** @param group and {@code queue}: its address from now on; {@code queue} is empty for a group */
-    record UndeleteItem(String tenant, long id, String group, String queue) implements KeepingCommand {
+    /**
+     * Brings a deleted queue or group back.
+     *
+     * @param group and {@code queue}: its address from now on; {@code queue} is empty for a group
+     * @param merge whether the queue returns as a merge source; null leaves that to its name, as in format version 5
+     */
+    record UndeleteItem(
+            String tenant,
+            long id,
+            String group,
+            String queue,
+            @Nullable Boolean merge) implements KeepingCommand {
+        public UndeleteItem(String tenant, long id, String group, String queue) {
+            this(tenant, id, group, queue, null);
+        }
+
+        /** Whether it begins a merge of the deleted queue with that name. */
+        public boolean merges(String deleted) {
+            return merge == null ? queue.equals(QueueSurvey.mergeName(deleted)) : merge;
+        }
+
+        @Override
+        public int since() {
+            return (merge == null ? FormatFeature.KEPT_QUEUES : FormatFeature.QUEUE_ROLES).since();
+        }
+
         @Override
         public String action() {
             return queue.isEmpty() ? "undelete group" : "undelete queue";

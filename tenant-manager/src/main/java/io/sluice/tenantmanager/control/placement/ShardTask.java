@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param queueId 0 where it concerns the group
  * @param toShard where a MOVE_GROUP goes; 0 for others
  * @param subscription only for KEEP_SUBSCRIPTION
+ * @param mergesInto as in the queue's record
  */
 public record ShardTask(
         long id,
@@ -33,7 +34,8 @@ public record ShardTask(
         long deadLetterQueueId,
         long sinceMs,
         int toShard,
-        @Nullable KeepSubscriptionCommand subscription) {
+        @Nullable KeepSubscriptionCommand subscription,
+        @Nullable String mergesInto) {
 
     /** Names are in the log. */
     public enum Kind {
@@ -92,7 +94,8 @@ public record ShardTask(
                 deadLetterQueueId,
                 sinceMs,
                 newToShard,
-                command);
+                command,
+                mergesInto);
     }
 
     /** What it is about, for people. */

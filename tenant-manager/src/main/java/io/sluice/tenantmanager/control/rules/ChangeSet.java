@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.control.rules;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.command.ControlCommand;
@@ -123,6 +124,12 @@ public final class ChangeSet {
                 && state.has(FormatFeature.GUARDED_CHANGES);
     }
 
+    /** Returns {@link QueueRecord#mergesInto} for an ordinary queue that gets this name now. */
+    @Nullable
+    String ordinaryMark(String name) {
+        return QueueSurvey.isMergeName(name) && state.has(FormatFeature.QUEUE_ROLES) ? "" : null;
+    }
+
     /** An id that nothing ever had: the command's index and a number within the command. */
     long nextId() {
         if (ordinal > 0xFFFF) {
@@ -237,7 +244,8 @@ public final class ChangeSet {
                 deadLetterQueueId,
                 timeMs,
                 toShard,
-                null));
+                null,
+                queue == null ? null : queue.mergesInto()));
     }
 
     /** Performs what was gathered. */

@@ -167,7 +167,8 @@ public final class DefinitionAlignment {
                 long id = next().nextId();
                 queues.put(
                         queue.name(),
-                        new QueueRecord(id, queue.name(), queue.options(), queue.labels(), state.lastIndex(), false));
+                        new QueueRecord(id, queue.name(), queue.options(), queue.labels(), state.lastIndex(), false)
+                                .withMergesInto(queue.mergesInto()));
             } else if (held.controlIndex() > queue.revision()) {
                 losses.add("queue " + path + queue.name() + " may go back to earlier options");
             }
@@ -207,6 +208,7 @@ public final class DefinitionAlignment {
                 0,
                 state.timeMs(),
                 0,
+                null,
                 null));
     }
 }

@@ -171,7 +171,10 @@ public final class GroupRules {
             SortedMap<String, String> labels = labels(before, spec);
             if (before == null) {
                 long id = pending.nextId();
-                queues.put(spec.name(), new QueueRecord(id, spec.name(), options, labels, pending.index(), false));
+                queues.put(
+                        spec.name(),
+                        new QueueRecord(id, spec.name(), options, labels, pending.index(), false)
+                                .withMergesInto(pending.ordinaryMark(spec.name())));
                 pending.changes.add(Change.create("queue " + address));
                 changed.put(spec.name(), i);
                 continue;

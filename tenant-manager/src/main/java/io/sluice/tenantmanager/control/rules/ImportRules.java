@@ -77,7 +77,14 @@ public final class ImportRules {
                 pending, tenant, new ControlCommand.GroupSpec(group.name(), form, List.of()), shardCount);
         TreeMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
         queues.replaceAll((name, queue) -> new QueueRecord(
-                pending.nextId(), name, queue.options(), queue.labels(), pending.index(), false, queue.importedId()));
+                pending.nextId(),
+                name,
+                queue.options(),
+                queue.labels(),
+                pending.index(),
+                false,
+                queue.importedId(),
+                queue.mergesInto()));
         return new GroupRecord(
                 pending.nextId(),
                 group.name(),

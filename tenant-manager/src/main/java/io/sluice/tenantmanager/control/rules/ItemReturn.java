@@ -89,6 +89,9 @@ final class ItemReturn {
             GroupRecord part = item.parts().get(partition);
             GroupRecord group = groups.get(Partitions.group(to.group(), partition));
             QueueRecord queue = returning(pending, item.queueIn(part), to.queue());
+            if (to.merges(item.queue()) && pending.state().has(FormatFeature.QUEUE_ROLES)) {
+                queue = queue.withMergesInto(item.queue());
+            }
             if (group == null || group.id() != part.id()) {
                 return Refused.conflict(
                         "",
@@ -125,6 +128,7 @@ final class ItemReturn {
                 queue.labels(),
                 pending.index(),
                 false,
-                name.equals(queue.name()) ? queue.importedId() : null);
+                name.equals(queue.name()) ? queue.importedId() : null,
+                name.equals(queue.name()) ? queue.mergesInto() : pending.ordinaryMark(name));
     }
 }

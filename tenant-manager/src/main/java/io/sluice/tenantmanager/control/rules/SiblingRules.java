@@ -127,7 +127,13 @@ final class SiblingRules {
             QueueRecord queue = before.queues().get(first.name());
             if (queue == null) {
                 queue = new QueueRecord(
-                        pending.nextId(), first.name(), first.options(), new TreeMap<>(), pending.index(), false);
+                                pending.nextId(),
+                                first.name(),
+                                first.options(),
+                                new TreeMap<>(),
+                                pending.index(),
+                                false)
+                        .withMergesInto(first.mergesInto());
                 changed.add(queue);
             } else if (!queue.options().equals(first.options())) {
                 queue = queue.withOptions(first.options(), pending.index());

@@ -75,8 +75,9 @@ final class UndeleteRules {
     /** Its shard has deleted the group, and never takes the same ids again. */
     private static GroupRecord anew(ChangeSet pending, GroupRecord group) {
         TreeMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
-        queues.replaceAll((name, queue) ->
-                new QueueRecord(pending.nextId(), name, queue.options(), queue.labels(), pending.index(), false));
+        queues.replaceAll((name, queue) -> new QueueRecord(
+                        pending.nextId(), name, queue.options(), queue.labels(), pending.index(), false)
+                .withMergesInto(queue.mergesInto()));
         return new GroupRecord(pending.nextId(), group.name(), group.form(), group.shard(), false, queues);
     }
 

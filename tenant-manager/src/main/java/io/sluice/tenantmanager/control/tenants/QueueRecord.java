@@ -5,6 +5,7 @@ import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Selector;
+import io.sluice.queuegroups.api.QueueRole;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param revision control index of the command that defined it last
  * @param ready whether its shard confirmed that it exists
  * @param importedId the {@link #lastingId} that a stream had before it was imported; null for other queues
+ * @param mergesInto the successor of a merge source, or empty for an ordinary queue with the name of one. It is null
+ *     for other names, and for a queue that got its name before format version 6
  */
 public record QueueRecord(
         long id,
@@ -27,7 +30,8 @@ public record QueueRecord(
         SortedMap<String, String> labels,
         long revision,
         boolean ready,
-        @Nullable Long importedId) {
+        @Nullable Long importedId,
+        @Nullable String mergesInto) {
     public QueueRecord {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
@@ -39,7 +43,15 @@ public record QueueRecord(
             SortedMap<String, String> labels,
             long revision,
             boolean ready) {
-        this(id, name, options, labels, revision, ready, null);
+        this(id, name, options, labels, revision, ready, null, null);
+    }
+
+    public QueueRecord withMergesInto(@Nullable String successor) {
+        return new QueueRecord(id, name, options, labels, revision, ready, importedId, successor);
+    }
+
+    public QueueRole role() {
+        return mergesInto == null || mergesInto.isEmpty() ? QueueRole.initial(name) : QueueRole.mergeSource(mergesInto);
     }
 
     /**
@@ -90,20 +102,20 @@ public record QueueRecord(
 
     QueueRecord withLastingId(long tenantId) {
         return form() == GroupForm.STREAM
-                ? new QueueRecord(id, name, options, labels, revision, ready, lastingId(tenantId))
+                ? new QueueRecord(id, name, options, labels, revision, ready, lastingId(tenantId), mergesInto)
                 : this;
     }
 
     public QueueRecord asReady() {
-        return ready ? this : new QueueRecord(id, name, options, labels, revision, true, importedId);
+        return ready ? this : new QueueRecord(id, name, options, labels, revision, true, importedId, mergesInto);
     }
 
     public QueueRecord withOptions(QueueOptions changed, long changedAt) {
-        return new QueueRecord(id, name, changed, labels, changedAt, ready, importedId);
+        return new QueueRecord(id, name, changed, labels, changedAt, ready, importedId, mergesInto);
     }
 
     public QueueRecord withLabels(SortedMap<String, String> changed) {
-        return new QueueRecord(id, name, options, changed, revision, ready, importedId);
+        return new QueueRecord(id, name, options, changed, revision, ready, importedId, mergesInto);
     }
 
     public int labelChars() {

@@ -31,6 +31,7 @@ import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.ExpiryChanges;
 import io.sluice.tenantmanager.service.ExpiryReports;
+import io.sluice.tenantmanager.service.QueueMerges;
 import io.sluice.tenantmanager.service.Surveys;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -177,7 +178,7 @@ public final class DeletionHandlers {
 
     private void undeleteQueue(Request request) {
         String queue = request.path("queue");
-        if (QueueSurvey.isMergeName(request.parameter("as", "")) && state.has(FormatFeature.QUEUE_MERGES)) {
+        if (QueueMerges.isReserved(state, request.parameter("as", ""))) {
             throw Declined.invalid("as", "that name is reserved for a merge: choose another one, or use --merge");
         } else if (request.isTrue("merge")) {
             new MergeRequest(request, state, shards, changes)
@@ -195,7 +196,8 @@ public final class DeletionHandlers {
                 tenant.name(),
                 item.id(),
                 item.isGroup() ? request.parameter("as", group) : group,
-                item.isGroup() ? "" : request.parameter("as", queue));
+                item.isGroup() ? "" : request.parameter("as", queue),
+                state.has(FormatFeature.QUEUE_ROLES) ? false : null);
         if (!request.isTrue("holdExpiry") || request.dryRun()) {
             bringBack(request, tenant, item, command);
             return;

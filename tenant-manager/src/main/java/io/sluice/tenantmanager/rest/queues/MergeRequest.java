@@ -47,8 +47,10 @@ final class MergeRequest {
     private final QueueMerges merges;
     private final String groupName;
     private final String name;
-    private final String source;
     private final JsonObject answer;
+
+    /** The name of the queue that holds the deleted messages during the merge. */
+    private String source;
 
     /** Of the deletion that is merged; 0 if the request continues a merge without naming it. */
     private long id;
@@ -85,8 +87,22 @@ final class MergeRequest {
         }
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = tenant.groups().get(groupName);
-        QueueRecord begun = group == null ? null : group.queues().get(source);
         id = request.longParameter("id", 0);
+        if (group == null) {
+            run(tenant, null, finder, plainly);
+            return;
+        }
+        merges.source(tenant, group, name, begunIds(tenant))
+                .onFailure(failure -> request.shardFailed(group, failure))
+                .onSuccess(begun -> request.handle(same -> {
+                    source = begun.map(QueueRecord::name).orElseGet(() -> merges.freeName(group, name));
+                    run(tenant, begun.orElse(null), finder, plainly);
+                }));
+    }
+
+    private void run(
+            TenantRecord tenant, @Nullable QueueRecord begun, Supplier<DeletedItem> finder, Consumer<Request> plainly) {
+        GroupRecord group = tenant.groups().get(groupName);
         if (begun == null && id != 0 && begunIds(tenant).contains(id)) {
             request.answer(200, answer.put("merge", view(new QueueMerges.Progress(0, 0, true))));
             return;
@@ -162,7 +178,11 @@ final class MergeRequest {
         } else if (refused != null) {
             request.refuse(Problem.of(refused));
         } else if (item == null) {
-            proceed(tenant);
+            proceed(tenant, true);
+        } else if (!tenant.parts(groupName, source).isEmpty()) {
+            conflict("before format version " + FormatFeature.QUEUE_ROLES.since()
+                    + ", the merge needs the name of the queue " + address(source) + ": use --as NAME, or "
+                    + FormatVersion.REMEDY);
         } else if (id == 0 && isAmbiguous(tenant, item)) {
             conflict(address(name) + " was deleted more than once: choose with --id or ?id=, such as " + item.id()
                     + " for the last kept one. `sluice deleted list` shows them");
@@ -177,28 +197,31 @@ final class MergeRequest {
             request.warn("the messages and bindings of deletion " + id + " would go to " + address(name)
                     + ", by way of " + address(source) + ", which is deleted afterwards");
         }
-        var undelete = new KeepingCommand.UndeleteItem(tenant.name(), item.id(), groupName, source);
+        var undelete = new KeepingCommand.UndeleteItem(
+                tenant.name(), item.id(), groupName, source, state.has(FormatFeature.QUEUE_ROLES) ? true : null);
         changes.then(request, ChangeOrder.of(undelete), outcome -> {
             Done done = (Done) outcome.result();
             if (outcome.inForce()) {
                 answer.put("undeleted", DeletionHandlers.view(tenant, item))
                         .put("changes", Views.changes(done.changes()));
                 ChangeResponder.told(answer, outcome);
-                proceed(Objects.requireNonNull(done.tenant()));
+                proceed(Objects.requireNonNull(done.tenant()), false);
             } else {
                 unfinished();
             }
         });
     }
 
-    private void proceed(TenantRecord tenant) {
+    /** @param continues whether an earlier request has begun the merge */
+    private void proceed(TenantRecord tenant, boolean continues) {
         changes.then(
                 request,
-                new Redrives(shards).merge(new Redrives.Source(tenant, tenant.parts(groupName, source)), name),
-                made -> merges.finish(tenant, groupName, name, request.requester())
+                merges.redrive(new Redrives.Source(tenant, tenant.parts(groupName, source)), name, continues),
+                made -> merges.finish(tenant, groupName, source, request.requester())
                         .onFailure(failure -> unfinished())
-                        .onSuccess(progress ->
-                                request.answer(200, answer.put("merge", withWaiting(tenant, view(progress))))));
+                        .onSuccess(progress -> request.answer(
+                                200,
+                                ChangeResponder.told(answer, made).put("merge", withWaiting(tenant, view(progress))))));
     }
 
     private JsonObject view(QueueMerges.Progress progress) {

@@ -116,6 +116,9 @@ public final class Views {
             }
         }
         queue.options().toMap().forEach(view::put);
+        if (queue.mergesInto() != null) {
+            view.put("mergesInto", queue.mergesInto());
+        }
         return queue.labels().isEmpty()
                 ? view
                 : view.put("labels", new JsonObject(new LinkedHashMap<>(queue.labels())));

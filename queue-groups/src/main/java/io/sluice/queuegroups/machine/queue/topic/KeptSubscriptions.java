@@ -256,7 +256,7 @@ public final class KeptSubscriptions {
     }
 
     /** Changes nothing. */
-    public SubscriptionSurvey survey(SubscriptionSurvey.Query query) {
+    public SubscriptionSurvey survey(SubscriptionSurvey.Query query, long nowMs) {
         TopicSubscription found = living.find(query.name());
         List<DurablePage.Durable> named = found == null ? List.of() : List.of(found.settings());
         KeptSubscription kept = byDeletion.find(query.deletionId());
@@ -264,8 +264,9 @@ public final class KeptSubscriptions {
             String obstacle = lines.hasRoomFor(kept.settings.line())
                     ? ""
                     : "the topic has " + SelectorIndex.MOST_UNINDEXED + " selectors that are not indexed: delete one";
+            long lost = new SubscriptionLoss(kept, topic.definition()).count(lines.peek(kept.settings.line()), nowMs);
             return new SubscriptionSurvey(
-                    named, obstacle, 0, kept.bytes(), kept.heapBytes, runsToBringBack(kept), living.nextId);
+                    named, obstacle, lost, kept.bytes(), kept.heapBytes, runsToBringBack(kept), living.nextId);
         }
         return found == null || query.deletionId() != 0
                 ? new SubscriptionSurvey(named, "", 0, 0, 0, 0, living.nextId)

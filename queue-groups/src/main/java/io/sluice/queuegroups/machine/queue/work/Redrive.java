@@ -100,6 +100,11 @@ public final class Redrive {
         return totals.messages();
     }
 
+    /** See {@link WorkBacklog#mergeTarget}. */
+    public String mergeTarget() {
+        return isMerge() ? toName : "";
+    }
+
     private boolean isMerge() {
         return endPosition == NO_END;
     }

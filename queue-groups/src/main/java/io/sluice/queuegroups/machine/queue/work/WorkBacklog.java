@@ -24,6 +24,9 @@ public interface WorkBacklog {
     /** Begins a redrive that also sends each message that becomes ready later. Returns how many it holds. */
     long mergeInto(long toQueueId);
 
+    /** Returns the name of the successor if the last redrive was a merge, or else an empty text. */
+    String mergeTarget();
+
     void stopRedrive();
 
     /** Drops messages by their positions, as far as no consumer has them. @return how many there were */

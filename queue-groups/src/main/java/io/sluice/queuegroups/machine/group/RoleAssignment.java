@@ -1,0 +1,69 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.queuegroups.api.QueueRole;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
+import io.sluice.queuegroups.machine.store.PendingReleases;
+import java.util.List;
+
+/**
+ * Decides the {@link QueueRole} of a group's queues. A queue keeps its role for as long as it keeps its name. Before
+ * {@link FormatFeature#QUEUE_ROLES}, each queue has the initial role of its name.
+ */
+record RoleAssignment(GroupContext context, Queues queues, LocalQueues locals) {
+
+    /** Returns the role that a definition from the control shard gives its queue. */
+    QueueRole of(DefineQueueCommand define) {
+        Queue queue = queues.findStored(define.queueId());
+        String successor = define.mergesInto();
+        if (!context.shard().has(FormatFeature.QUEUE_ROLES) || queue == null) {
+            return successor == null || successor.isEmpty()
+                    ? QueueRole.initial(define.name())
+                    : QueueRole.mergeSource(successor);
+        }
+        QueueDefinition former = queue.definition();
+        if (former.name().equals(define.name())) {
+            return former.role().hasOrigin() || successor != null ? former.role() : inferred(queue);
+        }
+        // The control shard may have logged the merge under format 5, which told it only by the name.
+        boolean merges =
+                successor == null ? define.name().equals(QueueSurvey.mergeName(former.name())) : !successor.isEmpty();
+        return merges ? QueueRole.mergeSource(former.clientName()) : QueueRole.initial(define.name());
+    }
+
+    /** Gives the internal queues of format 5 their roles, which frees them from the policies of their names. */
+    void upgrade(PendingReleases releases) {
+        for (String prefix : List.of(QueueSurvey.mergeName(""), QueueSurvey.asideName(""))) {
+            for (Queue queue : queues.withPrefix(prefix)) {
+                QueueRole role = inferred(queue);
+                if (role.hasOrigin()) {
+                    queues.policies().reapply(queue.definition().withRole(role), releases);
+                }
+            }
+        }
+    }
+
+    /** The name alone proves nothing, since a client may have chosen it. */
+    private QueueRole inferred(Queue queue) {
+        String name = queue.definition().name();
+        WorkBacklog backlog = queue.backlog();
+        String successor = backlog == null ? "" : backlog.mergeTarget();
+        if (!successor.isEmpty() && name.equals(QueueSurvey.mergeName(successor))) {
+            Queue living = queues.named(successor);
+            return QueueRole.mergeSource(
+                    living == null ? successor : living.definition().clientName());
+        }
+        LocalQueueSpec spec = locals.specOf(queue.definition().queueId());
+        String prefix = QueueSurvey.asideName("");
+        return spec != null && spec.idleMs() == QueueKeeper.ASIDE_IDLE_MS && name.startsWith(prefix)
+                ? QueueRole.replaced(name.substring(prefix.length()))
+                : queue.definition().role();
+    }
+}

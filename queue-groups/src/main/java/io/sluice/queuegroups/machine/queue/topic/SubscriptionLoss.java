@@ -1,0 +1,64 @@
+package io.sluice.queuegroups.machine.queue.topic;
+
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
+import org.jspecify.annotations.Nullable;
+
+/** Predicts how many messages a deleted subscription loses when it returns. Changes nothing. Use it once. */
+final class SubscriptionLoss {
+    /** Each further chunk that would have to be decoded counts as a whole. */
+    private static final int MAX_CHUNKS = 64;
+
+    private final KeptSubscription kept;
+    private final QueueDefinition topic;
+    private int chunksLeft = MAX_CHUNKS;
+    private long expiredCount;
+    private long missingCount;
+
+    SubscriptionLoss(KeptSubscription kept, QueueDefinition topic) {
+        this.kept = kept;
+        this.topic = topic;
+    }
+
+    /**
+     * Limits and the time to live both take the oldest messages, so the greater count includes the other.
+     *
+     * @param line the line that the subscription would join, or null if it would get a new one
+     */
+    long count(@Nullable TopicLine line, long nowMs) {
+        if (topic.isStream()) {
+            return line == null ? 0 : Math.max(0, line.ready.front() - kept.place.position());
+        }
+        return Math.max(expired(nowMs), overflowing(line));
+    }
+
+    private long expired(long nowMs) {
+        kept.forEachRun(
+                chunk -> {
+                    boolean concerned = chunk.firstExpiryMs(topic.ttl()) <= nowMs;
+                    expiredCount += concerned && --chunksLeft < 0 ? chunk.messages() : 0;
+                    return concerned && chunksLeft >= 0;
+                },
+                run -> expiredCount += topic.ttl().expired(run, nowMs) ? run.count() : 0);
+        return expiredCount;
+    }
+
+    /** The line still has the messages from its front on, so only earlier ones add to it. */
+    private long overflowing(@Nullable TopicLine line) {
+        long front = line == null || line.ready.messages() == 0 ? Long.MAX_VALUE : line.ready.front();
+        kept.unread.forEach(
+                chunk -> {
+                    missingCount += chunk.endPosition() <= front ? chunk.messages() : 0;
+                    return chunk.startPosition() < front && front < chunk.endPosition();
+                },
+                run -> missingCount += Math.max(0, Math.min(run.endPosition(), front) - run.position()));
+        long messages =
+                missingCount + Math.max(0, kept.delayed.messages() - (line == null ? 0 : line.delayedMessages()));
+        long averageBytes = (kept.unread.bytes() + kept.delayed.bytes())
+                / Math.max(1, kept.unread.messages() + kept.delayed.messages());
+        return line == null
+                ? QueueSurvey.overflowing(topic.options(), messages, messages * averageBytes)
+                : LineBounds.overflowing(line, topic, new MessageLoad(messages, messages * averageBytes));
+    }
+}

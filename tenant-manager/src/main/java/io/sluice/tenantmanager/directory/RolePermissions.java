@@ -1,0 +1,86 @@
+package io.sluice.tenantmanager.directory;
+
+import io.sluice.protocol.Partitions;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.tenantmanager.api.Permissions;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.TopicRules;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.List;
+
+/**
+ * Judges access to a merge source by the name of the queue whose messages it holds. Otherwise a permission for
+ * {@code a*} would reach the messages of every merge. Safe for any thread.
+ */
+record RolePermissions(Permissions granted, ControlState state, String tenant) implements Permissions {
+
+    static Principal of(Principal key, ControlState state) {
+        return new Principal(
+                key.tenantId(),
+                key.tenant(),
+                key.keyName(),
+                new RolePermissions(key.permissions(), state, key.tenant()),
+                key.subject());
+    }
+
+    /** The prefix only spares other queues the lookup. */
+    private String resolve(String group, String name) {
+        TenantRecord owner = QueueSurvey.isMergeName(name) ? state.tenant(tenant) : null;
+        GroupRecord home = owner == null ? null : owner.groups().get(Partitions.home(group));
+        QueueRecord queue = home == null ? null : home.queues().get(name);
+        return queue != null && queue.role().hasOrigin() ? queue.role().origin() : name;
+    }
+
+    @Override
+    public boolean mayPublish(String group, String queue) {
+        return granted.mayPublish(group, resolve(group, queue));
+    }
+
+    @Override
+    public boolean mayConsume(String group, String queue) {
+        return granted.mayConsume(group, resolve(group, queue));
+    }
+
+    @Override
+    public boolean mayManage(String group, String queue) {
+        return granted.mayManage(group, resolve(group, queue));
+    }
+
+    @Override
+    public boolean mayPublishIn(String group) {
+        return granted.mayPublishIn(group);
+    }
+
+    @Override
+    public boolean mayConsumeIn(String group) {
+        return granted.mayConsumeIn(group);
+    }
+
+    @Override
+    public boolean mayManageKeys() {
+        return granted.mayManageKeys();
+    }
+
+    @Override
+    public List<String> texts() {
+        return granted.texts();
+    }
+
+    @Override
+    public TopicRules publishTopics() {
+        return granted.publishTopics();
+    }
+
+    @Override
+    public TopicRules consumeTopics() {
+        return granted.consumeTopics();
+    }
+
+    @Override
+    public Permissions withAllTopics() {
+        return new RolePermissions(granted.withAllTopics(), state, tenant);
+    }
+}
