@@ -6,6 +6,7 @@ import { all, call, may, mayWith, withQuery } from "../api.js";
 import { bytes, count, time } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { askFirst } from "./redeploy.js";
 
 /**
  * @typedef {{id: string, group: string, queue?: string, alias?: string, deleted: string, deletedBy: string,
@@ -87,7 +88,11 @@ function buttons(tenant, row) {
     if (!(await ui.confirm({ title: `Undelete ${nameOf(row)}?`, action: "Undelete", text, typed: "" }))) return;
     const below = (queue ? `/queues/${queue}` : "") + (subscription ? `/subscriptions/${subscription}` : "");
     const path = `tenants/${tenant}/groups/${group}${below}/undelete`;
-    const answer = await call("POST", withQuery(path, { id, ...(as ? { as } : {}), ...(merge ? { merge } : {}) }));
+    const request = withQuery(path, { id, ...(as ? { as } : {}), ...(merge ? { merge } : {}) });
+    const title = `Undelete ${nameOf(row)}?`;
+    const name = subscription ?? queue ?? group;
+    const answer = await askFirst({ title, action: "Undelete", name, ask: "if-drops" }, "POST", request);
+    if (!answer) return;
     await reload();
     ui.tell(outcome(as || nameOf(row), answer), undefined);
   });

@@ -54,7 +54,7 @@ export async function askFirst({ title, action, text, name, ask }, method, path,
     ${!text && changes.length === 0 ? html`<li>Nothing changes.</li>` : nothing}
   </ul> ${warn(warnings)}`;
   const typed = loses || needsForce || ask === "name" ? typeable(name) : undefined;
-  const asks = loses || inUse.length > 0 || ask !== "if-drops";
+  const asks = loses || needsForce || inUse.length > 0 || ask !== "if-drops";
   if (asks && !(await ui.confirm({ title, action, text: preview, typed }))) return undefined;
   if (needsForce) return call(method, withQuery(path, { force: true }), body);
   // Messages may have come while the question was open. The user has not agreed to drop them.
