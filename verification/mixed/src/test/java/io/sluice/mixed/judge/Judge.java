@@ -137,7 +137,9 @@ public final class Judge {
         Census before = last;
         boolean keeps = result.done()
                 && (operation.object("query").getBoolean("keepMessages", false)
-                        || operation.object("query").getBoolean("safe", false));
+                        || operation.object("query").getBoolean("safe", false)
+                        // A counter does not excuse the losses of an undeletion: its response must name them.
+                        || operation.name().matches("undelete(Queue|Group|Subscription)"));
         if (keeps && before.unlisted() > 0) {
             awaitRest(operation.node());
         }
@@ -148,7 +150,7 @@ public final class Judge {
         if (keeps && messages.droppedByChange(before, now) > 0) {
             throw Finding.suspected(
                     Finding.Rule.MESSAGES,
-                    "a change with keepMessages drops " + messages.droppedByChange(before, now) + " messages");
+                    "a change drops " + messages.droppedByChange(before, now) + " messages that it does not name");
         }
         accept(now);
         if (effect == Effect.CHANGE) {

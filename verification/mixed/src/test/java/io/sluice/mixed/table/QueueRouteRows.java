@@ -47,7 +47,7 @@ final class QueueRouteRows {
     }
 
     private static JsonObject undeleting(Dice dice, String otherName) {
-        JsonObject query = dice.flags("holdExpiry", 10);
+        JsonObject query = dice.flags("holdExpiry", 10, "keepMessages", 15, "dryRun", 5);
         return request(dice.percent(35) ? query.put("as", otherName) : query, null);
     }
 

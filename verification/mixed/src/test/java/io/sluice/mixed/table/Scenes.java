@@ -35,6 +35,7 @@ final class Scenes {
                 this::tightStorage,
                 this::tightDefinitions,
                 this::undoneDeletion,
+                this::undeletionUnderPolicy,
                 this::stream,
                 this::openTransaction,
                 this::openTransaction,
@@ -396,6 +397,22 @@ final class Scenes {
                 drawn("delete" + kind),
                 oneOf("publish", "putQueue", "moveGroup", "restart", "take"),
                 drawn("undelete" + kind));
+    }
+
+    /** The policy matches every queue, or only the internal name of a merge source. */
+    private List<Operation> undeletionUnderPolicy() {
+        JsonObject options = JsonObject.of("form", "work", "partitions", dice.any(1, 1, 2));
+        JsonObject policy = JsonObject.of(
+                "name", "p", "pattern", dice.any(".", "^amq"), "definition", JsonObject.of("max-length", 2));
+        return scene(
+                fresh(dice.target().queue(), options),
+                backlog(6),
+                plain("deleteQueue"),
+                plain("putPolicy").with("body", policy),
+                dice.percent(60) ? plain("putQueue").with("body", options) : List.of(),
+                byApp("undeleteQueue")
+                        .with("query", dice.flags("keepMessages", 25).put("merge", true)),
+                oneOf("take", "publish", "moveGroup", "restart"));
     }
 
     private List<Operation> mergedDeletion() {
