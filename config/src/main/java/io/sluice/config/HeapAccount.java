@@ -1,5 +1,6 @@
 package io.sluice.config;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,7 @@ public final class HeapAccount {
     /** Beyond that, the share halves each time that this part of the capacity is taken. */
     private static final double HALVING_PART = 1.0 / 24;
 
+    private static final int OVERDRAFTS_IN_SHARE = 8;
     private static final int ALLOWANCES_IN_SHARE = 4;
     private static final int ALLOWANCES_IN_CAPACITY = 2_048;
     private static final int ALLOWANCES_IN_FREE = 128;
@@ -37,6 +39,9 @@ public final class HeapAccount {
     private final AtomicLong usedBytes = new AtomicLong();
     /** Bytes by use, and their sum behind them. Only tenants that hold something. */
     private final Map<Long, AtomicLongArray> byTenant = new ConcurrentHashMap<>();
+
+    /** By tenant and use without room: the least that the use has held since it first drew on the overdraft. */
+    private final Map<Long, Map<HeapUse, Long>> overdraftBases = new ConcurrentHashMap<>();
 
     private final Map<HeapReservation.Kind, HeapReservation.Loan> loans = new ConcurrentHashMap<>();
 
@@ -61,7 +66,11 @@ public final class HeapAccount {
         byTenant.compute(tenantId, (id, known) -> {
             AtomicLongArray held = known == null ? new AtomicLongArray(USE_COUNT + 1) : known;
             held.addAndGet(use.ordinal(), bytes);
-            return held.addAndGet(USE_COUNT, bytes) == 0 ? null : held;
+            if (held.addAndGet(USE_COUNT, bytes) != 0) {
+                return held;
+            }
+            overdraftBases.remove(id);
+            return null;
         });
     }
 
@@ -72,8 +81,41 @@ public final class HeapAccount {
 
     /** Whether the tenant may hold so much more, here and on the nodes that replicate it. */
     public boolean allows(long tenantId, HeapUse use, long moreBytes) {
-        return roomAfter(tenantId, use, moreBytes) >= 0
+        boolean allowed = roomAfter(tenantId, use, moreBytes) >= 0
                 && !fullElsewhere.getOrDefault(tenantId, Set.of()).contains(use);
+        Map<HeapUse, Long> bases = allowed && moreBytes >= 0 ? overdraftBases.get(tenantId) : null;
+        if (bases != null) {
+            bases.remove(use);
+        }
+        return allowed;
+    }
+
+    /** Decides each exemption from {@link #allows}: the bytes must fit the tenant's room, or its one overdraft. */
+    public boolean allowsWithOverdraft(long tenantId, HeapUse use, long moreBytes, OverdraftPurpose purpose) {
+        if (allows(tenantId, use, moreBytes)) {
+            return true;
+        }
+        Map<HeapUse, Long> bases = overdraftBases.computeIfAbsent(tenantId, any -> new ConcurrentHashMap<>());
+        bases.putIfAbsent(use, heldBytes(tenantId, use));
+        // Only growth counts. A tenant can be far beyond its limit just because its neighbours have lowered that.
+        long drawnBytes = 0;
+        for (HeapUse each : List.copyOf(bases.keySet())) {
+            if (!allows(tenantId, each, 0)) {
+                long heldBytes = heldBytes(tenantId, each);
+                drawnBytes += heldBytes - bases.merge(each, heldBytes, Math::min);
+            }
+        }
+        return drawnBytes + moreBytes <= purpose.maxBytes(overdraftBytes());
+    }
+
+    /** How far a tenant's uses without room may grow together. It falls with the share, so the sum is limited too. */
+    public long overdraftBytes() {
+        return Math.max(shareBytes() / OVERDRAFTS_IN_SHARE, LEAST_ALLOWANCE_BYTES);
+    }
+
+    /** Call it when stored state has been charged, which must not count as growth. */
+    public void resetOverdrafts() {
+        overdraftBases.clear();
     }
 
     /** Null if the tenant may hold so much more. Otherwise it is refused with this sentence, which leaves an event. */

@@ -60,6 +60,40 @@ class HeapAccountTest {
         assertThat(account.tenants()).containsExactly(1L);
     }
 
+    /** Returns how much the tenant could draw. */
+    private long overdraw(long tenant, HeapUse use, OverdraftPurpose purpose) {
+        long before = account.heldBytes(tenant);
+        while (account.allowsWithOverdraft(tenant, use, STEP_BYTES, purpose)) {
+            account.charge(tenant, use, STEP_BYTES);
+        }
+        return account.heldBytes(tenant) - before;
+    }
+
+    @Test
+    void theOverdraftsOfTwoHundredTenantsAreLimitedTogether() {
+        for (int tenant = 0; tenant < 200; tenant++) {
+            for (boolean grew = true; grew; ) {
+                grew = grow(tenant);
+            }
+            overdraw(tenant, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.ACK);
+        }
+        assertThat(account.usedBytes()).isLessThan(account.capacityBytes() * 11 / 10);
+        assertThat(account.allows(NEIGHBOUR, HeapUse.CLIENTS, 60_000)).isTrue();
+    }
+
+    @Test
+    void allUsesShareOneOverdraftWhichOnlyGrowthUsesUp() {
+        account.charge(1, HeapUse.SUBSCRIPTIONS, 200 << 20);
+        account.charge(1, HeapUse.CLIENTS, 50 << 20);
+        assertThat(overdraw(1, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.CONTINUE))
+                .isEqualTo(32_000);
+        assertThat(overdraw(1, HeapUse.CLIENTS, OverdraftPurpose.CONTINUE)).isZero();
+        assertThat(overdraw(1, HeapUse.CLIENTS, OverdraftPurpose.CONSUME)).isEqualTo(26_000);
+        assertThat(overdraw(1, HeapUse.CLIENTS, OverdraftPurpose.ACK)).isEqualTo(6_000);
+        account.charge(1, HeapUse.SUBSCRIPTIONS, -(1 << 20));
+        assertThat(overdraw(1, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.ACK)).isEqualTo(32_000);
+    }
+
     @Test
     void storedDataBeyondTheCapacityCanBeConsumed() {
         account.charge(1, HeapUse.BACKLOG, 300 << 20);

@@ -167,7 +167,9 @@ public enum FormatFeature {
     /** Control entries and shards check again what a change was allowed to do. */
     GUARDED_CHANGES(5),
     /** A read of offsets reports a staged offset once, however many transactions have staged it. */
-    DISTINCT_STAGED_OFFSETS(6);
+    DISTINCT_STAGED_OFFSETS(6),
+    /** The leader flags the commands of a tenant that has used up its overdraft of heap. */
+    HEAP_OVERDRAFT(6);
 
     private final int since;
 

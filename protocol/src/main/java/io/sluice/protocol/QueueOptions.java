@@ -157,7 +157,11 @@ public final class QueueOptions {
     public int heapBytes() {
         int textCount = get(QueueOption.SUBSCRIPTIONS).entries().size()
                 + get(QueueOption.SELECTORS).entries().size();
-        return BASE_HEAP_BYTES + 2 * bytes.length + TEXT_HEAP_BYTES * textCount;
+        int wideBytes = 0;
+        for (Object value : values) {
+            wideBytes += value instanceof String text ? TextHeap.bytes(text) - text.length() : 0;
+        }
+        return BASE_HEAP_BYTES + 2 * bytes.length + wideBytes + TEXT_HEAP_BYTES * textCount;
     }
 
     /**

@@ -31,6 +31,7 @@ public final class Selector {
     private final String encoded;
     private final int tokenCount;
     private final int heapBytes;
+    private final int textHeapBytes;
     private final boolean textEquality;
 
     /** A header or the key, read as a number or as a text. */
@@ -49,6 +50,7 @@ public final class Selector {
         StringBuilder tree = new StringBuilder();
         conjuncts.forEach(term -> term.encode(tree));
         this.encoded = tree.toString();
+        this.textHeapBytes = TextHeap.bytes(text);
         this.heapBytes = text.length()
                 + encoded.length()
                 + conditions.stream().mapToInt(SelectorTerm::heapBytes).sum()
@@ -105,9 +107,14 @@ public final class Selector {
         return !paths.isEmpty();
     }
 
-    /** About what it takes in memory. */
+    /** About what it takes in memory, at one byte a character. Replicas store it, so it is part of the format. */
     public int heapBytes() {
         return heapBytes;
+    }
+
+    /** The {@link TextHeap#bytes} of its text. */
+    public int textHeapBytes() {
+        return textHeapBytes;
     }
 
     /** Its size for the quota of subscriptions. Replicas decide by it, so the formula is part of the format. */

@@ -1,5 +1,6 @@
 package io.sluice.gatewayamqp;
 
+import io.sluice.config.OverdraftPurpose;
 import io.sluice.gatewayamqp.message.ArrivedMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import java.nio.ByteBuffer;
@@ -64,7 +65,7 @@ final class LocalTransactions {
         }
         // A client needs one for each coordinator to ack at all.
         String full = open.size() < arrival.link().container.linkCount
-                ? null
+                ? connection.core.heap().overdraftRefusal(OPEN_BYTES, OverdraftPurpose.ACK)
                 : connection.core.heap().refusal(OPEN_BYTES);
         if (full != null) {
             throw new AmqpFault(AmqpFault.LIMIT_EXCEEDED, full);

@@ -8,6 +8,7 @@ import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
@@ -57,7 +58,7 @@ final class SourceSetup {
         if (wanted.getFilter() != null) {
             wanted.getFilter().forEach(this::readFilter);
         }
-        link.heap.add(where.length());
+        link.heap.add(TextHeap.bytes(where));
         granted.setAddress(wanted.getAddress())
                 .setDynamic(wanted.isDynamic())
                 .setFilter(wanted.getFilter())

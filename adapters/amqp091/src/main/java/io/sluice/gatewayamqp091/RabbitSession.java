@@ -1,6 +1,7 @@
 package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.GatewayRequests;
@@ -71,7 +72,9 @@ final class RabbitSession {
     }
 
     private void checkRoomForChannel() {
-        String full = channels.isEmpty() ? null : connection.core.heap().refusal(RabbitChannel.OWN_BYTES);
+        String full = channels.isEmpty()
+                ? connection.core.heap().overdraftRefusal(RabbitChannel.OWN_BYTES, OverdraftPurpose.CONSUME)
+                : connection.core.heap().refusal(RabbitChannel.OWN_BYTES);
         if (full != null) {
             throw ReplyCode.RESOURCE_ERROR.because(full);
         }

@@ -3,6 +3,7 @@ package io.sluice.gatewayeventbus;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
 
 /** The client's open requests. Each ends once: with a reply, a confirm, a failure or its timeout. */
@@ -32,7 +33,7 @@ final class AwaitedReplies {
      * @throws Refusal if there is no room for it
      */
     long add(String address, String replyAddress, int timeoutMs) {
-        int bytes = REQUEST_BYTES + address.length() + 2 * replyAddress.length();
+        int bytes = REQUEST_BYTES + TextHeap.bytes(address) + TextHeap.bytes(replyAddress);
         String full = open.size() < MAX_COUNT
                 ? client.core.heap().refusal(bytes)
                 : "a connection may have " + MAX_COUNT + " open requests: wait for replies before you send more";

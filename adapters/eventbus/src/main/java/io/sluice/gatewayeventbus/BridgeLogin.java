@@ -5,6 +5,7 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Features;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Principal;
@@ -119,7 +120,7 @@ final class BridgeLogin {
 
     private void remember(String header) {
         if (client.gateway.isLoggedIn() && header.length() <= Wire.MAX_BYTES_BEFORE_LOGIN) {
-            client.core.heap().add(2L * (header.length() - checked.length()));
+            client.core.heap().add(2L * (TextHeap.bytes(header) - TextHeap.bytes(checked)));
             checked = header;
         }
     }

@@ -1,6 +1,7 @@
 package io.sluice.gatewayeventbus;
 
 import io.sluice.protocol.Interchange;
+import io.sluice.protocol.TextHeap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,7 @@ final class OwedReplies {
             @Nullable HandlerConsumer consumer,
             long tag) {
         int bytes() {
-            return ADDRESS_BYTES
-                    + 2
-                            * ((replyTo == null ? 0 : replyTo.length())
-                                    + (correlationId == null ? 0 : correlationId.length()));
+            return ADDRESS_BYTES + TextHeap.bytes(replyTo) + TextHeap.bytes(correlationId);
         }
     }
 

@@ -29,6 +29,7 @@ import io.sluice.gatewaykafka.wire.Layouts;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
 import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.TextHeap;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
@@ -245,7 +246,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private void rename(String name) {
         String id = name.substring(0, Math.min(name.length(), MOST_CLIENT_ID_CHARS));
         if (gateway.isLoggedIn() && id.length() != clientId.length()) {
-            heap().add(2L * (id.length() - clientId.length()));
+            heap().add((long) TextHeap.bytes(id) - TextHeap.bytes(clientId));
         }
         clientId = id;
     }
@@ -338,7 +339,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     public void loggedIn() {
 
         wire.readToEnd();
-        heap().add(2L * clientId.length());
+        heap().add(TextHeap.bytes(clientId));
         login.granted();
     }
 

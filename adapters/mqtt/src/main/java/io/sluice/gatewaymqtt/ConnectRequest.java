@@ -16,6 +16,7 @@ import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.TopicRules;
@@ -116,8 +117,8 @@ record ConnectRequest(
 
     /** Of the parts whose size the client chooses. */
     int sizeBytes() {
-        return credential.secret().length()
-                + clientId.length()
+        return TextHeap.bytes(credential.secret())
+                + TextHeap.bytes(clientId)
                 + (will == null ? 0 : will.message().remaining());
     }
 

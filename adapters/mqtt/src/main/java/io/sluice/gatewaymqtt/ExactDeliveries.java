@@ -31,6 +31,9 @@ final class ExactDeliveries {
     /** Without {@link FormatFeature#SESSION_LINES}, the entries share their room with the filters. */
     private static final int FEW_IN_FLIGHT = 64;
 
+    /** A refused entry ends the connection, so the sessions of a tenant without room store only a few each. */
+    private static final int MAX_IN_FLIGHT_ON_OVERDRAFT = 4;
+
     private static final int NAME_CHARS = 10;
     private static final int FLIGHT_BYTES = 130;
 
@@ -114,7 +117,8 @@ final class ExactDeliveries {
     }
 
     boolean isFull() {
-        return inFlightCount() >= mostInFlight;
+        return inFlightCount() >= mostInFlight
+                || inFlightCount() >= MAX_IN_FLIGHT_ON_OVERDRAFT && context.isKept() && !heap.hasRoomInPresences();
     }
 
     int inFlightCount() {

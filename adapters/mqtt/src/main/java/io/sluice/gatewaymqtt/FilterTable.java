@@ -3,6 +3,7 @@ package io.sluice.gatewaymqtt;
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.KeySyntax;
+import io.sluice.protocol.TextHeap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +57,7 @@ final class FilterTable {
             return "the filters of a session have their wildcards in at most " + MOST_SHAPES
                     + " different arrangements: use a second session";
         }
-        return heap.refusal((long) ENTRY_BYTES + filter.text.length());
+        return heap.refusal((long) ENTRY_BYTES + TextHeap.bytes(filter.text));
     }
 
     void add(SessionFilter filter) {
@@ -72,7 +73,7 @@ final class FilterTable {
     private void count(SessionFilter filter, int sign) {
         long bytes = ByteBufUtil.utf8Bytes(filter.text);
         textBytes += sign * bytes;
-        heap.add(sign * (ENTRY_BYTES + bytes));
+        heap.add(sign * ((long) ENTRY_BYTES + TextHeap.bytes(filter.text)));
         ownCount += filter.isOwn() ? sign : 0;
         if (hasShape(filter)) {
             shapes.merge(shape(filter.text), sign, (count, more) -> count + more == 0 ? null : count + more);

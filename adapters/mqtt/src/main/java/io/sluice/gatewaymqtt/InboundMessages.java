@@ -13,6 +13,7 @@ import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.TagSettlement;
 import io.sluice.queuegroups.api.presence.StoredMqttSession;
@@ -156,7 +157,7 @@ final class InboundMessages {
     }
 
     private static long aliasBytes(@Nullable String topic) {
-        return topic == null ? 0 : ALIAS_BYTES + topic.length();
+        return topic == null ? 0 : ALIAS_BYTES + TextHeap.bytes(topic);
     }
 
     private boolean allows(String topic, Incoming incoming) {

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
+import io.sluice.config.HeapUse;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.session.RefusalTexts;
 import io.sluice.gateway.testkit.AdapterRig;
@@ -19,6 +23,8 @@ import io.sluice.queuegroups.api.CommandType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Clients of 3.1.1 that hang up, come back, or are refused. */
@@ -156,6 +162,39 @@ final class ReturningClientsTest {
                 .anyMatch(text -> text.contains("reader: a publish was dropped") && text.contains("amqp/secret"))
                 .anyMatch(text -> text.contains("reader: a connection was closed"))
                 .anyMatch(text -> text.contains("a connection was refused: a will cannot"));
+    }
+
+    @Test
+    void aKeptSessionOfATenantWithoutHeapGetsFewMessagesOfQos2AtATime() {
+        MqttMessage subscribe = MqttMessageBuilders.subscribe()
+                .messageId(9)
+                .addSubscription(MqttQoS.EXACTLY_ONCE, "exact")
+                .build();
+        AdapterRig.Socket kept = open(node, login("kept").cleanSession(false).build(), subscribe);
+        assertThat(arrived(kept)).isEmpty();
+        rig.tenants.heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.SUBSCRIPTIONS)));
+        for (int id = 1; id <= 6; id++) {
+            send(
+                    reader,
+                    message("exact", "m" + id)
+                            .qos(MqttQoS.EXACTLY_ONCE)
+                            .messageId(id)
+                            .build());
+        }
+        rig.time.pass(100);
+        MqttPublishMessage first = (MqttPublishMessage)
+                codec.decode(kept.in.slice(kept.in.readerIndex(), PacketCodec.packetBytes(kept.in)));
+        assertThat(arrived(kept)).containsExactly("m1", "m2", "m3", "m4");
+        for (MqttMessageType type : List.of(MqttMessageType.PUBREC, MqttMessageType.PUBCOMP)) {
+            send(
+                    kept,
+                    new MqttMessage(
+                            new MqttFixedHeader(type, false, MqttQoS.AT_MOST_ONCE, false, 0),
+                            MqttMessageIdVariableHeader.from(
+                                    first.variableHeader().packetId())));
+            rig.time.pass(100);
+        }
+        assertThat(arrived(kept)).containsExactly("m5");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.sluice.gateway.link;
 
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
+import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.spi.HeapCharge;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,18 @@ public final class AccountedHeap implements HeapCharge {
     @Override
     public @Nullable String refusal(long moreBytes) {
         return payer.account.refusal(payer.tenantId, payer.use, moreBytes);
+    }
+
+    @Override
+    public @Nullable String overdraftRefusal(long moreBytes, OverdraftPurpose purpose) {
+        return payer.account.allowsWithOverdraft(payer.tenantId, payer.use, moreBytes, purpose)
+                ? null
+                : refusal(moreBytes);
+    }
+
+    @Override
+    public boolean hasRoomInPresences() {
+        return payer.account.allows(payer.tenantId, HeapUse.SUBSCRIPTIONS, 0);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeclareCommand;
@@ -92,7 +93,9 @@ final class DeclareSession {
     }
 
     private static long sizeBytes(Declare declare) {
-        return 2L * (declare.spec().note().length() + declare.spec().options().toBytes().length);
+        return 2L
+                * (TextHeap.bytes(declare.spec().note())
+                        + declare.spec().options().toBytes().length);
     }
 
     private static boolean makesExclusive(Declare declare) {

@@ -5,6 +5,7 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -76,7 +77,7 @@ final class LocalTargets {
     }
 
     private static long sizeBytes(@Nullable String name) {
-        return name == null ? 0 : SessionHeap.NAME_BYTES + name.length();
+        return name == null ? 0 : SessionHeap.NAME_BYTES + TextHeap.bytes(name);
     }
 
     /** The rejection, with the name of the missing queue where that is known. */

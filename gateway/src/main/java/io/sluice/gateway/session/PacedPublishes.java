@@ -5,6 +5,7 @@ import io.sluice.gateway.shards.HeldMessages;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Routing;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Publish;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -115,11 +116,11 @@ final class PacedPublishes {
         Routing routing = section.routing();
         long keys = routing == null
                 ? 0
-                : routing.exchange().length()
+                : TextHeap.bytes(routing.exchange())
                         + routing.moreKeys().stream()
-                                .mapToLong(key -> OVERHEAD_BYTES + key.length())
+                                .mapToLong(key -> OVERHEAD_BYTES + TextHeap.bytes(key))
                                 .sum();
-        return keys + OVERHEAD_BYTES + section.queue().length();
+        return keys + OVERHEAD_BYTES + TextHeap.bytes(section.queue());
     }
 
     private void drain() {

@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.shards.PresenceLink;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
@@ -154,7 +155,9 @@ final class PresenceSession {
             return Future.failedFuture(Refusal.of(ErrorCode.QUOTA_EXCEEDED, message));
         }
         // MQTT and JMS need the first one to finish their login.
-        String full = all.isEmpty() ? null : scope.heap.clients.refusal(SessionHeap.PRESENCE_BYTES);
+        String full = all.isEmpty()
+                ? scope.heap.clients.overdraftRefusal(SessionHeap.PRESENCE_BYTES, OverdraftPurpose.CONSUME)
+                : scope.heap.clients.refusal(SessionHeap.PRESENCE_BYTES);
         if (full != null) {
             return Future.failedFuture(Refusal.of(ErrorCode.QUOTA_EXCEEDED, full));
         }

@@ -23,6 +23,7 @@ import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.Routing;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
@@ -250,7 +251,7 @@ final class PublishTarget {
         Queue queue = queues.get(name);
         if (queue == null) {
             queue = resolve(view, route.group, name);
-            int bytes = SessionHeap.NAME_BYTES + name.length();
+            int bytes = SessionHeap.NAME_BYTES + TextHeap.bytes(name);
             if (queue.refusal == null && cached.hasRoomFor(bytes)) {
                 cached.add(bytes);
                 queues.put(name, queue);

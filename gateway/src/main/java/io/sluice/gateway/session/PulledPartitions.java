@@ -8,6 +8,7 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import java.util.BitSet;
@@ -77,9 +78,7 @@ final class PulledPartitions implements PartitionPull.Listener {
         long nowNs = loop.timers().nowNs();
         boolean declared = queue.declares(key.spec);
         if (heap.bytes() == 0) {
-            heap.add(OWN_BYTES
-                    + (long) PARTITION_BYTES * queue.size()
-                    + key.spec.where().length());
+            heap.add(OWN_BYTES + (long) PARTITION_BYTES * queue.size() + TextHeap.bytes(key.spec.where()));
             loop.pulledPartitions.put(key, this);
             loop.timers().after(LINGER_MS, this::endIfUnused);
             touchedNs = nowNs;

@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.flow.BatchCredit;
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Prefetch;
@@ -165,6 +166,8 @@ final class Session implements Operations {
         // A client that was let in can publish, and can commit its acks.
         if (producers.size() > 0 && !scope.has(Trait.INTERNAL)) {
             SessionScope.requireHeap(scope.heap.clients, SessionHeap.PRODUCER_BYTES);
+        } else {
+            SessionScope.requireOverdraft(scope.heap.clients, SessionHeap.PRODUCER_BYTES, OverdraftPurpose.ACK);
         }
         durabilities.tell(group);
         partitions.tell(wish.group());
@@ -252,7 +255,7 @@ final class Session implements Operations {
                 from.repeatedCount());
     }
 
-    /** On a full node, a connection may resume as much as its most consumers would take without partitions. */
+    /** On the overdraft, a connection may resume as much as its most consumers would take without partitions. */
     private void admitResumed(Resumption from, long bytes, long plainBytes) {
         if (from.lastTag() > ClientTags.MAX_TAG / 2) {
             throw Refusal.of(
@@ -261,6 +264,8 @@ final class Session implements Operations {
         if (scope.heap.clients.bytes() + bytes
                 > plainBytes * scope.loop.settings().maxConsumersPerConnection()) {
             SessionScope.requireHeap(scope.heap.clients, bytes);
+        } else {
+            SessionScope.requireOverdraft(scope.heap.clients, bytes, OverdraftPurpose.CONSUME);
         }
     }
 

@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.TextHeap;
 
 /**
  * The charges of one connection, and the sizes of what the gateway keeps for it. {@code ClientChargesIT} measures them.
@@ -52,10 +53,10 @@ final class SessionHeap {
     }
 
     private static long textBytes(String queue, SubscriptionSpec spec) {
-        return (long) queue.length()
-                + spec.name().length()
-                + 2L * spec.filter().length()
-                + spec.where().length();
+        return (long) TextHeap.bytes(queue)
+                + TextHeap.bytes(spec.name())
+                + 2L * TextHeap.bytes(spec.filter())
+                + TextHeap.bytes(spec.where());
     }
 
     /** Whether the client must settle deliveries before it gets more. */

@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.flow.BatchCredit;
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.SessionRules;
@@ -152,7 +153,15 @@ final class SessionScope {
 
     /** Refuses a request unless the tenant may hold so much more of that charge. */
     static void requireHeap(HeapCharge charge, long bytes) {
-        String full = charge.refusal(bytes);
+        refuseIfFull(charge.refusal(bytes));
+    }
+
+    /** The same for a request that may draw on the tenant's overdraft. */
+    static void requireOverdraft(HeapCharge charge, long bytes, OverdraftPurpose purpose) {
+        refuseIfFull(charge.overdraftRefusal(bytes, purpose));
+    }
+
+    private static void refuseIfFull(@Nullable String full) {
         if (full != null) {
             throw new Refusal(ErrorCode.QUOTA_EXCEEDED, full, 0, RefusalCause.NO_HEAP);
         }

@@ -1,5 +1,6 @@
 package io.sluice.gateway.spi;
 
+import io.sluice.config.OverdraftPurpose;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,13 @@ public interface HeapCharge {
     /** Null if the tenant may hold so much more. Otherwise the sentence for its client, which leaves an event. */
     @Nullable
     String refusal(long moreBytes);
+
+    /** As {@link #refusal}, for something that a client needs also without room. It draws on the tenant's overdraft. */
+    @Nullable
+    String overdraftRefusal(long moreBytes, OverdraftPurpose purpose);
+
+    /** Whether the tenant's presences can grow without its overdraft. It leaves no event. */
+    boolean hasRoomInPresences();
 
     /** Whether this node has room for so much more of the tenant. It leaves no event. */
     boolean hasRoomFor(long moreBytes);

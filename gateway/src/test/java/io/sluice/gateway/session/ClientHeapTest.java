@@ -73,6 +73,17 @@ class ClientHeapTest {
     }
 
     @Test
+    void aFirstProducerDrawsOnTheOverdraft() {
+        Harness.Client first = node.connected("acme");
+        Harness.Client second = node.connected("acme");
+        first.connection.heap().add(MB);
+        first.openProducer("");
+        first.connection.heap().add(heap.overdraftBytes());
+        second.send(new OpenProducer(5, false, "orders", ""));
+        assertThat(second.link.last(Failure.class).message()).isEqualTo(HeapUse.CLIENTS.refusal());
+    }
+
+    @Test
     void deliveriesWaitWhileTooManyAreUnacked() {
         Harness.Client client = node.connected("acme");
         client.subscribe(1);

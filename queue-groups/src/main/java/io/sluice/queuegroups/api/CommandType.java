@@ -35,25 +35,25 @@ public enum CommandType {
     RESTORE_PRODUCER(10, 2),
     RESTORE_COUNTERS(11, 2),
     /** From gateways, for clients. */
-    OPEN_PRODUCER(16, 1, 4),
+    OPEN_PRODUCER(16, 1, 4, 6),
     CLOSE_PRODUCER(17),
-    PUBLISH(18, 1, 3, 4, 5),
-    SUBSCRIBE(19, 1, 3, 4, 5),
+    PUBLISH(18, 1, 3, 4, 5, 6),
+    SUBSCRIBE(19, 1, 3, 4, 5, 6),
     UNSUBSCRIBE(20, 1, 3, 5),
     SETTLE(21, 1, 5),
     SET_PREFETCH(22, 1, 3, 4),
     DETACH_CONSUMER(23, 1, 4, 5),
     ATTACH_CONSUMER(24, 1, 5),
     GATEWAY_LOST(25),
-    SKIP_SEQUENCES(26),
-    RECEIVE(27, 1, 2, 3, 4),
+    SKIP_SEQUENCES(26, 1, 6),
+    RECEIVE(27, 1, 2, 3, 4, 6),
     SETTLE_RECEIPTS(28),
-    CLAIM(29, 3, 4),
-    CHANGE_PRESENCE(30, 3, 5),
+    CLAIM(29, 3, 4, 6),
+    CHANGE_PRESENCE(30, 3, 5, 6),
     DECLARE(31, 3, 4),
     CHANGE_ROUTING(60, 3, 4),
     COUNT_READS(63, 4),
-    TRANSACT(80, 5),
+    TRANSACT(80, 5, 6),
     /** From the shard's leader. */
     TICK(32),
     RELOCATE(33, 1, 3),
@@ -165,9 +165,22 @@ public enum CommandType {
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.PARTITION_POLICIES.isIn(layout) ? 0b1 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.QUEUE_ROLES.isIn(layout) ? 0b10 : 0;
-        known |= layout >= overLimitSince() ? ShardCommand.OVER_LIMIT : 0;
+        known |= heapFlags(layout);
         known |= FormatFeature.QUOTAS_ACROSS_SHARDS.isIn(layout) && makesCounted() ? ShardCommand.ELSEWHERE : 0;
         return knows(layout) && (flags & ~known) == 0;
+    }
+
+    private int heapFlags(int layout) {
+        return (layout >= overLimitSince() ? ShardCommand.OVER_LIMIT : 0)
+                | (FormatFeature.HEAP_OVERDRAFT.isIn(layout) && mayOverdraw() ? ShardCommand.NO_OVERDRAFT : 0);
+    }
+
+    /** Whether it may make the state grow although its tenant has no room. */
+    public boolean mayOverdraw() {
+        return switch (this) {
+            case OPEN_PRODUCER, PUBLISH, SKIP_SEQUENCES, SUBSCRIBE, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT -> true;
+            default -> false;
+        };
     }
 
     private static int detachFlags(int layout) {

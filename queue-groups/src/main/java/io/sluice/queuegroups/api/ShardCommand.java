@@ -46,6 +46,9 @@ public record ShardCommand(
     /** The leader found the tenant over its memory or storage: the command must not make the state grow. */
     public static final int OVER_LIMIT = 0x40;
 
+    /** From layout 6 on: the tenant has used up its overdraft of heap, so no exemption from its limit applies. */
+    public static final int NO_OVERDRAFT = 0x1000;
+
     /** Of a FORWARD, from layout 5 on: the tenant stores twice its quota, so no dead letter may become several. */
     public static final int FAR_OVER_LIMIT = 0x4000;
 
@@ -127,6 +130,12 @@ public record ShardCommand(
     public ShardCommand overLimit() {
         int since = Math.max(layout, type.overLimitSince());
         return new ShardCommand(type, since, flags | OVER_LIMIT, tenantId, groupId, origin, sender, head, tail);
+    }
+
+    /** The same command with the flag {@link #NO_OVERDRAFT}. */
+    public ShardCommand withoutOverdraft() {
+        int since = Math.max(layout, FormatFeature.HEAP_OVERDRAFT.since());
+        return new ShardCommand(type, since, flags | NO_OVERDRAFT, tenantId, groupId, origin, sender, head, tail);
     }
 
     /** The same command with the flag {@link #ELSEWHERE}. */

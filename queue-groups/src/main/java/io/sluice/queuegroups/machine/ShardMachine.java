@@ -95,6 +95,7 @@ public final class ShardMachine {
             MessageArea area = MessageArea.of(command);
             scope.beginCommand(command.type().movesMessages());
             scope.overLimit((command.flags() & ShardCommand.OVER_LIMIT) != 0);
+            scope.hasOverdraft((command.flags() & ShardCommand.NO_OVERDRAFT) == 0);
             scope.elsewhere(command.elsewhere());
             long storedBytes = groups.storedBefore(command);
             try {

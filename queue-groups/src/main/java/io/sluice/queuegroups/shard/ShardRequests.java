@@ -24,6 +24,7 @@ import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.queuegroups.shard.forward.DeadLetterAllowance;
+import io.sluice.queuegroups.shard.leader.HeapDemand;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.GroupMover;
 import io.sluice.queuegroups.shard.move.ShardExports;
@@ -34,6 +35,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the bus messages for one replica of a shard. <em>Confined to:</em> the shard's context. */
@@ -174,7 +176,7 @@ final class ShardRequests {
     }
 
     private boolean lacksHeap(ShardCommand command) {
-        HeapUse use = command.type() == CommandType.CHANGE_ROUTING ? HeapUse.QUEUES : HeapUse.BACKLOG;
+        HeapUse use = Objects.requireNonNullElse(HeapDemand.useOf(command.type()), HeapUse.BACKLOG);
         return node.figures().heap().refusal(command.tenantId(), use, 0) != null;
     }
 

@@ -147,7 +147,7 @@ public final class DefinitionHeap {
 
     /** Many small changes of labels, subscriptions or keys would add up. */
     private static boolean cannotAddUp(TenantRecord before, TenantRecord after) {
-        return DefinitionSizes.textChars(after) <= DefinitionSizes.textChars(before)
+        return DefinitionSizes.textBytes(after) <= DefinitionSizes.textBytes(before)
                 && (after.keys().size() <= Bounds.FEW_KEYS_PER_TENANT
                         || after.keyTable().totals().heapBytes()
                                 <= before.keyTable().totals().heapBytes());

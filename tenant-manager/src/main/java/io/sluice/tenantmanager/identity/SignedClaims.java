@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.identity;
 
+import io.sluice.protocol.TextHeap;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -70,7 +71,7 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
     }
 
     private static long textBytes(String text) {
-        return TEXT_BYTES + (text.chars().allMatch(letter -> letter <= 0xFF) ? 1L : 2L) * text.length();
+        return TEXT_BYTES + (long) TextHeap.bytes(text);
     }
 
     /** The first value that one of these claims has, made fit for logs. Permissions use it, so it stays distinct. */

@@ -17,6 +17,7 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.KafkaNames;
+import io.sluice.protocol.TextHeap;
 import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -187,7 +188,9 @@ final class OffsetFetchCall {
     private Future<Fetched> keep(Fetched group) {
         long bytes = (long) OFFSET_HEAP_BYTES * group.unstableNames.size()
                 + group.offsets.values().stream()
-                        .mapToLong(offset -> OFFSET_HEAP_BYTES + (long) ByteBufUtil.utf8Bytes(offset.metadata()))
+                        .mapToLong(offset -> OFFSET_HEAP_BYTES
+                                + (long) Math.max(
+                                        ByteBufUtil.utf8Bytes(offset.metadata()), TextHeap.bytes(offset.metadata())))
                         .sum();
         if (keptBytes > 0 && bytes > 0 && (keptBytes + bytes > MAX_KEPT_BYTES || heap.refusal(bytes) != null)) {
             full = true;

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.produce;
 
+import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.BatchPace.Claim;
 import io.sluice.gateway.spi.BatchSender;
@@ -16,6 +17,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.KafkaNames;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
+import io.sluice.protocol.TextHeap;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -184,7 +186,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         ProduceLane lane = lanes.get(key);
         if (lane == null) {
             String refusal = lanes.size() < ASSURED_LANES && (key.topicId() != null || KafkaNames.isTopic(key.topic()))
-                    ? null
+                    ? heap.overdraftRefusal(bytesOf(key), OverdraftPurpose.CONTINUE)
                     : heap.refusal(bytesOf(key));
             if (refusal != null) {
                 throw new Refusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0);
@@ -200,7 +202,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     }
 
     private static long bytesOf(ProduceLane.Key key) {
-        return LANE_BYTES + 2L * key.topic().length();
+        return LANE_BYTES + (long) TextHeap.bytes(key.topic());
     }
 
     private void forgetIdleLanes() {

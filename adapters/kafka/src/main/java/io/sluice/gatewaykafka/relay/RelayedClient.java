@@ -14,6 +14,7 @@ import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.RecordSender;
 import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.TextHeap;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class RelayedClient implements KafkaClient, AdapterClient {
     boolean logIn() {
         gateway.core.open(new Login(request.login(), request.clientId(), 0, 0, new byte[0]));
         if (gateway.isLoggedIn()) {
-            request.login().permissions().forEach(text -> heap().add(PERMISSION_BYTES + 2L * text.length()));
+            request.login().permissions().forEach(text -> heap().add(PERMISSION_BYTES + 2L * TextHeap.bytes(text)));
         }
         return gateway.isLoggedIn();
     }

@@ -8,6 +8,7 @@ import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.KafkaNames;
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.tenantmanager.api.GroupView;
@@ -62,7 +63,7 @@ final class DescribeTransactionsCall {
     private void take(TransactionPage page) {
         for (TransactionPage.Row row : page.rows()) {
             answer.keep(ROW_BYTES
-                    + row.name().length()
+                    + TextHeap.bytes(row.name())
                     + (long) TOPIC_BYTES * row.topics().size());
             found.put(row.name(), row);
         }

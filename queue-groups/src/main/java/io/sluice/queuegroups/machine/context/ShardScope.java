@@ -41,6 +41,7 @@ public final class ShardScope {
     private int stepsLeft = MAX_STEPS;
     private boolean paysForWork;
     private boolean overLimit;
+    private boolean hasOverdraft = true;
     private TenantCounts elsewhere = TenantCounts.NONE;
     private boolean reportsDepartures;
     /** Runs that the command being applied has given out, put aside, taken back or sent again. */
@@ -146,6 +147,15 @@ public final class ShardScope {
 
     public void overLimit(boolean over) {
         overLimit = over;
+    }
+
+    /** Whether the present command may use an exemption from its tenant's limit of heap. */
+    public boolean hasOverdraft() {
+        return hasOverdraft;
+    }
+
+    public void hasOverdraft(boolean has) {
+        hasOverdraft = has;
     }
 
     /** What the tenant of the command being applied has in other shards. Not state. */

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.exchange;
 
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.ExchangeType;
+import io.sluice.protocol.TextHeap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One exchange with the indexes of its bindings. The indexes follow from the bindings, and are not stored. */
 final class ExchangeNode {
+    private static final int HEAP_BYTES = 620;
+    private static final int ARGUMENT_HEAP_BYTES = 200;
+
     /** 0 for a built-in one. */
     final long id;
 
@@ -38,6 +42,15 @@ final class ExchangeNode {
 
     boolean delays() {
         return spec.type() == ExchangeType.X_DELAYED_MESSAGE;
+    }
+
+    /** Without its bindings and their index. */
+    long heapBytes() {
+        return HEAP_BYTES
+                + TextHeap.bytes(spec.name())
+                + TextHeap.bytes(spec.alternate())
+                + (long) ARGUMENT_HEAP_BYTES * spec.arguments().size()
+                + TextHeap.sum(spec.arguments().values());
     }
 
     long indexHeapBytes() {

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> both ends of every binding exist.
  */
 public final class Exchanges {
-    private static final int EXCHANGE_BYTES = 620;
 
     private final Ledger ledger;
     private final ToLongFunction<String> queueIds;
@@ -48,6 +47,7 @@ public final class Exchanges {
     private final TreeMap<Long, TreeSet<Binding>> byQueue = new TreeMap<>();
     private long lastId;
     private long bindingBytes;
+    private long exchangeBytes;
 
     /** Keeps the messages of delayed exchanges. */
     public interface DelayStore {
@@ -147,6 +147,7 @@ public final class Exchanges {
         declared.put(exchange.id, exchange);
         byName.put(exchange.spec.name(), exchange);
         ledger.addRouting(1, 0);
+        exchangeBytes += exchange.heapBytes();
         return exchange;
     }
 
@@ -241,6 +242,7 @@ public final class Exchanges {
                 byName.remove(exchange.spec.name());
                 traffic.removed(exchange.spec.name());
                 ledger.addRouting(-1, 0);
+                exchangeBytes -= exchange.heapBytes();
                 delays.removed(exchange.spec.name());
             }
         }
@@ -288,7 +290,7 @@ public final class Exchanges {
 
     /** About the memory that it takes. */
     public long heapBytes() {
-        return policies.heapBytes() + bindingBytes + (long) EXCHANGE_BYTES * declared.size();
+        return policies.heapBytes() + bindingBytes + exchangeBytes;
     }
 
     /** Declared exchanges, or bindings, by id, as the changes that would make them. */

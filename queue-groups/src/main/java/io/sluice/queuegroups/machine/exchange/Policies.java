@@ -6,6 +6,7 @@ import io.sluice.protocol.NamePattern;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.PolicyPage;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.machine.state.Check;
@@ -57,7 +58,9 @@ public final class Policies {
         }
 
         long heapBytes() {
+            // A compiled prefix has a copy of the pattern.
             return 2L * toBytes().length
+                    + TextHeap.bytes(spec.pattern())
                     + POLICY_BYTES
                     + (long) STATE_BYTES * pattern.stateCount()
                     + (long) KEY_BYTES * spec.definition().size();

@@ -30,6 +30,7 @@ import java.util.Objects;
 final class DeclareCommands {
     private static final int MAX_LOCAL_QUEUES = 10_000;
     private static final int MAX_RECORDED = 256;
+    private static final int RECORD_HEAP_BYTES = 96;
 
     private final GroupContext context;
     private final Queues queues;
@@ -226,6 +227,10 @@ final class DeclareCommands {
                 ClientKey.of(command),
                 new ShardEvent.Declared(command.sender(), created, isLocal(queue), messages, stats.consumers(), spec));
         return messages;
+    }
+
+    long heapBytes() {
+        return (long) RECORD_HEAP_BYTES * dropped.size();
     }
 
     void write(StateWriter out) {

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 
 /** What one group holds: the runs that pin the log, its heap, and what counts against its tenant's bounds. */
 public final class GroupHoldings {
-    private static final int HEAP_BYTES = 6_200;
+    private static final int HEAP_BYTES = 7_200;
 
     private final GroupMachine group;
     private final Queues queues;
@@ -44,6 +44,7 @@ public final class GroupHoldings {
                 + queues.exchanges().heapBytes()
                 + queues.policies().heapBytes()
                 + locals.heapBytes()
+                + group.handlers().declarations().heapBytes()
                 + queues.deduplication().heapBytes();
         GroupTransactions transactions = group.transactions();
         StateHeap heap = new StateHeap(

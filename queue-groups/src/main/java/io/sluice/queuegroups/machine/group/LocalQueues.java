@@ -5,6 +5,7 @@ import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
@@ -52,6 +53,7 @@ final class LocalQueues {
     private final TreeMap<String, Long> byName = new TreeMap<>();
     private final TreeMap<Long, TreeSet<Long>> byOwner = new TreeMap<>();
     private final DueTimes due = new DueTimes();
+    private long heapBytes;
 
     /**
      * @param inUse whether it had consumers after the last command
@@ -59,13 +61,11 @@ final class LocalQueues {
      *     without consumers only while an auto-delete one waits for them, with or without messages
      */
     private record Rule(
-            long queueId,
-            String name,
-            LocalQueueSpec spec,
-            long ownerId,
-            boolean inUse,
-            long endMs,
-            long lostUntilMs) {}
+            long queueId, String name, LocalQueueSpec spec, long ownerId, boolean inUse, long endMs, long lostUntilMs) {
+        long heapBytes() {
+            return (long) HEAP_BYTES + TextHeap.bytes(name) + TextHeap.bytes(spec.note());
+        }
+    }
 
     /** @param closer drops what a removed queue has, and tells its consumers why */
     LocalQueues(GroupContext context, Queues queues, BiConsumer<Queue, String> closer) {
@@ -81,7 +81,7 @@ final class LocalQueues {
     }
 
     long heapBytes() {
-        return (long) HEAP_BYTES * size();
+        return heapBytes;
     }
 
     private @Nullable Rule find(long queueId) {
@@ -124,6 +124,7 @@ final class LocalQueues {
         rules.put(rule.queueId, rule);
         due.set(rule.queueId, rule.endMs);
         byName.put(rule.name, rule.queueId);
+        heapBytes += rule.heapBytes();
         context.ledger().addLocalQueues(1);
         if (rule.ownerId != 0) {
             byOwner.computeIfAbsent(rule.ownerId, any -> new TreeSet<>()).add(rule.queueId);
@@ -156,6 +157,7 @@ final class LocalQueues {
         if (rule != null) {
             due.set(queueId, Run.NEVER);
             byName.remove(rule.name);
+            heapBytes -= rule.heapBytes();
             context.ledger().addLocalQueues(-1);
             byOwner.computeIfPresent(rule.ownerId, (same, ids) -> ids.remove(queueId) && ids.isEmpty() ? null : ids);
         }

@@ -4,6 +4,7 @@ import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.queuegroups.machine.context.ClientKey;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Presence {
     private static final String FULL = "a presence keeps at most " + PresenceState.MAX_BYTES + " bytes: remove entries";
     private static final int HEAP_BYTES = 512;
-    private static final int ITEM_HEAP_BYTES = 128;
+    private static final int ITEM_HEAP_BYTES = 136;
 
     final long id;
     final String clientId;
@@ -62,6 +63,8 @@ final class Presence {
     private long filterBytes;
 
     private long deliveryBytes;
+    /** The heap that the characters of its names and entries take. */
+    private long textBytes;
 
     /** Null unless this is a consumer group with staged offsets. */
     private @Nullable StagedOffsetIndex staged;
@@ -70,6 +73,7 @@ final class Presence {
         this.id = id;
         this.clientId = clientId;
         this.keyName = keyName;
+        this.textBytes = (long) TextHeap.bytes(clientId) + TextHeap.bytes(keyName);
     }
 
     /** No log before {@link FormatFeature#KAFKA} has this key. */
@@ -156,6 +160,28 @@ final class Presence {
         return growth(entries, name -> true) <= growth(entries, StoredMqttSession::isDelivery);
     }
 
+    /** Whether the entries would add a filter, or leave more entries or more text than there is. */
+    boolean wouldGrow(Map<String, String> entries) {
+        int moreCount = 0;
+        for (Map.Entry<String, String> entry : entries.entrySet()) {
+            int more = (entry.getValue().isEmpty() ? 0 : 1) - (state.containsKey(entry.getKey()) ? 1 : 0);
+            if (more > 0 && StoredMqttSession.isFilter(entry.getKey())) {
+                return true;
+            }
+            moreCount += more;
+        }
+        return moreCount > 0 || textGrowth(entries) > 0;
+    }
+
+    private long textGrowth(Map<String, String> entries) {
+        long bytes = 0;
+        for (Map.Entry<String, String> entry : entries.entrySet()) {
+            String name = entry.getKey();
+            bytes += TextHeap.entryBytes(name, entry.getValue()) - TextHeap.entryBytes(name, state.get(name));
+        }
+        return bytes;
+    }
+
     int entryCount() {
         return state.size();
     }
@@ -173,6 +199,7 @@ final class Presence {
     }
 
     void set(Map<String, String> entries) {
+        textBytes += textGrowth(entries);
         stateBytes += growth(entries, name -> true);
         filterBytes += growth(entries, StoredMqttSession::isFilter);
         deliveryBytes += growth(entries, StoredMqttSession::isDelivery);
@@ -202,10 +229,9 @@ final class Presence {
     }
 
     long heapBytes() {
-        return stateBytes
+        return textBytes
                 + HEAP_BYTES
                 + (staged == null ? 0 : staged.heapBytes())
-                + clientId.length()
                 + (long) ITEM_HEAP_BYTES * (state.size() + subscriptions.size());
     }
 

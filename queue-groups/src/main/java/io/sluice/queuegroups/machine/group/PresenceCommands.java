@@ -22,7 +22,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
 
     private static final int MAX_COUNT = 100_000;
 
-    /** A state may grow so far without memory, since clients need some of it to consume. */
+    /** A state may grow so far on its tenant's overdraft, since clients need some of it to consume. */
     private static final int SMALL_STATE_BYTES = 1024;
 
     void claim(CommandReader command, MessageArea area, int firstOrdinal) {
@@ -56,7 +56,14 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
                     command,
                     ErrorCode.QUOTA_EXCEEDED,
                     "a queue group has at most " + MAX_COUNT + " presences: delete sessions, or let them expire");
-        } else if (known == null && claim.expiryMs() > 0 && lacksMemory(command)) {
+        } else if (claim.willCount() > 0 && !context.shard().hasOverdraft()) {
+            context.fail(
+                    command,
+                    ErrorCode.QUOTA_EXCEEDED,
+                    StateHeap.refusal("connect without a will, consume messages, delete kept sessions"));
+        } else if (known == null
+                && lacksMemory(command)
+                && (claim.expiryMs() > 0 || !context.shard().hasOverdraft())) {
             context.fail(command, ErrorCode.QUOTA_EXCEEDED, NO_MEMORY);
         } else {
             return true;
@@ -101,9 +108,10 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
     /** Returns false if the entries were refused. All else is done in any case. */
     private boolean change(CommandReader command, Presence presence, ChangePresenceCommand change) {
         boolean drains = context.shard().has(FormatFeature.SESSION_LINES) && presence.onlyDelivers(change.state());
-        String problem = lacksMemory(command) && !drains && !presence.fits(change.state(), SMALL_STATE_BYTES)
-                ? NO_MEMORY
-                : presence.excess(change.state(), context.shard());
+        boolean exempt = context.shard().hasOverdraft()
+                ? drains || presence.fits(change.state(), SMALL_STATE_BYTES)
+                : !presence.wouldGrow(change.state());
+        String problem = lacksMemory(command) && !exempt ? NO_MEMORY : presence.excess(change.state(), context.shard());
         if (problem == null) {
             presences.set(presence, change.state());
             presence.serial = change.serial();

@@ -308,6 +308,10 @@ public final class Presences {
         }
         OwnedSubscriptions.Owned known = new OwnedSubscriptions.Owned(queueId, topic.idOf(spec.name()), spec.name());
         boolean acquires = known.id() < 0 || owned.hasOwner(known) && !presence.subscriptions.contains(known);
+        if (acquires && !context.shard().hasOverdraft()) {
+            refuse.accept(ErrorCode.QUOTA_EXCEEDED, PresenceCommands.NO_MEMORY);
+            return null;
+        }
         if (acquires && !makeRoom(presence)) {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,

@@ -91,7 +91,7 @@ final class Producers implements IdleProducers {
             refuse(client, ErrorCode.ALREADY_EXISTS, "this producer number is open under another name");
         } else if (known != null && !List.of(keyName, open.deletedKeyName()).contains(known.keyName())) {
             context.emit(client, new ShardEvent.ProducerOwned(client.sender(), known.keyName()));
-        } else if (known == null && context.shard().isOverLimit() && !stamps.giveWay() && !replaceLongIdle()) {
+        } else if (known == null && context.shard().isOverLimit() && !replaceStamps() && !replaceLongIdle()) {
             refuse(client, ErrorCode.QUOTA_EXCEEDED, StateHeap.refusal("close producers or use their names again"));
         } else if (known == null && !makeRoom()) {
             refuse(client, ErrorCode.QUOTA_EXCEEDED, most());
@@ -133,7 +133,9 @@ final class Producers implements IdleProducers {
 
     /** Records what {@link PublishCommands} refused. A tenant that is over its bound keeps the newest only. */
     void reject(Producer producer, long first, long last, ErrorCode code) {
-        int most = isFull() ? 1 : context.limits().maxRejectedRangesPerProducer();
+        int most = isFull() || !context.shard().hasOverdraft()
+                ? 1
+                : context.limits().maxRejectedRangesPerProducer();
         resize(producer, () -> producer.reject(first, last, code, most));
     }
 
@@ -241,6 +243,15 @@ final class Producers implements IdleProducers {
         }
         IdleProducers from = groupIsFull ? this : longestIdle();
         return from.forgetLongestIdle();
+    }
+
+    /** A producer takes as much heap as three histories. With an overdraft, one is enough. */
+    private boolean replaceStamps() {
+        int missingCount = context.shard().hasOverdraft() ? 1 : 3;
+        while (missingCount > 0 && stamps.giveWay()) {
+            missingCount--;
+        }
+        return missingCount == 0;
     }
 
     /** Spares those whose clients may be reconnecting. */

@@ -11,6 +11,7 @@ import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.queue.Unwanted;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.transaction.Branches;
 import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import java.nio.ByteBuffer;
@@ -132,7 +133,9 @@ final class StampedBatches {
         if (history == null && !stamps.makeRoom()) {
             return new Refused(
                     ErrorCode.THROTTLED,
-                    "too many producers wrote within a minute (groups.maxProducerBytesPerTenant): use fewer");
+                    group.context().shard().hasOverdraft()
+                            ? "too many producers wrote within a minute (groups.maxProducerBytesPerTenant): use fewer"
+                            : StateHeap.refusal("use fewer producers"));
         }
         return null;
     }

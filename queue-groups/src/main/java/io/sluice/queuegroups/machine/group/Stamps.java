@@ -118,7 +118,7 @@ final class Stamps implements IdleProducers {
         for (int i = 0; i < 2 && context.ledger().stampBytes() > mostBytes / AMPLE_SHARE; i++) {
             forgetIdleFor(RETRIES_MS);
         }
-        return context.ledger().stampBytes() < mostBytes || giveWay();
+        return context.ledger().stampBytes() < mostBytes && context.shard().hasOverdraft() || giveWay();
     }
 
     /** Frees one history of the tenant, which lacks memory. Returns false if all are too recent. */

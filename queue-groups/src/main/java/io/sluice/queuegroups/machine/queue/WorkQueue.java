@@ -206,6 +206,10 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
                     "the clients of " + queue + " have "
                             + subscription.screening().mostSelections()
                             + " distinct selectors: close some, or use a topic");
+        } else if (!where.isEmpty()
+                && !context.shard().hasOverdraft()
+                && !subscription.screening().has(Selector.parse(where))) {
+            refuse.accept(ErrorCode.QUOTA_EXCEEDED, StateHeap.refusal("consume without a selector, close consumers"));
         } else {
             return true;
         }

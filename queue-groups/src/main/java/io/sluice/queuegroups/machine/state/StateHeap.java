@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.state;
 
+import io.sluice.protocol.Selector;
+
 /**
  * About the heap that a part of the state takes. Not state itself, so a release may correct it. The sizes are those with
  * compressed references; {@code StateHeapTest} measures them.
@@ -12,6 +14,13 @@ public record StateHeap(
     /** What a client is told when its command must not make the state grow. */
     public static String refusal(String remedy) {
         return "this tenant holds too much of a node's heap; " + remedy + ", or have the operator raise SLUICE_HEAP";
+    }
+
+    /** Corrects the selector's own estimate, which counts one byte for each character of its text. */
+    public static long bytesOf(Selector selector) {
+        return (long) selector.heapBytes()
+                + selector.textHeapBytes()
+                - selector.text().length();
     }
 
     public static StateHeap ofBacklog(long bytes) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> the holder has credit only while the {@link Dispatcher} serves a request.
  */
 public final class Pulls {
-    private static final int HEAP_BYTES = 800;
+    private static final int HEAP_BYTES = 1_200;
     private static final int LEASE_HEAP_BYTES = 190;
     private static final int REQUEST_HEAP_BYTES = 170;
 

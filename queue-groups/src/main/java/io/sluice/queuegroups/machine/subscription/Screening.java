@@ -8,6 +8,7 @@ import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.context.ScreenRequests;
+import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.LineReader;
@@ -161,7 +162,7 @@ public final class Screening {
         long bytes = 0;
         for (Selection each : selections.values()) {
             bytes += SELECTION_HEAP_BYTES
-                    + each.selector.heapBytes()
+                    + StateHeap.bytesOf(each.selector)
                     + each.ready.heapBytes()
                     + each.returned.heapBytes();
         }
@@ -196,8 +197,11 @@ public final class Screening {
     }
 
     public boolean hasRoomFor(Selector selector) {
-        return selections.values().stream().filter(each -> !each.isIdle()).count() < mostSelections()
-                || find(selector) != null;
+        return selections.values().stream().filter(each -> !each.isIdle()).count() < mostSelections() || has(selector);
+    }
+
+    public boolean has(Selector selector) {
+        return find(selector) != null;
     }
 
     /** Before a new consumer of a work queue is added to the subscription. */

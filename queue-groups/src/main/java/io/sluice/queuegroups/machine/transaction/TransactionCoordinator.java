@@ -31,7 +31,7 @@ final class TransactionCoordinator {
     /** An id with more markers on their way begins no transaction. */
     private static final int MAX_MARKERS = 2 * Partitions.MAX_COUNT;
 
-    /** An open transaction may stage so much also without heap. */
+    /** An open transaction may stage so much from its tenant's overdraft. */
     private static final int SMALL_STAGED_BYTES = 8 << 10;
 
     private static final int STAGED_BYTES_A_UNIT = 128;
@@ -61,7 +61,7 @@ final class TransactionCoordinator {
 
     private void init(ClientKey client, TransactionStep step) {
         TransactionRow known = rows.find(step.name());
-        TransactionRow row = known == null ? rows.make(step.name(), lacksHeap()) : known;
+        TransactionRow row = known == null && hasOverdraft() ? rows.make(step.name(), lacksHeap()) : known;
         if (row == null) {
             tell(client, StepOutcome.of(lacksHeap() ? Status.NO_HEAP : Status.TOO_MANY_IDS));
             return;
@@ -120,7 +120,10 @@ final class TransactionCoordinator {
     private Status add(TransactionRow row, TransactionStep step) {
         String consumerGroup = step.consumerGroup();
         // Without heap no batch is taken either. But a transaction that has all its records must be able to finish.
-        if (lacksHeap() && (!row.isOpen() || !step.partitions().isEmpty())) {
+        boolean exempt = row.isOpen()
+                && step.partitions().isEmpty()
+                && (hasOverdraft() || row.consumerGroups.contains(consumerGroup));
+        if (lacksHeap() && !exempt) {
             return Status.NO_HEAP;
         } else if (!row.isOpen()) {
             if (rows.openCount() >= MAX_OPEN) {
@@ -157,9 +160,8 @@ final class TransactionCoordinator {
         if (row.stagedBytes + moreBytes > TransactionStep.MAX_STAGED_BYTES) {
             return Status.TOO_MANY_OFFSETS;
         }
-        Status status = moreBytes > 0 && lacksHeap() && row.stagedBytes + moreBytes > SMALL_STAGED_BYTES
-                ? Status.NO_HEAP
-                : offsets.stage(step);
+        boolean exempt = hasOverdraft() && (moreBytes <= 0 || row.stagedBytes + moreBytes <= SMALL_STAGED_BYTES);
+        Status status = lacksHeap() && !exempt ? Status.NO_HEAP : offsets.stage(step);
         row.stagedBytes += status == Status.DONE ? moreBytes : 0;
         return status;
     }
@@ -242,6 +244,10 @@ final class TransactionCoordinator {
                 finish(row, TransactionPhase.FENCED);
             }
         }
+    }
+
+    private boolean hasOverdraft() {
+        return context.shard().hasOverdraft();
     }
 
     private boolean lacksHeap() {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.transaction;
 
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.api.transaction.TransactionPhase;
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** One transactional id with its latest transaction. {@link TransactionRows#changed} must follow each change. */
 final class TransactionRow {
     private static final int HEAP_BYTES = 640;
-    private static final int TOPIC_HEAP_BYTES = 160;
+    /** With the queue's name, which has at most 80 characters of ASCII. */
+    private static final int TOPIC_HEAP_BYTES = 220;
+
     private static final int ITEM_HEAP_BYTES = 64;
 
     final long id;
@@ -92,14 +95,11 @@ final class TransactionRow {
     }
 
     long heapBytes() {
-        long bytes = HEAP_BYTES
-                + name.length()
+        return HEAP_BYTES
+                + TextHeap.bytes(name)
                 + (long) TOPIC_HEAP_BYTES * partitions.size()
-                + (long) ITEM_HEAP_BYTES * groupIds.size();
-        for (String group : consumerGroups) {
-            bytes += ITEM_HEAP_BYTES + group.length();
-        }
-        return bytes;
+                + (long) ITEM_HEAP_BYTES * (groupIds.size() + consumerGroups.size())
+                + TextHeap.sum(consumerGroups);
     }
 
     void write(StateWriter out) {

@@ -107,8 +107,9 @@ final class TransactionRows {
         } else {
             row.partitions.clear();
         }
-        heapBytes += row.heapBytes() - row.countedBytes;
+        heapBytes -= row.countedBytes;
         row.countedBytes = row.heapBytes();
+        heapBytes += row.countedBytes;
         long expiryMs = row.isUnfinished() ? DueTimes.NEVER : row.phaseMs + EXPIRY_MS;
         open.set(row.id, row.isOpen() ? row.phaseMs + row.timeoutMs : DueTimes.NEVER);
         usedOnce.set(row.id, row.number <= 1 ? expiryMs : DueTimes.NEVER);

@@ -70,6 +70,9 @@ public final class ShardFigures implements ChangeVisitor {
     private Map<Long, List<Held>> consumers = new LinkedHashMap<>();
     private @Nullable ShardMachine machine;
     private boolean looking;
+    /** Whether the first look at this machine is still charging its stored state. */
+    private boolean loading;
+
     private boolean leads;
     /** Whether it is news what became of messages: other leaders counted what was before. */
     private boolean counts;
@@ -123,9 +126,14 @@ public final class ShardFigures implements ChangeVisitor {
         if (now != machine) {
             forget();
             machine = now;
+            loading = true;
         }
         history.looking(now.queues().firstChangeMs(), now.timeMs());
         looking = now.queues().tellChanges(MOST_AT_ONCE, this);
+        if (loading) {
+            node.heap().resetOverdrafts();
+            loading = looking;
+        }
         if (!looking) {
             dropped.end();
             history.looked();

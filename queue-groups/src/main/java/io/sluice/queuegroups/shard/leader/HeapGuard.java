@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard.leader;
 
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -23,13 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the shard's context.
  */
 final class HeapGuard {
-    /** With more room than this, publishes and receives are not looked into, and counts need not be early. */
+    /** With more room than this, publishes and receives get no advance, and counts need not be early. */
     private static final long AMPLE_BYTES = 16 << 20;
 
-    private static final int THING_BYTES = 2_000;
-    private static final int SMALL_THING_BYTES = 200;
-    /** Parsed and indexed, a selector or a pattern takes many times its text. */
-    private static final int BYTES_FOR_TEXT_BYTE = 8;
+    /** How far one command may take a tenant beyond its room. */
+    private static final int MAX_OVERSHOOT_BYTES = 256 << 10;
 
     private static final int DELAYED_MESSAGE_BYTES = 400;
     /** As a key of a state queue, or as an id that finds repeats. */
@@ -69,37 +68,67 @@ final class HeapGuard {
         return refusal != null ? refusal : account.refusal(tenantId, HeapUse.UNACKED, 0);
     }
 
+    /** Why the publish must be refused even if it has no messages, or null. */
+    @Nullable
+    String markRefusal(ShardCommand publish) {
+        HeapDemand mark = HeapDemand.ofMark(publish);
+        return mark == null || fitsOverdraft(publish.tenantId(), HeapUse.SUBSCRIPTIONS, mark)
+                ? null
+                : account.refusal(publish.tenantId(), HeapUse.SUBSCRIPTIONS, mark.bytes());
+    }
+
     /**
-     * Another command, flagged if it must not make anything new. It is not refused as a whole: consumers declare again
+     * The command, flagged if it must not make anything new. It is not refused as a whole: consumers declare again
      * what exists, and only they can free the memory.
      */
     ShardCommand limit(ShardCommand command, int version) {
-        HeapUse use = useOf(command.type());
-        if (use == null || version < command.type().overLimitSince()) {
+        CommandType type = command.type();
+        HeapUse use = HeapDemand.useOf(type);
+        if (use == null) {
             return command;
         }
+        HeapDemand demand = HeapDemand.of(command);
+        boolean hasRoom = hasRoom(command, use, demand);
+        ShardCommand limited = hasRoom || version < type.overLimitSince() ? command : command.overLimit();
+        if (!type.mayOverdraw() || !FormatFeature.HEAP_OVERDRAFT.isIn(version)) {
+            return limited;
+        }
+        HeapUse second = demand.alsoGrows();
+        boolean fits = (hasRoom || fitsOverdraft(command.tenantId(), use, demand))
+                && (second == null || account.allowsWithOverdraft(command.tenantId(), second, 0, demand.purpose()));
+        return fits ? limited : limited.withoutOverdraft();
+    }
+
+    /** Whether a step of a transaction must be sent again, since older replicas would let it exceed the overdraft. */
+    boolean mustWait(ShardCommand command, int version) {
+        if (command.type() != CommandType.TRANSACT || FormatFeature.HEAP_OVERDRAFT.isIn(version)) {
+            return false;
+        }
+        HeapDemand demand = HeapDemand.of(command);
+        return demand.bytes() > 0
+                && !hasRoom(command, HeapUse.SUBSCRIPTIONS, demand)
+                && !fitsOverdraft(command.tenantId(), HeapUse.SUBSCRIPTIONS, demand);
+    }
+
+    private boolean fitsOverdraft(long tenantId, HeapUse use, HeapDemand demand) {
+        return account.allowsWithOverdraft(tenantId, use, demand.bytes(), demand.purpose());
+    }
+
+    private boolean hasRoom(ShardCommand command, HeapUse use, HeapDemand demand) {
+        long neededBytes = Math.max(0, demand.bytes() - MAX_OVERSHOOT_BYTES);
         // These come all the time and rarely make anything, so they leave no event.
-        boolean routine = command.type() == CommandType.CHANGE_PRESENCE
-                || command.type() == CommandType.TRANSACT
-                || (command.type() == CommandType.RECEIVE && (command.flags() & ReceiveCommand.OPTIONS) == 0);
-        boolean allowed = routine
-                ? account.allows(command.tenantId(), use, 0)
-                : account.refusal(command.tenantId(), use, 0) == null;
-        return allowed ? command : command.overLimit();
+        boolean routine = switch (command.type()) {
+            case PUBLISH, SKIP_SEQUENCES, CHANGE_PRESENCE, TRANSACT -> true;
+            case RECEIVE -> (command.flags() & ReceiveCommand.OPTIONS) == 0;
+            default -> false;
+        };
+        return routine
+                ? account.allows(command.tenantId(), use, neededBytes)
+                : account.refusal(command.tenantId(), use, neededBytes) == null;
     }
 
     private HeapUse publishUse() {
         return holdsBodies ? HeapUse.MEMORY_GROUPS : HeapUse.BACKLOG;
-    }
-
-    private @Nullable HeapUse useOf(CommandType type) {
-        return switch (type) {
-            case PUBLISH -> publishUse();
-            case DECLARE, CHANGE_ROUTING -> HeapUse.QUEUES;
-            case SUBSCRIBE, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT -> HeapUse.SUBSCRIPTIONS;
-            case OPEN_PRODUCER -> HeapUse.PRODUCERS;
-            default -> null;
-        };
     }
 
     private boolean isAmple(long tenantId, HeapUse use) {
@@ -107,15 +136,15 @@ final class HeapGuard {
     }
 
     private long advanceBytes(ShardCommand command, HeapUse use) {
-        return switch (command.type()) {
-            case PUBLISH -> isAmple(command.tenantId(), use) ? 0 : publishBytes(command);
-            case RECEIVE -> isAmple(command.tenantId(), use) ? 0 : receiveBytes(command);
-            case CHANGE_PRESENCE, TRANSACT ->
-                SMALL_THING_BYTES + (long) BYTES_FOR_TEXT_BYTE * command.head().remaining();
-            case OPEN_PRODUCER, CLAIM ->
-                SMALL_THING_BYTES + (long) command.head().remaining();
-            default -> THING_BYTES + (long) BYTES_FOR_TEXT_BYTE * command.head().remaining();
-        };
+        CommandType type = command.type();
+        if (type == CommandType.PUBLISH) {
+            return isAmple(command.tenantId(), use) ? 0 : publishBytes(command);
+        }
+        boolean mayGrow = (command.flags() & ShardCommand.OVER_LIMIT) == 0
+                || type.mayOverdraw() && (command.flags() & ShardCommand.NO_OVERDRAFT) == 0;
+        return !mayGrow || type == CommandType.RECEIVE && isAmple(command.tenantId(), use)
+                ? 0
+                : HeapDemand.of(command).bytes();
     }
 
     private long publishBytes(ShardCommand publish) {
@@ -131,17 +160,10 @@ final class HeapGuard {
         return bytes;
     }
 
-    private static long receiveBytes(ShardCommand receive) {
-        return THING_BYTES
-                * ReceiveCommand.read(new PayloadReader(receive)).requests().stream()
-                        .filter(request -> !request.subscription().isEmpty())
-                        .count();
-    }
-
     /** The command waits for the log. */
     void admitted(Pending pending) {
         ShardCommand command = pending.command();
-        HeapUse use = (command.flags() & ShardCommand.OVER_LIMIT) == 0 ? useOf(command.type()) : null;
+        HeapUse use = command.type() == CommandType.PUBLISH ? publishUse() : HeapDemand.useOf(command.type());
         long bytes = use == null ? 0 : advanceBytes(command, use);
         if (use != null && bytes > 0) {
             account.charge(command.tenantId(), use, bytes);

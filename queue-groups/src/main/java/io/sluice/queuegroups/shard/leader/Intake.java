@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.leader;
 
+import io.sluice.config.HeapUse;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -95,34 +96,40 @@ public final class Intake {
         if (!command.isKnownIn(version)) {
             failed.failed(command, ErrorCode.UNAVAILABLE, ShardCommand.TOO_NEW);
         } else if (command.type() == CommandType.PUBLISH) {
-            takePublish(command, failed);
+            takePublish(command, version, failed);
         } else if (command.sizeBytes() > bounds.maxCommandBytes()) {
             failed.failed(
                     command, ErrorCode.TOO_LARGE, "at most " + bounds.maxCommandBytes() + " bytes in one command");
+        } else if (heap.mustWait(command, version)) {
+            failed.failed(command, ErrorCode.UNAVAILABLE, HeapUse.SUBSCRIPTIONS.refusal());
         } else {
             takeOther(heap.limit(command, version), failed);
         }
     }
 
-    private void takePublish(ShardCommand publish, Failed failed) {
+    private void takePublish(ShardCommand publish, int version, Failed failed) {
         String heapShort = heap.refusal(publish);
+        String markShort = heap.markRefusal(publish);
         if (publish.sizeBytes() > bounds.maxCommandBytes()) {
             refuse(
                     publish,
+                    version,
                     ErrorCode.TOO_LARGE,
                     "at most " + bounds.maxCommandBytes() + " bytes in one publish",
                     failed);
         } else if (!diskShort.isEmpty()) {
-            refuse(publish, ErrorCode.THROTTLED, diskShort, failed);
+            refuse(publish, version, ErrorCode.THROTTLED, diskShort, failed);
         } else if (heapShort != null && !frees.test(publish)) {
-            refuse(publish, ErrorCode.THROTTLED, heapShort, failed);
+            refuse(publish, version, ErrorCode.THROTTLED, heapShort, failed);
+        } else if (markShort != null) {
+            refuse(publish, version, ErrorCode.THROTTLED, markShort, failed);
         } else if (!room.admits(publish.tenantId(), queue.pendingBytes(publish.tenantId())) && !frees.test(publish)) {
-            refuse(publish, ErrorCode.THROTTLED, MemoryRoom.FULL, failed);
+            refuse(publish, version, ErrorCode.THROTTLED, MemoryRoom.FULL, failed);
         } else if (exceeds(publish, publishBytes())) {
-            refuse(publish, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);
+            refuse(publish, version, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);
         } else {
             figures.tenant(publish.tenantId()).published(PublishCommand.countOf(publish));
-            admit(publish);
+            admit(heap.limit(publish, version));
         }
     }
 
@@ -134,8 +141,10 @@ public final class Intake {
         return Math.min(bounds.maxPendingBytes(), 2 * bounds.maxPendingBytes() - queue.pendingBytes());
     }
 
-    private void refuse(ShardCommand publish, ErrorCode code, String message, Failed failed) {
-        takeOther(ShardRefusals.skip(publish, code, message), (skip, why, text) -> failed.failed(publish, why, text));
+    private void refuse(ShardCommand publish, int version, ErrorCode code, String message, Failed failed) {
+        takeOther(
+                heap.limit(ShardRefusals.skip(publish, code, message), version),
+                (skip, why, text) -> failed.failed(publish, why, text));
     }
 
     private void takeOther(ShardCommand command, Failed failed) {

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control.tenants;
 
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.TextHeap;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.identity.Key;
 import java.util.Collection;
@@ -16,7 +17,7 @@ public final class DefinitionSizes {
     /** A permission or an authority is kept as text, and parsed. */
     private static final int PARSED = 4;
 
-    private static final int GROUP_IN_SHARD_BYTES = 6_200;
+    private static final int GROUP_IN_SHARD_BYTES = 7_200;
     private static final int QUEUE_IN_SHARD_BYTES = 2_700;
     private static final int SUBSCRIPTION_IN_SHARD_BYTES = 1_200;
     private static final int BYTES_FOR_PATTERN_CHAR = 30;
@@ -35,7 +36,9 @@ public final class DefinitionSizes {
         for (GroupRecord group : groups) {
             bytes += GROUP_BYTES;
             for (QueueRecord queue : group.queues().values()) {
-                bytes += QUEUE_BYTES + queue.name().length() + queue.options().heapBytes();
+                bytes += QUEUE_BYTES
+                        + TextHeap.bytes(queue.name())
+                        + queue.options().heapBytes();
                 bytes += queue.labels().isEmpty()
                         ? 0
                         : ofTexts(queue.labels().keySet())
@@ -50,8 +53,7 @@ public final class DefinitionSizes {
     }
 
     public static long inControl(ClientTrust trust) {
-        long bytes = ofTexts(trust.revoked())
-                + (trust.ca() == null ? 0 : (long) PARSED * trust.ca().length());
+        long bytes = ofTexts(trust.revoked()) + (trust.ca() == null ? 0 : (long) PARSED * TextHeap.bytes(trust.ca()));
         for (ClientTrust.Rule rule : trust.rules()) {
             bytes += KEY_BYTES + PARSED * ofTexts(rule.permissions());
         }
@@ -74,33 +76,25 @@ public final class DefinitionSizes {
                 bytes += QUEUE_IN_SHARD_BYTES
                         + queue.options().heapBytes()
                         + (long) SUBSCRIPTION_IN_SHARD_BYTES * filters.size()
-                        + BYTES_FOR_PATTERN_CHAR * (chars(filters) + chars(selectors));
+                        + BYTES_FOR_PATTERN_CHAR * (TextHeap.sum(filters) + TextHeap.sum(selectors));
             }
         }
         return bytes;
     }
 
     /** Of all labels, declared subscriptions and their selectors. */
-    public static long textChars(TenantRecord tenant) {
+    public static long textBytes(TenantRecord tenant) {
         return tenant.groups().values().stream()
                 .flatMap(group -> group.queues().values().stream())
                 .flatMap(queue -> Stream.of(
                         queue.labels(),
                         queue.declaredSubscriptions(),
                         queue.options().get(QueueOption.SELECTORS).entries()))
-                .mapToLong(texts -> chars(texts.keySet()) + chars(texts.values()))
+                .mapToLong(texts -> TextHeap.sum(texts.keySet()) + TextHeap.sum(texts.values()))
                 .sum();
     }
 
     private static long ofTexts(Collection<String> texts) {
-        return (long) TEXT_BYTES * texts.size() + chars(texts);
-    }
-
-    private static long chars(Collection<String> texts) {
-        long count = 0;
-        for (String text : texts) {
-            count += text.length();
-        }
-        return count;
+        return (long) TEXT_BYTES * texts.size() + TextHeap.sum(texts);
     }
 }

@@ -15,6 +15,7 @@ import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.PresenceState;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
@@ -46,7 +47,7 @@ final class GroupPresence implements AdapterClient {
     static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
 
     private static final int PATIENCE_MS = 10_000;
-    private static final int ENTRY_HEAP_BYTES = 112;
+    private static final int ENTRY_HEAP_BYTES = 128;
     private static final int SMALL_READ_BYTES = 16 * 1024;
 
     private final ConsumerGroupKey key;
@@ -82,7 +83,7 @@ final class GroupPresence implements AdapterClient {
         this.services = services;
         this.whenEnded = whenEnded;
         LinkTraits traits = LinkTraits.of("kafka", Trait.CLOSES_WHEN_SENT_AWAY, Trait.INTERNAL)
-                .withHeap(1_500 + 2 * key.groupId().length(), 0, 0);
+                .withHeap(1_500 + 2 * TextHeap.bytes(key.groupId()), 0, 0);
         this.gateway = new AdapterSession(services, services.peer(remoteHost), traits, this);
     }
 
@@ -179,7 +180,9 @@ final class GroupPresence implements AdapterClient {
     }
 
     private static long heapBytes(Piece piece) {
-        return piece.bytes + ENTRY_HEAP_BYTES * (2L + piece.entries.size());
+        return TextHeap.sum(piece.entries.keySet())
+                + TextHeap.sum(piece.entries.values())
+                + ENTRY_HEAP_BYTES * (2L + piece.entries.size());
     }
 
     private void sendNext() {
@@ -274,7 +277,9 @@ final class GroupPresence implements AdapterClient {
         String old = value.isEmpty() ? entries.remove(name) : entries.put(name, value);
         long moreBytes =
                 PresenceState.entryBytes(name, value) - (old == null ? 0L : PresenceState.entryBytes(name, old));
-        heap().add(moreBytes + (long) ENTRY_HEAP_BYTES * (entries.size() - countBefore));
+        heap().add((long) ENTRY_HEAP_BYTES * (entries.size() - countBefore)
+                + TextHeap.entryBytes(name, value)
+                - TextHeap.entryBytes(name, old));
         if (StoredConsumerGroup.isOffset(name)) {
             offsetBytes += moreBytes;
         }

@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.protocol.TextHeap;
 import java.util.Collections;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -71,9 +72,6 @@ final class EpochMember {
     /** Without its partitions and its subscription. */
     long heapBytes() {
         String instanceId = identity.instanceId();
-        return HEAP_BYTES
-                + details.heapBytes()
-                + 4L * id().length()
-                + (instanceId == null ? 0 : 2L * instanceId.length());
+        return HEAP_BYTES + details.heapBytes() + 2L * TextHeap.bytes(id()) + TextHeap.bytes(instanceId);
     }
 }

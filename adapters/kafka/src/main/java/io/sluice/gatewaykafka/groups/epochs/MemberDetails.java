@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
+import io.sluice.protocol.TextHeap;
 import org.jspecify.annotations.Nullable;
 
 /** What a member says of itself beside its subscription. */
@@ -20,6 +21,6 @@ public record MemberDetails(
     }
 
     long heapBytes() {
-        return 2L * (clientId.length() + (rackId == null ? 0 : rackId.length()));
+        return (long) TextHeap.bytes(clientId) + TextHeap.bytes(rackId);
     }
 }

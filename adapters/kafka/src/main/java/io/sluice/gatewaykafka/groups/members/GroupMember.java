@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka.groups.members;
 
 import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
@@ -99,9 +100,6 @@ final class GroupMember {
 
     long heapBytes() {
         String instanceId = identity.instanceId();
-        return HEAP_BYTES
-                + profile.heapBytes()
-                + assignment.remaining()
-                + (instanceId == null ? 0 : 2L * instanceId.length());
+        return HEAP_BYTES + profile.heapBytes() + assignment.remaining() + TextHeap.bytes(instanceId);
     }
 }

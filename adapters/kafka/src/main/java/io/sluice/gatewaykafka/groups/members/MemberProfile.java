@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.members;
 
+import io.sluice.protocol.TextHeap;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +23,10 @@ public record MemberProfile(
     }
 
     long heapBytes() {
-        long bytes = 2L * clientId.length();
+        long bytes = TextHeap.bytes(clientId);
         for (Map.Entry<String, ByteBuffer> each : protocols.entrySet()) {
             bytes += PROTOCOL_HEAP_BYTES
-                    + 2L * each.getKey().length()
+                    + TextHeap.bytes(each.getKey())
                     + each.getValue().remaining();
         }
         return bytes;

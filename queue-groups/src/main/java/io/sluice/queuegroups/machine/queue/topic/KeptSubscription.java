@@ -89,7 +89,7 @@ final class KeptSubscription {
     }
 
     static long fixedHeapBytes(TopicSubscription from) {
-        return HEAP_BYTES + 2 * from.match().heapBytes();
+        return HEAP_BYTES + 2 * from.match().storedHeapBytes();
     }
 
     long bytes() {

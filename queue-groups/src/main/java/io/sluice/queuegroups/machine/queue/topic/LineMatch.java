@@ -4,6 +4,8 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.TextHeap;
+import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import java.util.Comparator;
@@ -44,6 +46,11 @@ public record LineMatch(String filter, Selector selector, int indexedBy, long ow
     }
 
     long heapBytes() {
+        return 2L * TextHeap.bytes(filter) + (selector.isAll() ? 0 : SELECTOR_HEAP_BYTES + StateHeap.bytesOf(selector));
+    }
+
+    /** The estimate that a deleted subscription stores in the state, so this formula is part of the format. */
+    long storedHeapBytes() {
         return 2L * filter.length() + (selector.isAll() ? 0 : SELECTOR_HEAP_BYTES + selector.heapBytes());
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.machine.queue.keyed.RetainedScan;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -51,7 +52,7 @@ final class SessionFeed {
     }
 
     private static long heapBytes(String filter) {
-        return SCAN_HEAP_BYTES + 2L * filter.length();
+        return SCAN_HEAP_BYTES + 2L * TextHeap.bytes(filter);
     }
 
     long heapBytes() {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -38,7 +39,7 @@ final class SessionLine implements Storage {
     private final SessionLines all;
     private final TreeMap<String, SessionLines.Route> filters = new TreeMap<>();
     private boolean absent;
-    private long filterChars;
+    private long filterBytes;
     private long messages;
     private long pooledMessages;
 
@@ -55,14 +56,14 @@ final class SessionLine implements Storage {
         remove(filter);
         SessionLines.Route route = new SessionLines.Route(filter, id, lasting);
         filters.put(filter, route);
-        filterChars += filter.length();
+        filterBytes += TextHeap.bytes(filter);
         all.add(route);
     }
 
     void remove(String filter) {
         SessionLines.Route route = filters.remove(filter);
         if (route != null) {
-            filterChars -= filter.length();
+            filterBytes -= TextHeap.bytes(filter);
             all.remove(route);
         }
     }
@@ -147,7 +148,7 @@ final class SessionLine implements Storage {
         SessionFeed feed = subscription == null ? null : subscription.feed;
         return HEAP_BYTES
                 + (long) FILTER_HEAP_BYTES * filters.size()
-                + filterChars
+                + filterBytes
                 + (feed == null ? 0 : feed.heapBytes());
     }
 

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue.topic;
 import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Retain;
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
@@ -59,7 +60,7 @@ public final class SessionLines {
     /** Most filters have no wildcard. They are found by their text, and need no nodes here. */
     private final FilterIndex<String> wildcards = new FilterIndex<>(KeySyntax.MQTT);
 
-    private long wildcardChars;
+    private long wildcardBytes;
     private long allowedBytes = ANY_BYTES;
     private int absentCount;
     private long absentMessages;
@@ -92,7 +93,7 @@ public final class SessionLines {
     void add(Route route) {
         if (isUnusedWildcard(route.filter)) {
             wildcards.put(route.filter, route.filter);
-            wildcardChars += route.filter.length();
+            wildcardBytes += TextHeap.bytes(route.filter);
         }
         routes.add(route);
     }
@@ -101,7 +102,7 @@ public final class SessionLines {
         routes.remove(route);
         if (isUnusedWildcard(route.filter)) {
             wildcards.put(route.filter, null);
-            wildcardChars -= route.filter.length();
+            wildcardBytes -= TextHeap.bytes(route.filter);
         }
     }
 
@@ -243,7 +244,7 @@ public final class SessionLines {
     }
 
     StateHeap heap() {
-        return StateHeap.ofSubscriptions(wildcards.heapBytes() + wildcardChars)
+        return StateHeap.ofSubscriptions(wildcards.heapBytes() + wildcardBytes)
                 .plus(StateHeap.ofBacklog((long) POOLED_HEAP_BYTES * pool.runs()));
     }
 

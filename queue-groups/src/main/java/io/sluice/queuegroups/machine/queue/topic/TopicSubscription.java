@@ -9,6 +9,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -144,7 +145,7 @@ public final class TopicSubscription implements RedriveTarget {
 
     /** While it is dormant. It never changes. */
     long heapBytes() {
-        return DORMANT_HEAP_BYTES + name.length() + (screened == null ? 0 : screened.heapBytes());
+        return DORMANT_HEAP_BYTES + TextHeap.bytes(name) + (screened == null ? 0 : screened.heapBytes());
     }
 
     boolean isDurable() {

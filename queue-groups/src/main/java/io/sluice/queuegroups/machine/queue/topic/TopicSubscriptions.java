@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicSubscriptions {
     private static final int ACTIVE_HEAP_BYTES = 1_700;
-    /** So many can be pulled from whatever the tenant holds, since that frees memory. */
+    /** So many can be pulled from on the tenant's overdraft, since that frees memory. */
     private static final int ALWAYS_ACTIVE = 64;
 
     private static final String NO_MEMORY = StateHeap.refusal("delete subscriptions or kept sessions");
@@ -322,7 +322,7 @@ public final class TopicSubscriptions {
                             ? "the queue is a topic: name one of its durable subscriptions"
                             : "the queue has form " + form
                                     + ": name a durable subscription, or set defaultSubscription");
-        } else if (found != null && found.isDormant() && !hasMemoryToWake()) {
+        } else if (found != null && !hasMemoryToPull(found)) {
             refuse.accept(ErrorCode.QUOTA_EXCEEDED, NO_MEMORY);
         } else if (spec.hasFilterOrOptions()) {
             TopicSubscription joined = join(spec.withDurable(true), "", refuse);
@@ -336,8 +336,13 @@ public final class TopicSubscriptions {
     }
 
     /** A pull receive makes a subscription active for good. */
-    private boolean hasMemoryToWake() {
-        return !shared.context().shard().isOverLimit() || shared.activeIds().size() < ALWAYS_ACTIVE;
+    private boolean hasMemoryToPull(TopicSubscription found) {
+        if (!shared.context().shard().isOverLimit()) {
+            return true;
+        }
+        return shared.context().shard().hasOverdraft()
+                ? !found.isDormant() || shared.activeIds().size() < ALWAYS_ACTIVE
+                : !found.isDormant() && found.subscription().pulls() != null;
     }
 
     /** A consumer or a pull receive comes. The subscription's next turn notes when it expires. */

@@ -1,0 +1,180 @@
+package io.sluice.queuegroups.shard.leader;
+
+import static io.sluice.queuegroups.shard.leader.GuardedShard.TENANT;
+import static io.sluice.queuegroups.shard.leader.GuardedShard.WORK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.config.HeapUse;
+import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.FormatVersion;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.command.ChangePresenceCommand;
+import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.sluice.queuegroups.api.command.EndPresenceCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.presence.StoredMqttSession;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Repeats each type of command with its largest fields until it is refused, and measures the heap that it has taken. */
+final class CommandHeapTest {
+    private static final int MAX_REPEATS = 20_000;
+    /** What the rest of the JVM may allocate or free between two measurements. */
+    private static final int NOISE_BYTES = 128 << 10;
+
+    /** Why no client can fill the heap by repeating commands of that type; null if it needs a case. */
+    private static @Nullable String excuse(CommandType type) {
+        return switch (type) {
+            case DELETE_QUEUE,
+                    DELETE_GROUP,
+                    PURGE_QUEUE,
+                    END_PRESENCE,
+                    TRUNCATE,
+                    UNSUBSCRIBE,
+                    FORWARDED,
+                    FORGET_USAGE,
+                    MARKED,
+                    LEAVE_GROUP,
+                    FORGET_IMPORT -> "It only removes state.";
+            case CHANGE_SUBSCRIPTION,
+                    SEEK,
+                    HOLD_EXPIRY,
+                    EXPECT_LOCKOUT,
+                    RESTORE_COUNTERS,
+                    CLOSE_PRODUCER,
+                    SET_PREFETCH,
+                    COUNT_READS,
+                    RAISE_VERSION,
+                    STATE_HASH,
+                    SET_LIMITS,
+                    OUTAGE,
+                    SUSPEND_GROUP,
+                    GRANT_UNACKED,
+                    HOLD_GROUP -> "It changes a fixed number of fields of something that is charged already.";
+            case SETTLE, SETTLE_RECEIPTS, DETACH_CONSUMER, ATTACH_CONSUMER, GATEWAY_LOST, TICK, FAN_OUT ->
+                "It delivers or returns stored messages, within UnackedRunLimit. StateHeapTest measures those.";
+            case REDRIVE, PICK_MESSAGES, FORWARD, RELOCATE, SORT_LANES, DROP ->
+                "It moves or drops messages that a PUBLISH was charged for.";
+            case KEEP_DELETED, KEEP_SUBSCRIPTION -> "It moves a charge to HeapAccount.KEPT, which ItemEraser limits.";
+            case COPY_SUBSCRIPTION -> "It creates what a SUBSCRIBE does, by the same code and for the same use.";
+            case SCREEN -> "SelectorScanner sizes it by the tenant's room. StateHeapTest measures its matches.";
+            case MARK -> "It opens one branch of a fixed size for a partition that a TRANSACT was admitted to add.";
+            case RESTORE_MESSAGES, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP ->
+                "It brings stored data of a move or an import, which must arrive whole.";
+            default -> null;
+        };
+    }
+
+    static Stream<LargestCommands.Growth> growths() {
+        return LargestCommands.all();
+    }
+
+    @Test
+    void eachTypeIsCoveredOrExcused() {
+        assertThat(growths().map(LargestCommands.Growth::type).distinct())
+                .as("a new type needs a case in LargestCommands, or an excuse")
+                .containsExactlyInAnyOrderElementsOf(Stream.of(CommandType.values())
+                        .filter(type -> excuse(type) == null)
+                        .toList());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("growths")
+    void itIsRefusedInTimeAndItsChargeCoversTheLiveHeap(LargestCommands.Growth growth) {
+        GuardedShard shard = new GuardedShard(FormatVersion.NEWEST);
+        growth.prepare().accept(shard);
+        shard.types.clear();
+        growth.repeat().accept(shard, LargestCommands.FIRST);
+        assertThat(shard.refusal).isNull();
+        assertThat(shard.types).contains(growth.type());
+        long chargedBefore = shard.count();
+        long liveBefore = liveBytes();
+        repeatUntilRefused(shard, growth.repeat());
+        double charged = (double) (shard.count() - chargedBefore);
+        double live = (double) (liveBytes() - liveBefore);
+        assertThat(charged)
+                .as("the charge for %.0f live bytes", live)
+                .isBetween(0.8 * (live - NOISE_BYTES), 1.4 * (live + NOISE_BYTES));
+        shard.machine.verify();
+    }
+
+    /** The serial collector removes all garbage only at every fourth run. */
+    private static long liveBytes() {
+        long minBytes = Long.MAX_VALUE;
+        for (int run = 0; run < 4; run++) {
+            System.gc();
+            minBytes = Math.min(
+                    minBytes,
+                    Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
+        }
+        return minBytes;
+    }
+
+    private static void repeatUntilRefused(GuardedShard shard, ObjIntConsumer<GuardedShard> repeat) {
+        long maxBytes = shard.account.uncrowdedBytes() * 9 / 8;
+        for (int i = 1; shard.refusal == null && i < MAX_REPEATS; i++) {
+            repeat.accept(shard, LargestCommands.FIRST + i);
+            assertThat(shard.account.heldBytes(TENANT))
+                    .as("share and overdraft")
+                    .isLessThan(maxBytes);
+        }
+        assertThat(shard.refusal).containsIgnoringCase("heap");
+        assertThat(shard.count()).isLessThan(maxBytes);
+        shard.refusal = null;
+    }
+
+    private static GuardedShard withOpenTransactions(int version) {
+        GuardedShard shard = new GuardedShard(version);
+        IntStream.range(0, LargestCommands.OWNER_COUNT)
+                .forEach(i -> LargestCommands.begin(shard, LargestCommands.FIRST + i));
+        return shard;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, FormatVersion.NEWEST})
+    void aBurstEndsAtTheOverdraftAndTransactionsCanStillEnd(int version) {
+        GuardedShard shard = withOpenTransactions(version);
+        shard.counts = false;
+        repeatUntilRefused(shard, LargestCommands::addGroup);
+        shard.account.charge(TENANT, HeapUse.SUBSCRIPTIONS, 1 << 20);
+        for (int i = LargestCommands.FIRST; i < LargestCommands.FIRST + LargestCommands.OWNER_COUNT; i++) {
+            shard.transact(TransactionStep.end("t" + i, LargestCommands.writer(i), 1, i % 2 == 0));
+        }
+        shard.count();
+        LargestCommands.begin(shard, 1);
+        assertThat(shard.refusal).isNull();
+    }
+
+    @Test
+    void transactionsLeaveOverdraftForSessionsAndConsumersNeedNone() {
+        GuardedShard shard = withOpenTransactions(FormatVersion.NEWEST);
+        LargestCommands.claim(shard, 5);
+        shard.publish(WORK, LargestCommands.message("k"), null, null);
+        repeatUntilRefused(shard, LargestCommands::addGroup);
+        shard.send(6, new ClaimCommand("", "key", ClaimMode.REFUSE, 0, 0, 0, ByteBuffer.allocate(0)));
+        shard.send(0, new ChangePresenceCommand(5, 1, false, false, -1, StoredMqttSession.delivery(1, "a")));
+
+        shard.account.charge(TENANT, HeapUse.SUBSCRIPTIONS, shard.account.capacityBytes());
+        shard.send(0, new ChangePresenceCommand(5, 2, false, false, -1, StoredMqttSession.delivery(1, "b")));
+        shard.send(0, new ChangePresenceCommand(5, 3, false, false, -1, StoredMqttSession.deliveryRemoval(1)));
+        shard.send(7, new SubscribeCommand(WORK, 1, 1_000));
+        assertThat(shard.effects).hasAtLeastOneElementOfType(Effect.Deliver.class);
+        shard.send(
+                7,
+                new SettleCommand(2, 1, 1, List.of(new SettleCommand.Settlement(SettleCommand.Outcome.ACK, 0, 1, 1))));
+        shard.send(0, new EndPresenceCommand(1));
+        assertThat(shard.refusal).isNull();
+        assertThat(shard.machine.ledgers().usage(TENANT).storageBytes()).isZero();
+    }
+}
