@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -55,14 +56,16 @@ final class KafkaLoginTest {
     }
 
     @Test
-    void franzGoIsOfferedNoTopicIds() {
-        for (String software : List.of("kgo", "librdkafka")) {
+    void franzGoIsOfferedNoTopicIdsUnderAnyNameOfItsOwn() {
+        List<String> withIds = List.of("apache-kafka-java", "librdkafka", "confluent-kafka-python");
+        for (String software :
+                Stream.concat(withIds.stream(), Stream.of("kgo", "billing", "")).toList()) {
             ApiVersionsResponseData answer = rig.connect()
                     .ask(new ApiVersionsRequestData().setClientSoftwareName(software), ApiVersionsResponseData.class);
             for (ApiKeys api : List.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.OFFSET_COMMIT, ApiKeys.OFFSET_FETCH)) {
                 String fields = api.messageType
                         .requestSchemas()[answer.apiKeys().find(api.id).maxVersion()].toString();
-                assertThat(fields.contains("topic_id")).as(software + " " + api).isEqualTo(!software.equals("kgo"));
+                assertThat(fields.contains("topic_id")).as(software + " " + api).isEqualTo(withIds.contains(software));
             }
         }
     }

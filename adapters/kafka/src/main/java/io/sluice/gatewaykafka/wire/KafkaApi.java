@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.wire;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ public enum KafkaApi {
     private static final Map<Integer, KafkaApi> BY_KEY =
             Stream.of(values()).collect(Collectors.toUnmodifiableMap(api -> api.key, api -> api));
 
+    private static final Pattern ADOPTS_TOPIC_IDS = Pattern.compile("apache-kafka-java|librdkafka|confluent-kafka-.+");
+
     public final int key;
     public final int minVersion;
     public final int maxVersion;
@@ -72,12 +75,13 @@ public enum KafkaApi {
     }
 
     /**
-     * franz-go keeps the id of a topic that is made again, and would stall. So it is offered no version with ids.
+     * Offers the versions with topic ids only to clients that are known to adopt the id of a recreated topic. franz-go
+     * keeps the old id and would stall, and a program can give it any name.
      *
      * @param software what the client calls itself in ApiVersions
      */
     public int advertisedMaxVersion(String software) {
-        return !software.equals("kgo")
+        return ADOPTS_TOPIC_IDS.matcher(software).matches()
                 ? maxVersion
                 : switch (this) {
                     case PRODUCE, FETCH -> 12;
