@@ -47,7 +47,11 @@ public final class FakeQueueAdmin implements QueueAdmin {
 
     /** Makes its group too, and the siblings for its partitions. A queue that gets more partitions keeps its ids. */
     public void makeQueue(String address, Map<String, ?> settings) {
-        put(QueueAddress.of(address), QueueOptions.DEFAULT.with(settings), Map.of(), false);
+        makeQueue(address, settings, Map.of());
+    }
+
+    public void makeQueue(String address, Map<String, ?> settings, Map<String, String> labels) {
+        put(QueueAddress.of(address), QueueOptions.DEFAULT.with(settings), labels, false);
     }
 
     private void put(QueueAddress queue, QueueOptions options, Map<String, String> labels, boolean keepsId) {

@@ -23,7 +23,17 @@ public record BrokerConfig(String key, ConfigKind kind, String standard) {
             new BrokerConfig("group.consumer.session.timeout.ms", ConfigKind.ints(6_000, 1_800_000), "45000");
     public static final BrokerConfig HEARTBEAT_INTERVAL =
             new BrokerConfig("group.consumer.heartbeat.interval.ms", ConfigKind.ints(100, 15_000), "5000");
-    static final List<BrokerConfig> ALL = List.of(AUTO_CREATE, PARTITIONS, SESSION_TIMEOUT, HEARTBEAT_INTERVAL);
+
+    /** Whether a missing consumer group is {@code GROUP_ID_NOT_FOUND} in DescribeGroups and OffsetCommit. */
+    public static final BrokerConfig GROUP_NOT_FOUND =
+            new BrokerConfig("sluice.group.not.found.enable", ConfigKind.flag(), "true");
+
+    /** Whether the tenant's {@code messageBytes} shows in Kafka's size configs and in errors of single records. */
+    public static final BrokerConfig SIZE_DETAILS =
+            new BrokerConfig("sluice.message.bytes.details.enable", ConfigKind.flag(), "true");
+
+    static final List<BrokerConfig> ALL =
+            List.of(AUTO_CREATE, PARTITIONS, SESSION_TIMEOUT, HEARTBEAT_INTERVAL, GROUP_NOT_FOUND, SIZE_DETAILS);
 
     /** Null unless it is set to a valid value. */
     @Nullable
@@ -37,6 +47,10 @@ public record BrokerConfig(String key, ConfigKind kind, String standard) {
 
     String value(TopicLookup topics) {
         return Objects.requireNonNullElse(override(topics), standard);
+    }
+
+    public boolean isEnabled(TopicLookup topics) {
+        return Boolean.parseBoolean(value(topics));
     }
 
     /** @param holder the queue {@link TopicLookup#BROKER_CONFIGS}, if it exists */

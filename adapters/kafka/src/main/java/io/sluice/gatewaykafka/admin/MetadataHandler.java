@@ -71,7 +71,7 @@ final class MetadataHandler implements KafkaHandler {
     private Future<Void> prepare(
             KafkaClient client, List<String> names, boolean mayCreate, Map<String, KafkaError> missing) {
         TopicLookup topics = client.topics();
-        boolean creates = mayCreate && Boolean.parseBoolean(BrokerConfig.AUTO_CREATE.value(topics));
+        boolean creates = mayCreate && BrokerConfig.AUTO_CREATE.isEnabled(topics);
         List<Future<AdminOutcome>> made = new ArrayList<>();
         String problem = null;
         for (String name : names) {

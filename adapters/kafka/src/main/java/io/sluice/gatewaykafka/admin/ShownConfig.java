@@ -31,7 +31,7 @@ record ShownConfig(
 
     /** Tools size their records by {@code max.message.bytes}, so its default shows no more than a record may have. */
     static String standardOf(KafkaConfig config, TopicLookup topics) {
-        return config == KafkaConfig.MAX_MESSAGE_BYTES
+        return config == KafkaConfig.MAX_MESSAGE_BYTES && BrokerConfig.SIZE_DETAILS.isEnabled(topics)
                 ? Long.toString(Math.min(Long.parseLong(config.standard()), topics.maxRecordBytes()))
                 : config.standard();
     }

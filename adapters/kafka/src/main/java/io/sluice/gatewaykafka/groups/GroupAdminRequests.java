@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups;
 
+import io.sluice.gatewaykafka.admin.BrokerConfig;
 import io.sluice.gatewaykafka.groups.coordinator.CoordinatedGroup;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupListing;
@@ -55,14 +56,18 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
         RequestFields in = request.body();
         List<String> ids = in.strings("groups");
         int operations = in.bool("includeAuthorizedOperations") ? OPERATIONS : OPERATIONS_NOT_ASKED;
+        boolean missingIsError =
+                BrokerConfig.GROUP_NOT_FOUND.isEnabled(request.client().topics());
         return callEach(request.client(), ids, Description::of, error -> new Description(error, "", "", "", List.of()))
-                .map(groups -> out ->
-                        out.list("groups", groups, each -> write(out, each.getKey(), each.getValue(), operations)));
+                .map(groups -> out -> out.list(
+                        "groups",
+                        groups,
+                        each -> write(out, each.getKey(), each.getValue(), operations, missingIsError)));
     }
 
     /** A missing group is an error only in the versions that can explain it. */
-    private static void write(AnswerWriter out, String id, Description group, int operations) {
-        boolean missing = group.state.equals(DEAD) && out.has("errorMessage");
+    private static void write(AnswerWriter out, String id, Description group, int operations, boolean missingIsError) {
+        boolean missing = missingIsError && group.state.equals(DEAD) && out.has("errorMessage");
         out.put("errorCode", missing ? KafkaError.GROUP_ID_NOT_FOUND : group.error)
                 .put("errorMessage", missing ? "the consumer group does not exist, or is not classic" : null)
                 .put("groupId", id)

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups;
 
+import io.sluice.gatewaykafka.admin.BrokerConfig;
 import io.sluice.gatewaykafka.groups.coordinator.ClientName;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
@@ -48,7 +49,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
         TopicLookup lookup = request.client().topics();
         List<CommittedOffset> offsets = new ArrayList<>();
         List<CheckedTopic> topics = in.list("topics", () -> readCommits(request, lookup, offsets));
-        KafkaError missing = request.version() >= NAMES_MISSING_GROUP
+        KafkaError missing = request.version() >= NAMES_MISSING_GROUP && BrokerConfig.GROUP_NOT_FOUND.isEnabled(lookup)
                 ? KafkaError.GROUP_ID_NOT_FOUND
                 : KafkaError.ILLEGAL_GENERATION;
         ClientName client = ClientName.of(request.client());

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.produce;
 
+import io.sluice.gatewaykafka.admin.BrokerConfig;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.MessageFormat;
@@ -26,7 +27,9 @@ final class OversizedRecords {
         if (blamed.isEmpty()) {
             return refusal;
         }
-        batch.blamed = blamed;
+        if (BrokerConfig.SIZE_DETAILS.isEnabled(client.topics())) {
+            batch.blamed = blamed;
+        }
         String cause = " exceeds the tenant's messageBytes of " + limitBytes
                 + " without compression, so its batch was refused: send smaller records, or raise that limit";
         // Most clients drop the text of an error. The event has no size, so that its repeats merge.

@@ -59,6 +59,20 @@ class GroupRequestsTest {
     }
 
     @Test
+    void aMissingGroupIsDeadInTheNewestVersionsIfTheQueueGroupAsksForThat() {
+        rig.node.admin.makeQueue(
+                "kafka/__broker_configs", Map.of(), Map.of("kafka.sluice.group.not.found.enable", "false"));
+        a.beginJoin(0);
+        a.joined();
+        assertThat(a.leave(0)).isEqualTo(Errors.NONE);
+        a.delete(2);
+
+        assertThat(a.describe(6)).extracting("errorCode", "groupState").containsExactly((short) 0, "Dead");
+        a.link.send(a.commitRequest("t", 1, 1, ""), 9);
+        assertThat(a.committed()).isEqualTo(Errors.ILLEGAL_GENERATION);
+    }
+
+    @Test
     void servesTheLifeOfAGroupInEachVersion() {
         for (int version = 0; version <= KafkaApi.OFFSET_COMMIT.maxVersion; version++) {
             GroupClient one = new GroupClient(rig, "g");

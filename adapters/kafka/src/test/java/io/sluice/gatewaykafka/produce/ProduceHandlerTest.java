@@ -175,6 +175,17 @@ class ProduceHandlerTest extends ProduceFixture {
     }
 
     @Test
+    void withoutSizeDetailsAllRecordsShareTheErrorOfTheirBatch() {
+        rig.node.admin.makeQueue(
+                "kafka/__broker_configs", Map.of(), Map.of("kafka.sluice.message.bytes.details.enable", "false"));
+        rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 1_000);
+        client.send(request(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[2_000]))));
+        var answer = partitions().get(0);
+        assertThat(answer.errorCode()).isEqualTo(Errors.MESSAGE_TOO_LARGE.code());
+        assertThat(answer.recordErrors()).isEmpty();
+    }
+
+    @Test
     void theRecordsOverMessageBytesAreNamed() {
         rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 1_000);
         SimpleRecord[] records = IntStream.of(976, 977, 1, 2_000)

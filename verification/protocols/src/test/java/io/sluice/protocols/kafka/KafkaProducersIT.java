@@ -7,9 +7,12 @@ import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -95,6 +98,12 @@ class KafkaProducersIT {
                             configs.get(broker).get().get("message.max.bytes"),
                             configs.get(broker).get().get("sluice.message.bytes")))
                     .allSatisfy(config -> assertThat(config.value()).isEqualTo("262144"));
+
+            AlterConfigOp off = new AlterConfigOp(
+                    new ConfigEntry("sluice.message.bytes.details.enable", "false"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(broker, List.of(off))).all().get();
+            var shown = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+            assertThat(shown.get("message.max.bytes").value()).isEqualTo("1048588");
         }
     }
 
