@@ -27,17 +27,19 @@ final class HeldRejects {
         this.channel = channel;
     }
 
-    /** Returns those of a requeuing {@code basic.nack} that are not of a cancelled consumer, and settles the others. */
+    /** Returns those of a requeuing {@code basic.nack} that no cancel excuses, and settles the others. */
     List<UnackedTags.Unacked> withoutCancelled(List<UnackedTags.Unacked> nacked) {
-        if (!channel.session.host.excusesFailures() || nacked.stream().noneMatch(HeldRejects::isCancelled)) {
+        if (nacked.stream().noneMatch(HeldRejects::isExcused)) {
             return nacked;
         }
-        leave(nacked.stream().filter(HeldRejects::isCancelled).toList());
-        return nacked.stream().filter(each -> !isCancelled(each)).toList();
+        leave(nacked.stream().filter(HeldRejects::isExcused).toList());
+        return nacked.stream().filter(each -> !isExcused(each)).toList();
     }
 
-    private static boolean isCancelled(UnackedTags.Unacked delivery) {
-        return delivery.consumer() != null && delivery.consumer().isCancelled();
+    private static boolean isExcused(UnackedTags.Unacked delivery) {
+        return delivery.consumer() != null
+                && delivery.consumer().isCancelled()
+                && delivery.consumer().excusesRejects();
     }
 
     /**
@@ -47,7 +49,7 @@ final class HeldRejects {
      */
     boolean take(UnackedTags.Unacked rejected, boolean isLast) {
         RabbitConsumer consumer = rejected.consumer();
-        if (consumer == null || !channel.session.host.excusesFailures()) {
+        if (consumer == null || !consumer.excusesRejects()) {
             return false;
         } else if (consumer.isCancelled()) {
             leave(List.of(rejected));
@@ -89,8 +91,8 @@ final class HeldRejects {
     void cancelled() {
         cancelComes = false;
         List<UnackedTags.Unacked> leaving =
-                held.stream().filter(HeldRejects::isCancelled).toList();
-        held.removeIf(HeldRejects::isCancelled);
+                held.stream().filter(HeldRejects::isExcused).toList();
+        held.removeIf(HeldRejects::isExcused);
         leave(leaving);
         pass();
     }

@@ -165,6 +165,10 @@ final class RabbitConsumer {
         forget(lastTag - firstTag + 1);
     }
 
+    boolean excusesRejects() {
+        return session.host.excusesRejects(request.queue());
+    }
+
     /** For rejects around its cancel. The program is known to have begun only its first message. */
     void leaveBehind(long firstTag, long lastTag) {
         boolean oldest = firstTag == firstWrittenTag;

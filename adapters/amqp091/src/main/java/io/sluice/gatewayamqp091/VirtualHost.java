@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The queue group in which a connection works, and its key. @param name as the client wrote it */
 record VirtualHost(String name, String group, QueueAdmin.Caller caller, Directory directory) {
+    private static final String COUNT_ALL_REJECTS = "sluice.countAllRejects";
+
     /** As the gateway names the queue. */
     String address(String queue) {
         return group + "/" + MappedNames.queue(queue);
@@ -58,6 +60,13 @@ record VirtualHost(String name, String group, QueueAdmin.Caller caller, Director
     /** Whether the shards know failures that do not use up a message's attempts. */
     boolean excusesFailures() {
         return FormatFeature.EXCUSED_FAILURES.isIn(directory.version());
+    }
+
+    /** Whether rejects around a cancel are excused. A label of the queue turns that off. */
+    boolean excusesRejects(String queue) {
+        QueueView view = defined(queue);
+        return excusesFailures()
+                && (view == null || !Boolean.parseBoolean(view.labels().get(COUNT_ALL_REJECTS)));
     }
 
     /** Of a message that returns although the client has not rejected it. */

@@ -243,6 +243,28 @@ final class RabbitConnectionTest {
     }
 
     @Test
+    void aLabelMakesEveryRejectAroundACancelCount() throws IOException {
+        rig.admin.makeQueue(
+                "amqp/work",
+                Map.of("maxDeliveries", 1, "poison", "dead-letter"),
+                Map.of("sluice.countAllRejects", "true"));
+        rig.time.run();
+        openChannel();
+        publish("work", 4);
+        call(new Basic.Consume(0, "work", "c", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        for (int tag = 1; tag <= 4; tag++) {
+            next(Basic.Deliver.class);
+        }
+        send(1, new Basic.Reject(2, true));
+        call(new Basic.Cancel("c", false), Basic.CancelOk.class);
+        send(1, new Basic.Reject(3, true));
+        send(1, new Basic.Nack(4, true, true));
+
+        call(new Basic.Consume(0, "work", "c", false, true, false, false, Map.of()), Basic.ConsumeOk.class);
+        assertThat(socket.in.readableBytes()).isZero();
+    }
+
+    @Test
     void aNackAfterACancelUsesUpTheAttemptsOfTheFirstMessageOnly() throws IOException {
         rig.admin.makeQueue("amqp/work", Map.of("maxDeliveries", 1, "poison", "dead-letter"));
         rig.time.run();
