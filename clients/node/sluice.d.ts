@@ -33,6 +33,12 @@ export interface ConnectOptions {
   producer?: string;
   /** Most publishes without an outcome, 1,000 if not given. 1 keeps their order even when some are refused for now. */
   maxInFlight?: number;
+  /** `false`: messages for partitions pass partition 0, so a group has one producer and one `maxInFlight`. */
+  direct?: boolean;
+  /** `true`: a publish that the tenant's `overRate=reject` refuses is retried, unless it has that option itself. */
+  retryThrottled?: boolean;
+  /** `false`: `close` does not wait for unsettled messages of `receive`. They stay leased. */
+  closeWaitsForReceived?: boolean;
   /** Told of each error that no promise reports, such as a lost connection. Without it they go to `console.error`. */
   onError?: (error: Error) => void;
   /** Told when the tenant exceeds a rate, once an episode. Publishes wait meanwhile. */

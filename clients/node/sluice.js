@@ -73,6 +73,9 @@ const CONNECT_OPTIONS = {
   name: text,
   producer: text,
   maxInFlight: amount(1),
+  direct: flag,
+  retryThrottled: flag,
+  closeWaitsForReceived: flag,
   WebSocket: callable,
   onError: callable,
   onThrottled: callable,
@@ -163,6 +166,8 @@ class Client {
     this.producerName = producer || `tx.js-${Date.now().toString(36)}-${Math.random().toString(36).slice(2)}`;
     this.forgetProducer = !producer;
     this.maxInFlight = rest.maxInFlight ?? 1_000;
+    this.retryThrottled = rest.retryThrottled ?? false;
+    this.closeWaitsForReceived = rest.closeWaitsForReceived ?? true;
     this.onError = guarded(this, rest.onError ?? report, (failure, error) => [error, failure].forEach(report));
     this.onThrottled = guarded(this, rest.onThrottled ?? doNothing, (failure) => this.onError(failure));
     this.onStateChange = guarded(this, rest.onStateChange ?? doNothing, (failure) => this.onError(failure));
@@ -177,7 +182,7 @@ class Client {
     /** Group → its router. A producer with a name has one sequence for each group, and so uses none. */
     this.routers = new Map();
     /** False after a server that cannot tell partitions: it confirms messages that a direct one could overtake. */
-    this.asksForPartitions = !producer;
+    this.asksForPartitions = !producer && (rest.direct ?? true);
     this.lastOrder = 0;
     this.consumers = new Map();
     this.consumersByHandle = new Map();
@@ -712,7 +717,7 @@ class Client {
       case "confirm":
         return producer?.confirmed(Number(number));
       case "reject":
-        return producer?.rejected(Number(number), error, message.overRate);
+        return producer?.rejected(Number(number), error, this.retryThrottled ? undefined : message.overRate);
       case "producerOpened":
         return producer?.opened(message);
       case "producerClosed":
@@ -891,7 +896,7 @@ class Pulls {
     const message = new LeasedMessage(fields, settle, letGo);
     const claim = (outcome) => outcome.then(letGo, doNothing);
     deliveries.set(message, { client: this.client, fields, receipt, settled: false, claim });
-    this.hold(receipt, leaseMs);
+    this.hold(receipt, this.client.closeWaitsForReceived ? leaseMs : 0);
     return message;
   }
 

@@ -155,6 +155,9 @@ async def connect(url="ws://127.0.0.1:7611/ws", *, tenant: str | None = None, ke
         the name takes it over from the first one. Without it the client picks a name that it forgets when it closes.
         With a name, all messages for a queue with partitions pass partition 0, which then bounds their rate.
     :param max_in_flight: most publishes without an outcome; 1 keeps their order even when some are refused for now
+    :param direct: False: messages for partitions pass partition 0, so a group has one producer and one max_in_flight
+    :param retry_throttled: retry a publish that the tenant's overRate=reject refuses, unless it has that option itself
+    :param close_waits_for_received: False: ``close`` does not wait for unsettled messages of ``receive``
     :param on_error: called with each exception that no awaited call reports; without it they are logged
     :param on_throttled: called with a dict (limit, scope, waitMs, tokensLeft, perSecond) when the tenant exceeds a rate
     :param on_state_change: called with "connected", "reconnecting" and "closed"
@@ -181,6 +184,9 @@ class Client:
         name="",
         producer="",
         max_in_flight=1_000,
+        direct: bool = True,
+        retry_throttled: bool = False,
+        close_waits_for_received: bool = True,
         on_error=None,
         on_throttled=None,
         on_state_change=None,
@@ -203,6 +209,8 @@ class Client:
         self._producer_name = producer or f"tx.py-{secrets.token_hex(12)}"
         self._forget_producer = not producer
         self._max_in_flight = _number("max_in_flight", max_in_flight, 1, math.inf)
+        self._retry_throttled = _flag("retry_throttled", retry_throttled)
+        self._close_waits_for_received = _flag("close_waits_for_received", close_waits_for_received)
         self._on_error = self._guarded("on_error", _log_error if on_error is None else on_error)
         self._on_throttled = self._guarded("on_throttled", on_throttled)
         self._on_state_change = self._guarded("on_state_change", on_state_change)
@@ -230,7 +238,7 @@ class Client:
         # By group. A producer with a name has one sequence for each group, and so uses none.
         self._routers: dict[str, _Router] = {}
         # False after a server that cannot tell partitions: it confirms messages that a direct one could overtake.
-        self._asks_for_partitions = not producer
+        self._asks_for_partitions = _flag("direct", direct) and not producer
         self._most_producers = math.inf
         self._last_order = 0
         self._progress_is_due = False
@@ -671,7 +679,8 @@ class Client:
         self._check_open()
         received = await self._pulls.receive(fields, wait_ms)
         messages = [ReceivedMessage(self, {**each, "queue": fields["queue"]}) for each in received]
-        self._pulls.hold(messages, fields["leaseMs"])
+        if self._close_waits_for_received:
+            self._pulls.hold(messages, fields["leaseMs"])
         return messages
 
     def _supported(self, **options: object) -> dict[str, object]:
@@ -1012,7 +1021,7 @@ class Client:
         if op == "confirm" and producer:
             producer.confirmed(int(number))
         elif op == "reject" and producer:
-            producer.rejected(int(number), error, message.get("overRate") == "reject")
+            producer.rejected(int(number), error, message.get("overRate") == "reject" and not self._retry_throttled)
         elif op == "producerOpened" and producer:
             producer.opened(message["lastSeq"])
         elif op == "producerClosed" and producer:

@@ -155,6 +155,15 @@ async function aReceiptThatWasPassedOnIsNotAwaited() {
   assert.deepEqual([typeof receipt, errors], ["string", []]);
 }
 
+async function anOptionLeavesReceivedMessagesLeased() {
+  const { client, errors } = await open({ closeWaitsForReceived: false });
+  const queue = await queueWith(client, "a");
+  const [message] = await client.receive(queue, { waitMs: Infinity, leaseMs: 600_000 });
+  await message.extend(600_000);
+  await client.close(FOREVER);
+  assert.deepEqual([await observer.receive(queue), errors], [[], []]);
+}
+
 async function closingEndsAnAttemptToConnect() {
   let hellos = 0;
   const WebSocket = tapped({ outgoing: (frame) => (frame.op === "connect" && ++hellos > 1 ? null : frame) });
@@ -191,6 +200,7 @@ await othersGetWhatWaitsWhileAJobGoesOn(false);
 await othersGetWhatWaitsWhileAJobGoesOn(true);
 await whatIsNeverFinishedGoesBack();
 await aReceiptThatWasPassedOnIsNotAwaited();
+await anOptionLeavesReceivedMessagesLeased();
 await closingEndsAnAttemptToConnect();
 await observer.close();
 finish();

@@ -7,10 +7,11 @@ const range = (count) => Array.from({ length: count }, (_, index) => index);
 const { client: named } = await open({ producer: "named" });
 
 /** A client whose frames pass `tap.outgoing` and `tap.incoming`. `tap.ways` has the queues of its publishes. */
-async function openTapped() {
+async function openTapped(options) {
   const tap = { ways: [], outgoing: (frame) => frame, incoming: (frame) => frame };
   const outgoing = (frame) => (frame.op === "publish" && tap.ways.push(frame.queue), tap.outgoing(frame));
-  const { client } = await open({ WebSocket: tapped({ outgoing, incoming: (frame) => tap.incoming(frame) }) });
+  const WebSocket = tapped({ outgoing, incoming: (frame) => tap.incoming(frame) });
+  const { client } = await open({ ...options, WebSocket });
   return { client, tap };
 }
 
@@ -140,11 +141,21 @@ async function aSilentPartitionDelaysOnlyItsKeys() {
   await take(named, "g/keys", 304);
 }
 
+async function withoutDirectPublishingAllKeysShareOneWindow() {
+  const { client, tap } = await openTapped({ direct: false, maxInFlight: 1 });
+  const confirmed = [];
+  await Promise.all(numbers(client, "g/keys", 0, 10).map((each, index) => each.then(() => confirmed.push(index))));
+  assert.deepEqual([confirmed, tap.ways], [range(10), Array(10).fill("g/keys")]);
+  await takeInOrder("g/keys", 10);
+  await client.close();
+}
+
 const same = (frame) => frame;
 await choosesThePartitionsOfTheServer();
 await growthBetweenSendAndResend(2);
 await growthBetweenSendAndResend(5);
 await transactionsKeepTheirPlace();
+await withoutDirectPublishingAllKeysShareOneWindow();
 await partitionsWithoutAProducerAreForwarded((frame) => ({ ...frame, maxProducers: 4 }), same, 3);
 const unknown = (frame) => (frame.op === "openProducer" && frame.group !== "g" ? { ...frame, group: "g~99" } : frame);
 await partitionsWithoutAProducerAreForwarded(same, unknown, 1);

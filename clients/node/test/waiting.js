@@ -44,6 +44,15 @@ refusals = 1;
 await client.transaction({ publish: [{ queue, body: "repeated" }] });
 assert.equal(refusals, 0);
 
+// A client can retry nevertheless, unless the publish itself asks for an error.
+const { client: retrying } = await open({ WebSocket, retryThrottled: true });
+refusals = 1;
+await retrying.publish(queue, "retried");
+assert.equal(refusals, 0);
+refusals = 1;
+await assert.rejects(retrying.publish(queue, "refused", { overRate: "reject" }), { code: "THROTTLED" });
+await retrying.close();
+
 // Closing does not wait for what has timed out.
 silent = true;
 await timesOut("numbered");

@@ -226,6 +226,14 @@ async def others_get_what_waits_while_a_job_goes_on(is_cut):
     assert await take() == ("same key", 2)
 
 
+async def an_option_leaves_received_messages_leased():
+    client = await sluice.connect(URL, close_waits_for_received=False)
+    await client.publish("g/sink", "leased")
+    messages = await client.receive("g/sink", wait_ms=60_000, lease_ms=600_000)
+    await asyncio.create_task(client.close(None))
+    assert len(messages) == 1
+
+
 with sluice.connect_blocking(URL) as checker:
     for is_cut in False, True:
         asyncio.run(others_get_what_waits_while_a_job_goes_on(is_cut))
@@ -239,4 +247,5 @@ with sluice.connect_blocking(URL) as checker:
         asyncio.run(a_handler_that_never_ends_costs_only_the_timeout(timeout))
     asyncio.run(a_task_that_a_handler_starts_waits_for_its_job())
     asyncio.run(an_exception_that_leaves_loop_and_client_fails_the_message())
+    asyncio.run(an_option_leaves_received_messages_leased())
 print("closed")

@@ -43,6 +43,10 @@ async def main():
             with TestCase().assertRaisesRegex(sluice.SluiceError, "THROTTLED"):
                 await client.publish("reject/q", "")
             assert await client.transaction(publish=[{"queue": "reject2/q", "body": ""}]) == 2
+        async with await sluice.connect(url, tenant="t", key="k", retry_throttled=True) as client:
+            assert await client.publish("reject/q", "") == 2
+            with TestCase().assertRaisesRegex(sluice.SluiceError, "THROTTLED"):
+                await client.publish("pace/q", "", over_rate="reject")
     assert not errors, errors
     print("closed")
 

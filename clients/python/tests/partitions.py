@@ -20,9 +20,9 @@ def same(frame):
     return frame
 
 
-async def open_tapped():
+async def open_tapped(**options):
     """A client whose frames pass ``outgoing`` and ``incoming``. ``ways`` has the queues of its publishes."""
-    client = await sluice.connect(URL, on_error=lambda error: None)
+    client = await sluice.connect(URL, on_error=lambda error: None, **options)
     tap = SimpleNamespace(ways=[], outgoing=same, incoming=same)
     send, received = client._send, client._received
 
@@ -170,6 +170,14 @@ async def a_silent_partition_delays_only_its_keys():
         await take(reader, "g/keys", 304)
 
 
+async def without_direct_publishing_all_keys_share_one_window():
+    client, tap = await open_tapped(direct=False, max_in_flight=1)
+    assert [await each for each in asyncio.as_completed(numbers(client, "g/keys", 0, 10))] == [*range(1, 11)]
+    assert tap.ways == ["g/keys"] * 10, tap.ways
+    await take(client, "g/keys", 10)
+    await client.close()
+
+
 def to_unknown_partition(frame):
     return {**frame, "group": "g~99"} if frame["op"] == "openProducer" and frame["group"] != "g" else frame
 
@@ -179,6 +187,7 @@ async def main():
     await growth_between_send_and_resend(2)
     await growth_between_send_and_resend(5)
     await transactions_keep_their_place()
+    await without_direct_publishing_all_keys_share_one_window()
     await partitions_without_a_producer_are_forwarded(lambda frame: {**frame, "maxProducers": 4}, same, 3)
     await partitions_without_a_producer_are_forwarded(same, to_unknown_partition, 1)
     await a_server_that_tells_no_partitions_ends_the_direct_way()
