@@ -475,6 +475,11 @@ final class CaptureIT {
     }
 
     @Test
+    void settingsMakeConnectorsStopInsteadOfPausingATableOrChangingAKey() throws Exception {
+        new PausedTableCases(rig, jdbc).settingsMakeConnectorsStopInsteadOfPausingATableOrChangingAKey(newDatabase());
+    }
+
+    @Test
     void aTableThatIsLockedOrUnreadableOrMissingHoldsUpNoOther() throws Exception {
         new PausedTableCases(rig, jdbc).aTableThatIsLockedOrUnreadableOrMissingHoldsUpNoOther(postgres.password());
     }

@@ -122,6 +122,23 @@ record PausedTableCases(Rig rig, String jdbc) {
         }
     }
 
+    void settingsMakeConnectorsStopInsteadOfPausingATableOrChangingAKey(String copy) throws Exception {
+        sql(jdbc, ITEMS, ITEMS.replace("items", "others"), "INSERT INTO items VALUES (1, 'a')");
+        try (ConnectorSet set = rig.start(capture(ALL + ", pauseTables: false")
+                + connector("copy", "sink", copy, ALL + ", create: true, changeKeys: false"))) {
+            awaitCopies(set, copy, "items");
+            sql(jdbc, "ALTER TABLE items DROP CONSTRAINT items_pkey; INSERT INTO items VALUES (2, 'b')");
+            eventually(() -> assertThat(set.statuses().get(0).toString()).contains("failing", "has no primary key"));
+            assertThat(set.statuses().get(0).pausedTables()).isEmpty();
+
+            sql(jdbc, "ALTER TABLE items ADD PRIMARY KEY (v)");
+            Rig.awaitStatus(set, "remove changeKeys: false");
+            assertThat(sql(copy, "TABLE items")).contains("1|a");
+            sql(copy, "ALTER TABLE items DROP CONSTRAINT items_pkey, ADD PRIMARY KEY (v)");
+            awaitCopies(set, copy, "items");
+        }
+    }
+
     private void awaitCopies(ConnectorSet set, String copy, String... tables) throws Exception {
         for (String table : tables) {
             List<String> rows = sql(jdbc, "TABLE " + table);

@@ -36,15 +36,20 @@ public final class ChangeSource implements TableConnector {
     private final OversizedRows oversized;
 
     public ChangeSource(String name, YamlSection settings) {
-        spec = ConnectorSpec.of(name, settings, "tables", "exclude");
+        spec = ConnectorSpec.of(name, settings, "tables", "exclude", "pauseTables");
         if (spec.database().dialect() != SqlDialect.POSTGRESQL
                 || spec.database().toString().contains(",")) {
             throw settings.wrong(
                     "database", "cdc needs a jdbc:postgresql: URL with one host; others can use an outbox");
-        } else if (!spec.hasManyTables() && settings.names().contains("exclude")) {
-            throw settings.wrong("exclude", "needs the setting tables");
         }
-        source = new SourceTables(spec, spec.hasManyTables() ? TablePatterns.of(settings) : null);
+        for (String setting : List.of("exclude", "pauseTables")) {
+            if (!spec.hasManyTables() && settings.names().contains(setting)) {
+                throw settings.wrong(setting, "needs the setting tables");
+            }
+        }
+        boolean pauses = spec.hasManyTables()
+                && settings.choice("pauseTables", "true", "false").equals("true");
+        source = new SourceTables(spec, spec.hasManyTables() ? TablePatterns.of(settings) : null, pauses);
         oversized = new OversizedRows(source);
     }
 
@@ -85,7 +90,7 @@ public final class ChangeSource implements TableConnector {
                 .requireRoomFor(together.stream()
                         .filter(other -> other.type().equals(spec.type())
                                 && server(other).equals(server(spec)))
-                        .map(other -> new SourceTables(other, null).name())
+                        .map(other -> new SourceTables(other, null, false).name())
                         .toList());
     }
 

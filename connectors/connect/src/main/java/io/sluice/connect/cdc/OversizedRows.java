@@ -65,7 +65,9 @@ final class OversizedRows {
         Map<String, String> problems = new LinkedHashMap<>(causes());
         problems.put(table.fullName(), "");
         Set<String> paused = TableChoice.of(captured, problems).paused().keySet();
-        return paused.size() < captured.tables().size() && paused.stream().noneMatch(position::isUnfinished);
+        return source.pauses()
+                && paused.size() < captured.tables().size()
+                && paused.stream().noneMatch(position::isUnfinished);
     }
 
     /** Tries the longest row of each table before a snapshot empties the copies. Returns false after a suspect. */

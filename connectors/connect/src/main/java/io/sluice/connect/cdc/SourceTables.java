@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The tables that a capture's settings choose, with their publication and slot.
  *
  * @param patterns null with the setting {@code table}
+ * @param pauses whether a table with a problem is paused; otherwise it stops the capture
  */
-record SourceTables(ConnectorSpec spec, @Nullable TablePatterns patterns) {
+record SourceTables(ConnectorSpec spec, @Nullable TablePatterns patterns, boolean pauses) {
     /** The name of publication and slot. */
     String name() {
         return "sluice_" + spec.name().replace('-', '_');
@@ -56,7 +57,7 @@ record SourceTables(ConnectorSpec spec, @Nullable TablePatterns patterns) {
     }
 
     /**
-     * Pauses the tables that have a problem, or throws that of a capture of one table. Changes nothing.
+     * Pauses the tables that have a problem, or throws the first problem if none may be paused. Changes nothing.
      *
      * @param known further problems, by {@code schema.table}
      */
@@ -64,7 +65,7 @@ record SourceTables(ConnectorSpec spec, @Nullable TablePatterns patterns) {
             throws SQLException {
         PgCatalog catalog = read(session, marks);
         Map<String, String> problems = new HashMap<>(known);
-        if (spec.hasManyTables()) {
+        if (pauses) {
             problems.putAll(new TableChecks(session, true).problems(catalog));
             problems.putAll(publication(session)
                     .problems(catalog.tables().stream()

@@ -92,7 +92,7 @@ final class TablePublisher {
         try {
             statements.run();
         } catch (SQLException e) {
-            if (!source.spec().hasManyTables() || session.connection().isClosed()) {
+            if (!source.pauses() || session.connection().isClosed()) {
                 throw e;
             }
             session.rollback();

@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param schema of all copies, or empty
  */
-record SchemaSettings(TablePatterns tables, String schema, boolean create, boolean round, boolean allowTriggers) {
+record SchemaSettings(
+        TablePatterns tables, String schema, boolean create, boolean round, boolean allowTriggers, boolean changeKeys) {
     static SchemaSettings of(YamlSection settings) {
         return new SchemaSettings(
                 TablePatterns.of(settings),
                 settings.text("schema", ""),
                 SinkSettings.isOn(settings, "create"),
                 SinkSettings.isOn(settings, "round"),
-                SinkSettings.isOn(settings, "allowTriggers"));
+                SinkSettings.isOn(settings, "allowTriggers"),
+                settings.choice("changeKeys", "true", "false").equals("true"));
     }
 
     /** @param source {@code schema.table}, here and below */

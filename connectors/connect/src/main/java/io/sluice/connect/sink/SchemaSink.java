@@ -25,7 +25,8 @@ public final class SchemaSink implements TableConnector, CopyTarget {
     private final SchemaSettings settings;
 
     public SchemaSink(String name, YamlSection section) {
-        spec = ConnectorSpec.of(name, section, "tables", "exclude", "schema", "create", "round", "allowTriggers");
+        spec = ConnectorSpec.of(
+                name, section, "tables", "exclude", "schema", "create", "round", "allowTriggers", "changeKeys");
         settings = SchemaSettings.of(section);
         if (spec.database().dialect() == SqlDialect.H2) {
             throw section.wrong(

@@ -132,7 +132,9 @@ record TablePlan(
         String alter = "ALTER TABLE " + copy.sql() + " ";
         String addKey = "ADD PRIMARY KEY " + names(source.key());
         String cause = "table " + copy.name() + " must have the source's primary key " + names(source.key());
-        if (!hasPrimary && UniqueKeys.read(session, copy).stream().anyMatch(key -> isKey(key, source.key()))) {
+        if (!settings.changeKeys()) {
+            throw new ConnectorProblem(cause + ": change it, or remove changeKeys: false");
+        } else if (!hasPrimary && UniqueKeys.read(session, copy).stream().anyMatch(key -> isKey(key, source.key()))) {
             return Stream.concat(extend(source, copy, List.of()).stream(), Stream.of(alter + addKey))
                     .toList();
         } else if (!settings.create() || !mayEmpty) {
