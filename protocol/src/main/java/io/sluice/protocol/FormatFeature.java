@@ -169,7 +169,11 @@ public enum FormatFeature {
     /** A read of offsets reports a staged offset once, however many transactions have staged it. */
     DISTINCT_STAGED_OFFSETS(6),
     /** The leader flags the commands of a tenant that has used up its overdraft of heap. */
-    HEAP_OVERDRAFT(6);
+    HEAP_OVERDRAFT(6),
+    /** A publish can ask partition 0 to confirm the messages that it forwards. */
+    EARLY_CONFIRMS(6),
+    /** A redriven message that stays in its partition keeps its timestamp. */
+    REDRIVE_TIMESTAMPS(6);
 
     private final int since;
 

@@ -289,7 +289,13 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
             if (publish.isTransaction()) {
                 commit(publish, checked);
             } else {
-                log.publish(publish, checked.sections(), checked.acks(), null, isPlaced(publish));
+                log.publish(
+                        publish,
+                        checked.sections(),
+                        checked.acks(),
+                        null,
+                        isPlaced(publish),
+                        partition == Partitions.ALL && target.confirmsEarly(publish));
             }
         } else {
             scope.flow.operations.charge(1);
@@ -319,7 +325,8 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
                 results.sections(),
                 checked.acks(),
                 transactions.parts(publish, results.groupIds()),
-                placed);
+                placed,
+                false);
     }
 
     private @Nullable Refusal takeTokens(Batch publish, long bytes, int largestBytes) {

@@ -53,6 +53,8 @@ final class PublishTarget {
     /** The names of local queues are the client's choice. */
     private static final int MAX_CACHED = 1024;
 
+    private static final String EARLY_CONFIRM_LABEL = "sluice.earlyConfirm";
+
     private final Directory directory;
     private final Principal principal;
     private final Supplier<MessageValidator> validator;
@@ -184,6 +186,25 @@ final class PublishTarget {
     boolean onlyDeletes(Batch publish) {
         return MessageFormat.areBareKeys(publish.messages())
                 && publish.sections().stream().allMatch(section -> queue(section.queue()).needsKeys);
+    }
+
+    /** Whether a publish that passed {@link #check} names queues with partitions, and all ask for early confirms. */
+    boolean confirmsEarly(Batch publish) {
+        GroupView group = known == null || publish.isRouted() ? null : known.group(route.group);
+        if (group == null) {
+            return false;
+        }
+        boolean asked = false;
+        for (Publish.Section section : publish.sections()) {
+            QueueView queue = group.queues().get(section.queue());
+            if (queue != null && queue.partitions() > 1) {
+                if (!Boolean.parseBoolean(queue.labels().get(EARLY_CONFIRM_LABEL))) {
+                    return false;
+                }
+                asked = true;
+            }
+        }
+        return asked && FormatFeature.EARLY_CONFIRMS.isIn(directory.version());
     }
 
     /** Whether a batch that passed {@link #check} only deletes keys of a compacted stream. */

@@ -136,13 +136,17 @@ public final class ProducerLog {
         return unresolved.isEmpty() && forwarded.isEmpty() && skip == null;
     }
 
-    /** @param placed see {@link ShardCommand#PLACED} */
+    /**
+     * @param placed see {@link ShardCommand#PLACED}
+     * @param early see {@link ShardCommand#EARLY_CONFIRM}
+     */
     public void publish(
             Batch publish,
             List<PublishCommand.Section> sections,
             List<PublishCommand.Ack> acks,
             @Nullable TransactionParts transaction,
-            boolean placed) {
+            boolean placed,
+            boolean early) {
         sendSkip();
         long first = use(publish.sequenceCount());
         ByteBuffer messages = HeldMessages.of(publish.messages());
@@ -150,6 +154,7 @@ public final class ProducerLog {
                 opened.epoch, first, publish.atomic(), sections, acks, messages, transaction, publish.stamp());
         ShardCommand command = shards.command(opened.route, opened.sender, payload);
         command = placed ? command.placed() : command;
+        command = early ? command.confirmedEarly() : command;
         submit(new Unresolved.Entry(
                 first, nextSequence - 1, publish.cost(), 0, publish.mandatory() ? command.mandatory() : command));
     }

@@ -67,6 +67,9 @@ public record ShardCommand(
     /** Of a PUBLISH with a stamp, from layout 5 on: the batch belongs to its producer's open transaction. */
     public static final int UNCOMMITTED = 0x100;
 
+    /** Of a PUBLISH, from layout 6 on: partition 0 confirms the messages that it forwards. */
+    public static final int EARLY_CONFIRM = 0x200;
+
     /** Of a DEFINE_QUEUE or a FORWARD, from layout 4 on: see {@link FormatFeature#LOSSLESS_REDEFINITION}. */
     public static final int LOSSLESS = 0x2000;
 
@@ -105,6 +108,12 @@ public record ShardCommand(
     public ShardCommand placed() {
         int since = Math.max(layout, FormatFeature.PARTITIONS.since());
         return new ShardCommand(type, since, flags | PLACED, tenantId, groupId, origin, sender, head, tail);
+    }
+
+    /** The same PUBLISH with the flag {@link #EARLY_CONFIRM}. */
+    public ShardCommand confirmedEarly() {
+        int since = Math.max(layout, FormatFeature.EARLY_CONFIRMS.since());
+        return new ShardCommand(type, since, flags | EARLY_CONFIRM, tenantId, groupId, origin, sender, head, tail);
     }
 
     /** The same command with the flag {@link #LOSSLESS}, if its type has that in this version. */

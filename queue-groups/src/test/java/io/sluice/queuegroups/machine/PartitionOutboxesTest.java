@@ -19,6 +19,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.UsagePage;
@@ -122,6 +123,30 @@ class PartitionOutboxesTest extends DividedQueueRig {
         assertThat(Harness.only(shards.apply(send(1, 9)), ShardEvent.Confirmed.class))
                 .containsExactly(new ShardEvent.Confirmed(2, 1, 2));
         assertThat(told(again)).containsExactly("1-4 OK");
+    }
+
+    @Test
+    void anEarlyConfirmNeedsNoPartitionAndItsMessageWaitsForRoom() {
+        define(Map.of("maxMessages", 1L));
+        assertThat(publishEarly(1)).containsExactly("1-1 OK");
+        forward();
+        assertThat(publishEarly(4)).containsExactly("2-2 OK");
+        forward();
+        shards.of(GROUP).restart();
+        define(Map.of());
+        forward();
+        assertThat(stored()).isEqualTo("[[], [1, 4], []]");
+    }
+
+    @Test
+    void aStateQueueThatCanFillConfirmsNothingEarly() {
+        define(Map.of("form", "state", "maxMessages", 1L));
+        assertThat(publishEarly(1)).isEmpty();
+        assertThat(told(send(1, 9))).containsExactly("1-1 OK");
+    }
+
+    private List<String> publishEarly(long id) {
+        return told(group.command(next(QUEUE, keyed(id), false)).confirmedEarly());
     }
 
     @Test
@@ -257,6 +282,29 @@ class PartitionOutboxesTest extends DividedQueueRig {
 
         assertThat(stored()).isEqualTo(fromSibling ? "[[0], [1, 4, 9], [2]]" : "[[0, 9], [1, 4], [2]]");
         assertThat(shards.outboxes()).isEmpty();
+    }
+
+    @Test
+    void redrivenMessagesThatStayInTheirPartitionKeepTheirTimestampsAndGetANewTimeToLive() {
+        define(Map.of("ttlMs", 500L));
+        shards.queue(GROUP, OTHER, QueueOptions.DEFAULT);
+        for (long id = 0; id < 18; id += 6) {
+            put(GROUP, OTHER, keyed(id, id + 3));
+            group.pass(1_000);
+        }
+        List<Long> published = timestamps(OTHER);
+        shards.apply(new RedriveCommand(OTHER, QUEUE, 9, 0).forGroup(TENANT, GROUP));
+        group.pass(100);
+        forward();
+        group.pass(100);
+        assertThat(timestamps(QUEUE)).hasSize(6).isEqualTo(published);
+    }
+
+    private List<Long> timestamps(long queueId) {
+        Queue queue = group.home().machine.groupState().find(GROUP).queues().find(queueId);
+        return queue.peek(Peek.Part.READY, 0, 100).stream()
+                .map(each -> each.publishedMs())
+                .toList();
     }
 
     @Test

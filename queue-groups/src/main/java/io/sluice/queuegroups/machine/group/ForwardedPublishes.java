@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ForwardVerdict;
@@ -65,8 +66,10 @@ final class ForwardedPublishes {
     /**
      * Runs the step that stores the messages of a publish, and notes those that it forwards. An atomic publish is a
      * transaction: it is confirmed at once.
+     *
+     * @param early whether the publish asks for such a confirm too
      */
-    void store(Producer producer, PublishCommand publish, int firstOrdinal, Runnable step) {
+    void store(Producer producer, PublishCommand publish, int firstOrdinal, boolean early, Runnable step) {
         if (!context.shard().has(FormatFeature.OUTCOMES_ON_ARRIVAL) || publish.atomic()) {
             step.run();
             return;
@@ -74,6 +77,9 @@ final class ForwardedPublishes {
         queues.partitions()
                 .observe(
                         (queue, toQueueId, run) -> {
+                            if (early && mayConfirmEarly(queue)) {
+                                return;
+                            }
                             ErrorCode ifFull = ifFull(publish, queue);
                             if (ifFull == null && PartitionOutboxes.canFill(queue)) {
                                 // Its publisher would get no answer for as long as the partition is full.
@@ -87,6 +93,11 @@ final class ForwardedPublishes {
                             }
                         },
                         step);
+    }
+
+    /** In a full state queue, a confirmed new key would block the deletions that make room for it. */
+    private static boolean mayConfirmEarly(QueueDefinition queue) {
+        return queue.form() != GroupForm.STATE || !PartitionOutboxes.canFill(queue);
     }
 
     /** No partition can refuse its copy of a message that must reach all its queues or none. */

@@ -95,7 +95,8 @@ final class PublishCommands {
         repeat(client, producer, first, first + known - 1, knownOffset);
         if (first + known <= last) {
             Outcomes outcomes = new Outcomes(context, producers, client, producer, first + known);
-            forwarded.store(producer, publish, firstOrdinal, () -> {
+            boolean early = (command.flags() & ShardCommand.EARLY_CONFIRM) != 0;
+            forwarded.store(producer, publish, firstOrdinal, early, () -> {
                 if (publish.isRouted()) {
                     new RoutingCommands(context, queues, command).publish(publish, scanner, known, outcomes);
                 } else {

@@ -14,6 +14,8 @@ import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -148,6 +150,9 @@ public final class RedriveOutboxes {
         scanner.skip(count);
         List<NewRun> newRuns = scanner.read(forward.count() - count, ANY_FLAGS, definition);
         if (own) {
+            if (context.shard().has(FormatFeature.REDRIVE_TIMESTAMPS)) {
+                newRuns = withOriginalTimestamps(ownId(definition), forward.firstPosition() + count, newRuns, entry);
+            }
             Partitioner partitioner = Partitioner.of(definition.name(), definition.options());
             newRuns = PartitionOutboxes.divide(partitioner, newRuns, entry, context.partition());
         }
@@ -162,6 +167,30 @@ public final class RedriveOutboxes {
         }
         queues.inboxes().advance(forward, count);
         return count;
+    }
+
+    /** Gives logged copies the timestamps of their originals, which wait in the outbox from that position on. */
+    private List<NewRun> withOriginalTimestamps(
+            long outboxId, long firstPosition, List<NewRun> copies, ByteBuffer entry) {
+        ArrayDeque<NewRun> pending = new ArrayDeque<>(copies);
+        List<NewRun> restored = new ArrayList<>();
+        long[] endPosition = {outboxes.firstPosition(outboxId)};
+        outboxes.visit(outboxId, original -> {
+            endPosition[0] += original.count();
+            long left = Math.min(original.count(), endPosition[0] - firstPosition);
+            while (left > 0 && !pending.isEmpty()) {
+                NewRun copy = pending.remove();
+                if (copy.run().count() > left) {
+                    pending.push(copy.part(entry, (int) left, false));
+                    copy = copy.part(entry, (int) left, true);
+                }
+                restored.add(new NewRun(copy.offset(), copy.run().publishedAt(original.publishedMs()), copy.delayMs()));
+                left -= copy.run().count();
+            }
+            return !pending.isEmpty();
+        });
+        restored.addAll(pending);
+        return restored;
     }
 
     private int passOn(QueueDefinition queue, NewRun leaving) {

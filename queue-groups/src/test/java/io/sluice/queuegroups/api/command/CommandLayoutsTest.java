@@ -267,6 +267,17 @@ class CommandLayoutsTest {
     }
 
     @Test
+    void aPublishWithAnEarlyConfirmKeepsItsBytes() {
+        ShardCommand command = new PublishCommand(
+                        1, 2, false, List.of(new PublishCommand.Section(3, 1, 9, 1)), ByteBuffer.allocate(9))
+                .from(1, 2, 3, 4)
+                .confirmedEarly();
+        ByteBuffer log = ByteBuffer.allocate(command.sizeBytes());
+        command.writeTo(log);
+        Golden.assertPinned("commands.hex", command.layout(), command.type(), log.array());
+    }
+
+    @Test
     void aBatchWithAStampKeepsItsBytes() throws ReflectiveOperationException {
         eachPayloadReadsWhatItWrites(new PublishCommand(
                 1,

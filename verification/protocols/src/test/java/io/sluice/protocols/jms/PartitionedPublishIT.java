@@ -143,6 +143,19 @@ class PartitionedPublishIT {
     }
 
     @Test
+    void aLabelLetsPartitionZeroConfirmAMessageForAFullPartition() throws Exception {
+        int partition = Partitions.ofKey(key(0), COUNT);
+        assertThat(partition).isPositive();
+        define(COUNT, JsonObject.of("maxMessages", 1, "labels", JsonObject.of("sluice.earlyConfirm", "true")));
+        SluiceClient client = account.connect();
+        client.publisher("amqp~" + partition).publish("q", message(0)).join();
+        client.publisher("amqp", PublisherOptions.DEFAULT.withProducerName("feed"))
+                .publish("q", Message.of("1").withKey(key(0)))
+                .join();
+        assertThat(read(COUNT, 2).get(partition)).containsExactly(0, 1);
+    }
+
+    @Test
     void resultsOfASiblingAreDividedAndOnePartitionCanBeNamed() throws Exception {
         define(COUNT, new JsonObject());
         SluiceClient client = account.connect();
