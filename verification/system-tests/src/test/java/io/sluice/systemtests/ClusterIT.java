@@ -64,6 +64,19 @@ class ClusterIT {
     }
 
     @Test
+    void losesNoConfirmedMessageWhenTheLeaderIsKilledUnderLoad() throws Exception {
+        try (Load load = Load.of(cluster, "killed")) {
+            int leader = load.leader(0);
+            load.consumeOn(TestCluster.after(leader, 1)).produceOn(leader).passes(1_000);
+
+            cluster.local().kill(leader);
+
+            load.passes(1_000).finish("leader killed");
+            cluster.startNode(leader);
+        }
+    }
+
+    @Test
     void receiptsSettleThroughAnotherNodeAfterTheLeaderWasKilled() throws Exception {
         String key = cluster.onboard(0, "pull", "orders/created");
         int leader = cluster.leaderOf(0, "pull", "orders");

@@ -3,6 +3,7 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.client.ClientListener;
 import io.sluice.client.Consumer;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
@@ -218,6 +219,35 @@ class MainJobIT {
             assertThatThrownBy(() -> tooLarge.get(30, TimeUnit.SECONDS)).hasMessageContaining("messageBytes");
             node.local().admin("PATCH", "/v1/tenants/quota", "{\"limits\":{\"messageBytes\":2000}}");
             publisher.publish("created", Message.of(new byte[1_100])).get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void throttlesATenantOverItsRateAndSparesItsNeighbour() throws Exception {
+        JsonObject rate = JsonObject.of("publish.messagesPerSecond", JsonObject.of("rate", 1, "burst", 1));
+        CompletableFuture<ClientListener.Throttle> throttled = new CompletableFuture<>();
+        ClientListener listener = new ClientListener() {
+            @Override
+            public void onThrottled(Throttle throttle) {
+                throttled.complete(throttle);
+            }
+        };
+        List<String> bodies = bodies("m", 500);
+        try (SluiceClient limited = node.connect("limited", node.onboard("limited", rate, QUEUE), listener);
+                SluiceClient neighbour = node.connect("neighbour", node.onboard("neighbour", NO_LIMITS, QUEUE));
+                Publisher publisher = limited.publisher("orders")) {
+            CompletableFuture<?> confirmed = CompletableFuture.allOf(bodies.stream()
+                    .map(body -> publisher.publish("created", Message.of(body)))
+                    .toArray(CompletableFuture[]::new));
+            assertThat(throttled.get(60, TimeUnit.SECONDS).limit()).isEqualTo("publish.messagesPerSecond");
+
+            publish(neighbour, bodies);
+            assertThat(confirmed).isNotDone();
+
+            String raised = "{\"limits\":{\"publish.messagesPerSecond\":{\"rate\":10000,\"burst\":10000}}}";
+            node.local().admin("PATCH", "/v1/tenants/limited", raised);
+            confirmed.get(60, TimeUnit.SECONDS);
+            assertThat(consume(limited, bodies.size())).isEqualTo(bodies);
         }
     }
 
