@@ -39,12 +39,9 @@
     <module>cli</module>
     <module>app</module>
     <module>testkit/junit</module>
-    <module>testkit/example</module>
-    <module>testkit/vertx-example</module>
     <module>connectors/connect</module>
     <module>connectors/jet</module>
     <module>connectors/spring</module>
-    <module>connectors/spring-example</module>
     <module>verification/nodes</module>
     <module>verification/benchmark</module>
     <module>verification/simulation</module>
@@ -55,7 +52,7 @@
     <module>build/architecture</module>
     <module>verification/browser</module>
     <module>verification/system-tests</module>
-    <module>build/skipped</module>
+    <module>build/reports</module>
   </modules>
 
   <properties>
@@ -251,8 +248,25 @@
     <test.node.archive>${test.nodes}/node-${java.specification.version}.jsa</test.node.archive>
     <!-- JVMs that run the tests of a module beside each other. -->
     <test.forks>1</test.forks>
-    <!-- Tests that take minutes with real nodes. -Plong runs only them, -Pall runs all. -->
-    <test.excluded.tags>long</test.excluded.tags>
+    <!-- The end-to-end tests of a plain build. The first one creates the class archive for all child JVMs. -->
+    <tests.main-job>
+      **/SharedClassesIT.java,**/MainJobIT.java,**/ClusterIT.java,**/BetweenProtocolsIT.java,
+      **/KafkaAmongProtocolsIT.java
+    </tests.main-job>
+    <!-- The classes of the later stages. The stage "integration" has every *IT that is not named here. -->
+    <tests.simulation>
+      io/sluice/simulation/**/*Test.java,**/*SimulationTest.java,**/*SeedTest.java,**/*FuzzTest.java,
+      **/Planted*Test.java,**/*HeapTest.java,**/ReleasedMachineTest.java,**/NextReleaseTest.java
+    </tests.simulation>
+    <tests.architecture>io/sluice/architecture/**/*Test.java</tests.architecture>
+    <tests.protocols>io/sluice/protocols/**/*IT.java,io/sluice/sqs/**/*IT.java</tests.protocols>
+    <tests.browser>io/sluice/browser/**/*IT.java</tests.browser>
+    <tests.system>io/sluice/systemtests/**/*IT.java</tests.system>
+    <!-- The classes that this build runs. The pattern "none" matches no class. -Dtest and -Dit.test override them. -->
+    <unit.includes>**/*Test.java</unit.includes>
+    <unit.excludes>${tests.simulation},${tests.architecture}</unit.excludes>
+    <it.includes>${tests.main-job}</it.includes>
+    <it.excludes>none</it.excludes>
     <!-- How many system tests run at a time, and which run by themselves. -->
     <test.system.forks>4</test.system.forks>
     <test.alone.tags>alone</test.alone.tags>
@@ -1130,6 +1144,11 @@
           <version>3.11.0</version>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
+        </plugin>
+        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
           <version>3.6.2</version>
@@ -1184,9 +1203,11 @@
             <forkCount>${test.forks}</forkCount>
             <argLine>-Xms${test.heap} -Xmx${test.heap} ${test.jvm.brief} ${test.jvm.args}</argLine>
             <includes>
-              <include>**/*Test.java</include>
+              <include>${unit.includes}</include>
             </includes>
-            <excludedGroups>${test.excluded.tags}</excludedGroups>
+            <excludes>
+              <exclude>${unit.excludes}</exclude>
+            </excludes>
           </configuration>
         </plugin>
         <plugin>
@@ -1196,10 +1217,12 @@
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <argLine>-Xms${test.heap} -Xmx${test.heap} ${test.jvm.brief} ${test.jvm.args}</argLine>
-            <excludedGroups>${test.excluded.tags}</excludedGroups>
             <includes>
-              <include>**/*IT.java</include>
+              <include>${it.includes}</include>
             </includes>
+            <excludes>
+              <exclude>${it.excludes}</exclude>
+            </excludes>
             <systemPropertyVariables>
               <!-- Clusters start with its JVM options. -->
               <sluice.launcher>${maven.multiModuleProjectDirectory}/sluice</sluice.launcher>
@@ -1259,9 +1282,8 @@
 
   <profiles>
     <profile>
-      <!-- What the launcher runs: it leaves out the checks, because a person who only runs Sluice may have a JDK that
-           is newer than those tools, and puts what a JVM needs into target/dist/lib. It compiles into a folder of its
-           own, or else the next checked build would take these unchecked classes for up to date. -->
+      <!-- What the launcher runs: it compiles no tests, and puts what a JVM needs into target/dist/lib. It compiles
+           into a folder of its own, so that it changes no jar under running tests. -->
       <id>quick</id>
       <activation>
         <property>
@@ -1332,19 +1354,95 @@
       </build>
     </profile>
     <profile>
-      <!-- Only the tests that a plain build leaves out. -->
-      <id>long</id>
+      <!-- Every test in one build. -->
+      <id>all</id>
+      <modules>
+        <module>testkit/example</module>
+        <module>testkit/vertx-example</module>
+        <module>connectors/spring-example</module>
+      </modules>
       <properties>
-        <groups>long</groups>
-        <test.excluded.tags>none</test.excluded.tags>
-        <test.alone.tags>alone &amp; long</test.alone.tags>
+        <unit.excludes>none</unit.excludes>
+        <it.includes>**/*IT.java</it.includes>
       </properties>
     </profile>
     <profile>
-      <!-- Every test in one build, as in CI. -->
-      <id>all</id>
+      <!-- For .ci/run, together with one of the following profiles. It builds nothing, so stages test the same jars
+           and can run at the same time. -->
+      <id>stage</id>
       <properties>
-        <test.excluded.tags>none</test.excluded.tags>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.clean.skip>true</maven.clean.skip>
+        <mdep.skip>true</mdep.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <exec.skip>true</exec.skip>
+        <unit.includes>none</unit.includes>
+        <unit.excludes>none</unit.excludes>
+        <it.includes>none</it.includes>
+        <it.excludes>${tests.main-job}</it.excludes>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>simulation</id>
+      <properties>
+        <unit.includes>${tests.simulation}</unit.includes>
+      </properties>
+    </profile>
+    <profile>
+      <id>integration</id>
+      <modules>
+        <module>testkit/example</module>
+        <module>testkit/vertx-example</module>
+        <module>connectors/spring-example</module>
+      </modules>
+      <properties>
+        <unit.includes>${tests.architecture}</unit.includes>
+        <it.includes>**/*IT.java</it.includes>
+        <it.excludes>${tests.main-job},${tests.protocols},${tests.browser},${tests.system}</it.excludes>
+      </properties>
+    </profile>
+    <profile>
+      <id>protocols</id>
+      <properties>
+        <it.includes>${tests.protocols}</it.includes>
+      </properties>
+    </profile>
+    <profile>
+      <id>browser</id>
+      <properties>
+        <it.includes>${tests.browser}</it.includes>
+      </properties>
+    </profile>
+    <profile>
+      <id>system</id>
+      <properties>
+        <it.includes>${tests.system}</it.includes>
+        <test.alone.tags>none</test.alone.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>alone</id>
+      <properties>
+        <it.includes>${tests.system}</it.includes>
+        <groups>alone</groups>
       </properties>
     </profile>
     <profile>
@@ -1408,12 +1506,12 @@
       </build>
     </profile>
     <profile>
+      <!-- The static checks. They compile into a folder of their own: the compiler would take the unchecked classes
+           of another build for up to date. -->
       <id>checks</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <properties>
+        <build.folder>target/checks</build.folder>
+      </properties>
       <build>
         <plugins>
           <plugin>

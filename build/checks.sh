@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the Maven profile `checks` (Spotless, Checkstyle, Error Prone, NullAway, the rules for libraries) on a copy of
-# the checkout, and takes only CPU time that no other process wants. So it can run beside `./mvnw verify '-P!checks'`.
+# the checkout, and takes only CPU time that no other process wants. So it can run beside the tests.
 # Usage: checks.sh [MAVEN OPTION…]
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -49,5 +49,5 @@ launcher=("$(sed -n 's/^Maven home: //p' "$WORK/log")"/boot/plexus-classworlds-*
 plugins=$(<"$WORK/plugins")
 # Only this variable overrides the class path that Maven's script gives.
 export _JAVA_OPTIONS="${_JAVA_OPTIONS:-} \"-Djava.class.path=${launcher[0]}:$plugins\""
-run_maven package -Pchecks -DskipTests --fail-at-end "$@"
+run_maven test-compile -Pchecks --fail-at-end "$@"
 echo "the checks of the Java code passed after $SECONDS s"

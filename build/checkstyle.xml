@@ -24,7 +24,7 @@
   </module>
   <!-- Only these talk to a person on a terminal; the others log. -->
   <module name="SuppressionSingleFilter">
-    <property name="files" value="[\\/](app|cli|benchmark|engines|skipped)[\\/]src[\\/]"/>
+    <property name="files" value="[\\/](app|cli|benchmark|engines|reports)[\\/]src[\\/]"/>
     <property name="id" value="terminal"/>
   </module>
 

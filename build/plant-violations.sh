@@ -25,6 +25,7 @@ restore() {
 }
 
 maven() {
+  [[ " $* " == *' -Dquick '* ]] || set -- -Pchecks "$@"
   (cd "$COPY" && ./mvnw -B "$@") >"$LOG" 2>&1
 }
 

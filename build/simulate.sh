@@ -45,8 +45,8 @@ maven test-compile
 SECONDS=0
 for ((round = 1; round == 1 || SECONDS < minutes * 60; round++, first += STRIDE)); do
   echo "round $round, after $SECONDS s: seeds from $first"
-  if ! maven test -Dtest="$tests" -Dsurefire.failIfNoSpecifiedTests=false -Dtest.excluded.tags=none \
-    -Dmaven.main.skip -Dspotless.check.skip -Dcheckstyle.skip -Denforcer.skip -Dsluice.test.seed="$first"; then
+  if ! maven test -Dtest="$tests" -Dsurefire.failIfNoSpecifiedTests=false \
+    -Dmaven.main.skip -Denforcer.skip -Dsluice.test.seed="$first"; then
     echo "round $round failed; repeat it with: build/simulate.sh 0 $first" >&2
     exit 1
   fi

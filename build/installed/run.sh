@@ -1,21 +1,14 @@
 #!/usr/bin/env bash
 # Installs the clients and the Spring starter outside the checkout, as the manual says, and runs a worker with each.
 # Also builds and tests a copy of the Vert.x example, with the test kit that the build has left.
-# Usage: run.sh [--after LOCK] [FOLDER]
+# Usage: run.sh [FOLDER]
 # The folder has the jars of a node. The default is the one that `./mvnw verify` leaves.
-# With --after, it installs at once, and needs the jars only when the build that holds this file's lock has ended.
 # Needs npm, curl, and Debian's python3-venv, python3-setuptools, python3-wheel and python3-websockets.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-LOCK=''
-if [ "${1:-}" = --after ]; then
-  LOCK=$(realpath "${2:?--after needs the file that the build locks}")
-  shift 2
-fi
 JARS=$(realpath -m "${1:-verification/nodes/target/lib}")
-need_jars() { [ -d "$JARS" ] || { echo "there is no folder $JARS: run ./mvnw -B verify first" >&2 && exit 2; }; }
-[ -n "$LOCK" ] || need_jars
+[ -d "$JARS" ] || { echo "there is no folder $JARS: run ./mvnw -B verify first" >&2 && exit 2; }
 # Maven installs here, and only reads the user's own repository.
 REPOSITORY=$PWD/target/installed-repository
 KIT=$PWD/testkit/junit/target
@@ -123,12 +116,7 @@ unset "${!SLUICE_@}"
 mkdir "$SOURCE" "$WORK/application"
 git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$SOURCE"
 cd "$WORK/application"
-(
-  [ -z "$LOCK" ] || renice -n 19 -p "$BASHPID" >/dev/null
-  install_clients
-)
-[ -z "$LOCK" ] || flock "$LOCK" true
-need_jars
+install_clients
 test_vertx_example
 start_node
 run_workers

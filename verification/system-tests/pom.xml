@@ -85,7 +85,7 @@
             <id>default</id>
             <configuration>
               <forkCount>${test.system.forks}</forkCount>
-              <excludedGroups>alone | ${test.excluded.tags}</excludedGroups>
+              <excludedGroups>alone</excludedGroups>
             </configuration>
           </execution>
           <execution>

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An earlier release, built from the git history by {@code build/old-release.sh}. Tests that use it are tagged
- * {@code long}, so that {@code verify} needs no history.
+ * An earlier release, built from the git history by {@code build/old-release.sh}. The tests of the main job do
+ * not use it, so that a plain build needs no history.
  *
  * @param folder its sources, with {@code ./sluice} and the built jars
  */

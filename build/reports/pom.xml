@@ -9,11 +9,12 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>sluice-skipped</artifactId>
-  <name>Sluice skipped tests</name>
+  <artifactId>sluice-reports</artifactId>
+  <name>Sluice test reports</name>
   <description>Ends the build by saying which tests did not run.</description>
 
   <properties>
+    <internal>true</internal>
     <build.start>${maven.build.timestamp}</build.start>
   </properties>
 
@@ -73,21 +74,26 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <sluice.build.start>${build.start}</sluice.build.start>
-            <sluice.excluded.tags>${test.excluded.tags}</sluice.excluded.tags>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>summary</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>java</goal>
+            </goals>
+            <configuration>
+              <mainClass>io.sluice.reports.BuildSummary</mainClass>
+              <arguments>
+                <argument>${maven.multiModuleProjectDirectory}</argument>
+                <argument>${build.start}</argument>
+              </arguments>
+              <!-- The cleanup would destroy the thread group of the shutdown hook. -->
+              <cleanupDaemonThreads>false</cleanupDaemonThreads>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
