@@ -16,6 +16,7 @@ RELEASES='
 2 e70756416472cad4d5cdaf0376b8644a563d7525
 3 ab5131977c63a8d62a6bede259a745383d8c28e1
 4 1de27e81004870ae91e30ffb1d66b7488e233359
+5 4899937805d499dfaa3e4e3a3ea039a758419fb8
 '
 NEWEST=$(awk 'NF { format = $1 } END { print format }' <<<"$RELEASES")
 ROOT=$(cd "$(dirname "$0")/.." && pwd -P)

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The Java, Node.js and Python clients of the newest release and of the formats 1 and 3, against a node of this build.
+ * The Java, Node.js and Python clients of the newest release and of the formats 1, 3 and 4, against a node of this build.
  */
 @Tag("long")
 @Timeout(180)
@@ -74,7 +74,7 @@ class OldClientsIT {
 
     private static String clientSources(int format) throws Exception {
         Path sources = OldRelease.sources(format);
-        return Stream.of("client", "protocol", "vertx-access")
+        return Stream.of("client", "protocol", "vertx-access", "internal/vertx-access", "internal/local")
                 .map(module -> sources.resolve(module + "/src/main/java").toString())
                 .collect(joining(File.pathSeparator));
     }
@@ -126,15 +126,45 @@ class OldClientsIT {
     @Test
     @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[123]")
     void aJavaProgramUsesThePartitionsOfFormat4(@TempDir Path dir) throws Exception {
-        String key = node.onboard("java-4", new JsonObject(), "parts/other", "bills/open");
-        node.define("java-4", "parts/orders", JsonObject.of("partitions", 4, "orderByKey", true));
+        runFormat4Program(dir, "java-partitions", release.clientClassPath(), "");
+    }
 
-        assertThat(runProgram("Format4Program", new Cli(dir, node, "java-4", key), dir, release.clientClassPath(), ""))
+    /** The first program compiles the client, and the others reuse its classes. */
+    @Test
+    @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[123]")
+    void javaProgramsWorkWithTheClientOfFormat4(@TempDir Path dir) throws Exception {
+        String classPath = dir + File.pathSeparator + libraries(release);
+        runFormat1Program(dir, "java-4-basics", classPath, clientSources(4));
+        runFormat3Program(dir, "java-4-forms", classPath, clientSources(4));
+        runFormat4Program(dir, "java-4-partitions", classPath, clientSources(4));
+    }
+
+    private static void runFormat4Program(Path dir, String tenant, String jars, String sourcePath) throws Exception {
+        Cli shell = new Cli(dir, node, tenant, onboardWithPartitions(tenant));
+
+        assertThat(runProgram("Format4Program", shell, dir, jars, sourcePath))
                 .containsExactlyElementsOf(Stream.of("a", "b", "c", "d")
                         .map(name -> name + " in " + Partitions.ofKey(name, 4) + ": 12")
                         .toList());
-        node.awaitEmpty("java-4", "parts/orders");
-        node.awaitHeld("java-4", "bills/open", 8);
+        node.awaitEmpty(tenant, "parts/orders");
+        node.awaitHeld(tenant, "bills/open", 8);
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[1234]")
+    void aJavaProgramUsesTheVertxApiOfFormat5(@TempDir Path dir) throws Exception {
+        Cli shell = new Cli(dir, node, "java-vertx", onboardWithPartitions("java-vertx"));
+
+        assertThat(runProgram("Format5Program", shell, dir, release.clientClassPath(), ""))
+                .containsExactly("billed {\"id\":4711} in delivery 2", "refused NOT_FOUND");
+        node.awaitEmpty("java-vertx", "parts/orders");
+        node.awaitHeld("java-vertx", "bills/open", 1);
+    }
+
+    private static String onboardWithPartitions(String tenant) throws IOException {
+        String key = node.onboard(tenant, new JsonObject(), "parts/other", "bills/open");
+        node.define(tenant, "parts/orders", JsonObject.of("partitions", 4, "orderByKey", true));
+        return key;
     }
 
     @ParameterizedTest
@@ -142,9 +172,13 @@ class OldClientsIT {
     @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[12]")
     void scriptsUseTheFeaturesOfFormat3(Language language, String folder) throws Exception {
         language.assumeInstalled();
+        checkFormat3Scripts(language, release.folder().resolve(folder));
+        checkFormat3Scripts(language, OldRelease.sources(4).resolve(folder));
+    }
+
+    private static void checkFormat3Scripts(Language language, Path scripts) throws Exception {
         String tenant = "forms-" + UUID.randomUUID();
         String key = onboardWithForms(tenant);
-        Path scripts = release.folder().resolve(folder);
 
         assertThat(runScript(language, scripts.resolve("stream"), tenant, key))
                 .containsExactly("2", "3", "1", "2", "3");
@@ -178,6 +212,7 @@ class OldClientsIT {
     void scriptsPublishConsumeAndUnderstandRefusals(Language language, String folder) throws Exception {
         language.assumeInstalled();
         checkScripts(language, release.folder().resolve(folder));
+        checkScripts(language, OldRelease.sources(4).resolve(folder));
         checkScripts(language, OldRelease.sources(3).resolve(folder));
         checkScripts(language, OldRelease.sources(1).resolve(folder));
     }

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleaseArchivesIT {
     private static final int FILLER_BYTES = 60_000;
     private static final int LABEL_CHARS = 30_000;
-    private static final int LEASE_MS = 90_000;
-    private static final long MAX_BYTES_PER_NODE = 200_000;
+    private static final int LEASE_MS = 240_000;
+    private static final long MAX_BYTES_PER_NODE = 300_000;
 
     @TempDir
     Path dir;
@@ -108,6 +108,7 @@ class ReleaseArchivesIT {
             run(release, node, "export --definitions > definitions.yaml");
             run(release, node, "export --definitions --json > definitions.json");
             Files.copy(node.data().resolve("cluster.secret"), copies.resolve("cluster.secret"));
+            all.forEach(stored -> stored.notes().put("copy", true));
             Stored.writeNotes(all, copies);
         }
         pack(copies, archive, 1);

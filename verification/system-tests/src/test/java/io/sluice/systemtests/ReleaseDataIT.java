@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * This build starts on data folders that earlier releases left behind, and finds what was there.
@@ -132,20 +133,22 @@ class ReleaseDataIT {
     }
 
     /** {@link UpgradeIT} raises the version by one at most; this raises it by several. */
-    @Test
     @Tag("long")
-    void keepsTheFormatOfAFolderUntilAHeldVersionIsRaised() throws Exception {
-        Path data = unpack("format-1-node-stopped.zip", dir);
-        try (TestNode node = TestNode.start(data, flags(FormatVersion.NEWEST, "--cluster-hold-format-version", "1"))) {
-            StoredTenant held = StoredTenant.write(node.local(), "held", 1_000);
-            assertThat(UpgradeIT.inForce(node.local())).isEqualTo(1);
-            assertThat(data.resolve("node.properties")).content().contains("format=1");
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void keepsTheFormatOfAFolderUntilAHeldVersionIsRaised(int format) throws Exception {
+        Path data = unpack("format-" + format + "-node-stopped.zip", dir);
+        try (TestNode node = TestNode.start(
+                data, flags(FormatVersion.NEWEST, "--cluster-hold-format-version", String.valueOf(format)))) {
+            List<Stored> held = Stored.writeTenants(node.local(), format, "held", 1_000);
+            assertThat(UpgradeIT.inForce(node.local())).isEqualTo(format);
+            assertThat(data.resolve("node.properties")).content().contains("format=" + format);
 
             node.local().admin("POST", "/v1/version/raise", "");
 
             UpgradeIT.awaitNewestVersion(node.local());
             assertThat(data.resolve("node.properties")).content().contains("format=" + FormatVersion.NEWEST);
-            Stored.checkAll(List.of(held), node.local());
+            Stored.checkAll(held, node.local());
         }
     }
 

@@ -51,6 +51,11 @@ interface Stored {
             all.add(StoredKafka.write(node, name + "-kafka"));
             all.add(StoredDeletions.write(node, name + "-deletions"));
         }
+        if (format >= 5) {
+            all.add(StoredTransactions.write(node, name + "-transactions"));
+            all.add(StoredDeletedAccess.write(node, name + "-access"));
+            all.add(StoredChanges.write(node, name + "-changes"));
+        }
         all.add(StoredTenant.write(node, name, leaseMs));
         return all;
     }
@@ -80,6 +85,9 @@ interface Stored {
             case "partitions" -> new StoredPartitions(notes);
             case "kafka" -> new StoredKafka(notes);
             case "deletions" -> new StoredDeletions(notes);
+            case "transactions" -> new StoredTransactions(notes);
+            case "deleted-access" -> new StoredDeletedAccess(notes);
+            case "changes" -> new StoredChanges(notes);
             default -> new StoredTenant(notes);
         };
     }
@@ -92,6 +100,23 @@ interface Stored {
     default boolean isWithin(Duration lifetime) {
         return System.currentTimeMillis() - notes().getLong("writtenMs")
                 < lifetime.minusHours(1).toMillis();
+    }
+
+    /** Whether the state comes from a backup or an export. The notes say so since format 5. */
+    default boolean isCopy() {
+        return notes().getBoolean("copy", false);
+    }
+
+    /** Runs a command for this tenant, waits until its change has taken effect, and returns its output. */
+    default String run(LocalNode node, String command, String arguments) throws Exception {
+        String output = Answers.sluice(node, String.join(" ", List.of(command, name(), arguments)));
+        TestNode.awaitInForce(node, name());
+        return output;
+    }
+
+    default void putQueue(LocalNode node, String queue, JsonObject options) {
+        TestNode.admin(node, "PUT", TestNode.path(name(), queue), options.encode());
+        TestNode.awaitInForce(node, name());
     }
 
     /** @param credential the note that holds the key or token */

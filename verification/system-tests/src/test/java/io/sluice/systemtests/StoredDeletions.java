@@ -1,7 +1,6 @@
 package io.sluice.systemtests;
 
 import static io.sluice.systemtests.Answers.get;
-import static io.sluice.systemtests.Answers.sluice;
 import static io.sluice.systemtests.StoredTenant.keyed;
 import static io.sluice.systemtests.StoredTenant.publish;
 import static io.sluice.systemtests.StoredTenant.take;
@@ -15,14 +14,13 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 
 /**
  * A tenant with the deleted queues and groups that format 4 keeps: a queue whose name was taken again, a topic with
  * partitions, and a group. An operator's limit rule outlives one of them.
  */
 record StoredDeletions(JsonObject notes) implements Stored {
-    private static final Duration KEPT = Duration.ofDays(365);
+    static final Duration KEPT = Duration.ofDays(365);
 
     static StoredDeletions write(LocalNode node, String name) throws Exception {
         String key = TestNode.onboard(node, name, new JsonObject(), "jobs/mail", "former/q");
@@ -97,11 +95,5 @@ record StoredDeletions(JsonObject notes) implements Stored {
 
     private JsonObject deleted(LocalNode node) {
         return get(node, "/v1/tenants/" + name() + "/deleted");
-    }
-
-    private String run(LocalNode node, String command, String arguments) throws Exception {
-        String output = sluice(node, String.join(" ", List.of(command, name(), arguments)));
-        TestNode.awaitInForce(node, name());
-        return output;
     }
 }

@@ -34,7 +34,8 @@ record StoredKafka(JsonObject notes) implements Stored {
     private static final Map<TopicPartition, OffsetAndMetadata> COMMITTED =
             Map.of(FIRST, new OffsetAndMetadata(2, "note"), SECOND, new OffsetAndMetadata(1));
 
-    static StoredKafka write(LocalNode node, String name) throws Exception {
+    /** Returns an API key that may also create topics. */
+    static String onboard(LocalNode node, String name) {
         String tenant = """
                 {"plan": "unlimited",
                  "keys": [{"name": "app", "permissions": ["publish:*/*", "consume:*/*", "manage:*/*"]}]}""";
@@ -43,8 +44,12 @@ record StoredKafka(JsonObject notes) implements Stored {
                 .getJsonObject(0)
                 .getString("key");
         TestNode.awaitInForce(node, name);
-        StoredKafka stored = new StoredKafka(JsonObject.of("kind", "kafka", "name", name, "key", key));
-        try (Admin admin = Admin.create(stored.settings(node))) {
+        return key;
+    }
+
+    static StoredKafka write(LocalNode node, String name) throws Exception {
+        StoredKafka stored = new StoredKafka(JsonObject.of("kind", "kafka", "name", name, "key", onboard(node, name)));
+        try (Admin admin = Admin.create(settings(node, stored))) {
             admin.createTopics(List.of(
                             new NewTopic("orders", 2, (short) 1).configs(Map.of("retention.ms", "-1")),
                             new NewTopic("prices", 1, (short) 1).configs(Map.of("cleanup.policy", "compact"))))
@@ -84,7 +89,7 @@ record StoredKafka(JsonObject notes) implements Stored {
                 .contains(
                         "\"partition\":0,\"offset\":2,\"endOffset\":3",
                         "\"partition\":1,\"offset\":1,\"endOffset\":3"));
-        try (Admin admin = Admin.create(settings(node))) {
+        try (Admin admin = Admin.create(settings(node, this))) {
             assertThat(topicId(admin)).isEqualTo(notes.getString("topicId"));
         }
     }
@@ -92,7 +97,7 @@ record StoredKafka(JsonObject notes) implements Stored {
     /** An imported topic is a new one to its clients. */
     @Override
     public void checkImported(LocalNode node) throws Exception {
-        try (Admin admin = Admin.create(settings(node))) {
+        try (Admin admin = Admin.create(settings(node, this))) {
             assertThat(admin.listConsumerGroupOffsets(GROUP)
                             .partitionsToOffsetAndMetadata()
                             .get())
@@ -160,7 +165,7 @@ record StoredKafka(JsonObject notes) implements Stored {
         return producer.send(one).get().offset();
     }
 
-    private static List<ConsumerRecord<String, String>> poll(KafkaConsumer<String, String> consumer, int count) {
+    static List<ConsumerRecord<String, String>> poll(KafkaConsumer<String, String> consumer, int count) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         Eventually.holds(
                 () -> {
@@ -172,11 +177,11 @@ record StoredKafka(JsonObject notes) implements Stored {
     }
 
     private KafkaProducer<String, String> producer(LocalNode node) {
-        return new KafkaProducer<>(settings(node), new StringSerializer(), new StringSerializer());
+        return new KafkaProducer<>(settings(node, this), new StringSerializer(), new StringSerializer());
     }
 
     private KafkaConsumer<String, String> consumer(LocalNode node) {
-        Map<String, Object> settings = settings(node);
+        Map<String, Object> settings = settings(node, this);
         settings.putAll(Map.of(
                 "group.id",
                 GROUP,
@@ -189,7 +194,7 @@ record StoredKafka(JsonObject notes) implements Stored {
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
 
-    private Map<String, Object> settings(LocalNode node) {
+    static Map<String, Object> settings(LocalNode node, Stored tenant) {
         return new HashMap<>(Map.of(
                 "bootstrap.servers",
                 node.address("kafka").replaceFirst(".*//", ""),
@@ -199,6 +204,6 @@ record StoredKafka(JsonObject notes) implements Stored {
                 "PLAIN",
                 "sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
-                        .formatted(name(), notes.getString("key"))));
+                        .formatted(tenant.name(), tenant.notes().getString("key"))));
     }
 }
