@@ -3,13 +3,11 @@ package io.sluice.app;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster as Helm and Compose make it, in namespaces of its own. Needs root. */
-@Tag("long")
 class NamedClusterIT {
     @Test
     @Timeout(300)

@@ -20,7 +20,6 @@ import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -34,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * Copies the sample database Pagila to PostgreSQL and MariaDB on the default plan, while it changes and while processes
  * are killed. docs/connectors/capture.md says how to get it.
  */
-@Tag("long")
 @Timeout(900)
 @EnabledIfSystemProperty(named = "sluice.test.pagila", matches = ".+", disabledReason = "runs only when asked")
 final class PagilaIT {

@@ -10,12 +10,10 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles one class of the machine with a fault in it: the simulation must fail within its first seeds. */
-@Tag("long")
 class PlantedMachineFaultsTest {
     private static final Path SOURCES = Path.of("src/main/java/io/sluice/queuegroups/machine");
     private static final int SEEDS = 15;

@@ -7,7 +7,6 @@ import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The console exports a tenant, and imports it under another name. */
 @ExtendWith(SluiceExtension.class)
-@Tag("long")
 class ArchivePageIT {
     @RegisterExtension
     static final Browser browser = new Browser();

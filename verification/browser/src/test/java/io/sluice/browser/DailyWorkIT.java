@@ -12,14 +12,12 @@ import java.nio.file.Path;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A tenant runs its queues in the console. */
-@Tag("long")
 @ExtendWith(SluiceExtension.class)
 class DailyWorkIT {
     @RegisterExtension

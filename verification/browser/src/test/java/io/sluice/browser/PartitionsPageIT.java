@@ -8,12 +8,10 @@ import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("long")
 @ExtendWith(SluiceExtension.class)
 class PartitionsPageIT {
     @RegisterExtension

@@ -13,13 +13,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A team routes, searches and undoes in the console, and each role sees only its own buttons. */
-@Tag("long")
 @ExtendWith(SluiceExtension.class)
 class SelfServiceIT {
     private static final String ALIAS = "<i>celery@host";

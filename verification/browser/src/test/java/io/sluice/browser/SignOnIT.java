@@ -9,13 +9,11 @@ import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** People sign in to the console at a real OpenID Connect provider. */
-@Tag("long")
 @Timeout(300)
 class SignOnIT {
     private static final Path LIBRARY = Path.of("../../target/tools/protocols/node_modules/oidc-provider/lib/index.js");

@@ -28,13 +28,11 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the gateway and the adapters hold is charged within 30 % of the measured heap, and is given back. */
-@Tag("long")
 @Timeout(240)
 class ClientChargesIT {
     @RegisterExtension

@@ -32,13 +32,11 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** For each kind of thing that a tenant can make a node hold, the charge is within 30 % of the measured heap. */
-@Tag("long")
 @Timeout(240)
 class HeapChargesIT {
     private static final int AT_ONCE = 100;

@@ -20,14 +20,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
 /** What the clients of each protocol see on a node whose heap account is full. */
-@Tag("long")
 @Timeout(240)
 class HeapRefusalsIT {
     private static final int MQTT_QUOTA_EXCEEDED = 0x97;

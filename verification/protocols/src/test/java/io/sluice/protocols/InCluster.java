@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 /** The {@link Account} of this test, or of all tests of this class, is in the cluster of three nodes. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
-@Tag("long")
 @Tag(InCluster.TAG)
 public @interface InCluster {
     String TAG = "cluster";

@@ -28,13 +28,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** JWTs and certificates in the binary protocol, over WebSocket and over HTTP, on a node with TLS on all ports. */
-@Tag("long")
 @Timeout(240)
 final class OwnProtocolLoginsIT {
     @RegisterExtension

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -84,7 +83,6 @@ final class HostileTenantIT {
 
     /** Bodies and parameters together would be more than the node's heap. */
     @Test
-    @Tag("long")
     void longPollsKeepNothingOfTheirRequests() throws Exception {
         String url = sqs.createQueue(request -> request.queueName("padded")).queueUrl();
         byte[] poll = RawClient.signed(

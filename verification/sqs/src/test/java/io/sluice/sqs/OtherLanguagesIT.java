@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,7 +46,6 @@ final class OtherLanguagesIT {
 
     /** Applications do not change their SDK each month. */
     @Test
-    @Tag("long")
     void pythonOfTwoYearsAgo() throws Exception {
         Path python = TOOLS.resolve("conda/bin/python3");
         assumeTrue(Files.exists(python), "not tested: build/tools.sh has not installed boto3 1.35");
@@ -55,7 +53,6 @@ final class OtherLanguagesIT {
     }
 
     @Test
-    @Tag("long")
     void commandLine() throws Exception {
         assumeTrue(succeeds(SCRIPTS, "aws", "--version"), "not tested: there is no AWS CLI (Debian: awscli)");
         run("sh", SCRIPTS.resolve("scenario.sh"));

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
-@Tag("long")
 final class PublicUrlIT {
     @RegisterExtension
     static final SluiceExtension NODE = SluiceExtension.nodes(1, "--sqs-public-url", "https://sqs.invalid/");

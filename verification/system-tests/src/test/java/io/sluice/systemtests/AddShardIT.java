@@ -10,13 +10,11 @@ import io.sluice.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shards are added to nodes that run, and a group moves there while its clients use it. */
-@Tag("long")
 @Timeout(300)
 class AddShardIT {
     @TempDir

@@ -7,14 +7,12 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of the manual's example: applied, drifted, exported and pruned. */
-@Tag("long")
 @Timeout(300)
 class ApplyIT {
     /** Its own node, since it prunes. */

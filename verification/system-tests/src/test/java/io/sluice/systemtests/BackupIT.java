@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,7 +166,6 @@ class BackupIT {
     }
 
     @Test
-    @Tag("long")
     void oneNodeGrowsToThreeAndIsRecoveredFromASurvivor() throws Exception {
         try (LocalCluster first = start(1, "first")) {
             order(first.node(0));

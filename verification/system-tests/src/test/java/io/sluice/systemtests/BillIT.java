@@ -12,14 +12,12 @@ import io.sluice.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The usage records of a node equal what its clients did. */
-@Tag("long")
 @Timeout(240)
 class BillIT {
     private static final String TENANT = "/v1/tenants/007";

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with little logs: one misses more than the others keep, one has a bit flipped on its disk. */
 @Timeout(180)
-@Tag("long")
 class CatchUpIT {
     private static final String QUEUE = "orders/created";
     private static final int BODY_BYTES = 5_000;

@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
  * A few faults, each once, under the judge of {@code ./sluice chaos}, which does it for longer and with all of them.
  */
 @Tag("alone")
-@Tag("long")
 @Timeout(900)
 class ChaosIT {
     private static final Logger LOG = LoggerFactory.getLogger(ChaosIT.class);

@@ -20,13 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Encryption at rest over the life of a node: on, a move, a crash, a wrong secret, a rotation, and off. */
-@Tag("long")
 @Timeout(300)
 class EncryptionIT {
     private static final Duration READY = Duration.ofSeconds(120);

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  * REST callers and JSON clients of format 0 get every field that they got from that release. Its OpenAPI document does
  * not describe the answers, so a node of the release is asked.
  */
-@Tag("long")
 @Timeout(900)
 class Format0JsonIT {
     private static final String CALLS = """

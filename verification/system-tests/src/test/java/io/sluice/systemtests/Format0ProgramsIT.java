@@ -16,14 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program that was compiled against the release of format 0: with that release's jars, and with today's. */
-@Tag("long")
 @Timeout(180)
 class Format0ProgramsIT {
     private static final Path SOURCE = Path.of("src/test/resources/format0/Format0Program.java");

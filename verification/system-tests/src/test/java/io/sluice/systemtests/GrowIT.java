@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Under load, a node is added to a cluster of three, and then one of the first three removed, which may be dead
  * already.
  */
-@Tag("long")
 @Timeout(300)
 class GrowIT {
     private static final int REMOVED = 0;

@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -157,7 +156,6 @@ class HostileClientsIT {
     }
 
     @Test
-    @Tag("long") // Also covered by BeforeLoginIT and the test that connects byte by byte.
     void whoSaysNothingOrHalfAFrameIsClosed() throws Exception {
         byte[] half = RawClient.bytes(RawClient.connect("hostile", key));
         try (RawClient silent = open();

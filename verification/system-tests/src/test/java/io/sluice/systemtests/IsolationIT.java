@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * {@code ./sluice bench isolation} works: attacks get through, a node that ends is noticed and started again. Says
  * nothing about times.
  */
-@Tag("long") // It tests the benchmark. HostileClientsIT tests the node.
 @Timeout(240)
 class IsolationIT {
     private static final Logger LOG = LoggerFactory.getLogger(IsolationIT.class);

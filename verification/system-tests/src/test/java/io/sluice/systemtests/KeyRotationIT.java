@@ -22,7 +22,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -113,7 +112,6 @@ class KeyRotationIT {
     }
 
     @Test
-    @Tag("long")
     void theEndOfTheOldSecretHoldsOverARestart() throws Exception {
         String first = node.onboard("acme", new JsonObject(), QUEUE);
         String second = rotate("acme", 3_600_000);

@@ -12,12 +12,10 @@ import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("long")
 @Timeout(300)
 class LargeMessagesClusterIT {
     @RegisterExtension

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -105,7 +104,6 @@ class MainJobIT {
     }
 
     @Test
-    @Tag("long") // Also covered by CrashIT and ReleaseDataIT.
     void keepsTheBacklogThroughARestartInOrderAndThroughAKill() throws Exception {
         String key = node.onboard("backlog", NO_LIMITS, QUEUE);
         try (SluiceClient client = node.connect("backlog", key)) {
@@ -126,7 +124,6 @@ class MainJobIT {
     }
 
     @Test
-    @Tag("long") // Also covered by ClusterIT and WebSocketIT.
     void sendsClientsAwayBeforeItStops(Vertx vertx) throws Exception {
         String key = node.onboard("away", NO_LIMITS, QUEUE);
         try (JsonClient client = new JsonClient(vertx, node.local().ws()).login("away", key)) {

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs each page of the manual that has {@code sh} blocks from top to bottom, in one tenant. {@link ClusterCommandIT}
  * runs the pages that need three nodes.
  */
-@Tag("long")
 @Timeout(300)
 class ManualIT {
     private static final String README = "../README.md";

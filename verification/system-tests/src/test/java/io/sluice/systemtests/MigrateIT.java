@@ -29,13 +29,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes of format 0 are filled by {@code format0/FillOldNodes.java}, migrated, and compared with today's. */
-@Tag("long")
 @Timeout(300)
 class MigrateIT {
     private static final String MIGRATION_HEAP = "64m";

@@ -18,7 +18,6 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * The Java, Node.js and Python clients of the newest release and of the formats 1, 3 and 4, against a node of this build.
  */
-@Tag("long")
 @Timeout(180)
 class OldClientsIT {
     private static final int COUNT = 300;

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The rate of operations: who opens and closes all the time meets it, who comes back with everything after a restart
  * does not.
  */
-@Tag("long")
 @Timeout(180)
 class OperationsIT {
     private static final String QUEUE = "orders/created";

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -355,7 +354,6 @@ class PartitionOperationsIT {
     }
 
     @Test
-    @Tag("long")
     void messagesOutlastMoveUndeletionExportRestoreAndRecovery() throws Exception {
         fill("");
         admin("POST", "/groups/g/policies", "{'name':'p','pattern':'^[qr]$','definition':{'max-length':9}}");

@@ -7,13 +7,11 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A tenant gets a dedicated shard and gives it back, while its clients work and the control leader is killed. */
-@Tag("long")
 @Timeout(300)
 class PlacementIT {
 

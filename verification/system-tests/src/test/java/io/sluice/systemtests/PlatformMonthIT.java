@@ -28,13 +28,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a platform team does in a month, through the command line. One node loses its disk, and three take over. */
-@Tag("long")
 @Timeout(900)
 class PlatformMonthIT {
     private static final int TENANTS = 200;

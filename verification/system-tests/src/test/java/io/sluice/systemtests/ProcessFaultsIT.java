@@ -6,13 +6,11 @@ import io.sluice.local.JvmOptions;
 import io.sluice.testkit.SluiceExtension;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Faults that need real processes. All cases share one cluster of child JVMs, which is healed before each. */
-@Tag("long")
 class ProcessFaultsIT {
     @RegisterExtension
     static final SluiceExtension sluice = SluiceExtension.nodes(3, TestCluster.LEADERS_STAY);

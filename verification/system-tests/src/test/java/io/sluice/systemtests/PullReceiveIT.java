@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -77,7 +76,6 @@ class PullReceiveIT {
     }
 
     @Test
-    @Tag("long") // Also covered by ClusterIT and ReceiverIT.
     void receiptsAndWaitsOutliveAKilledNode() throws Exception {
         publish("a", "b", "c");
         List<ReceivedMessage> taken = receiver.receive(2, WAIT_MS);

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -320,7 +319,6 @@ class QueueSemanticsIT {
     }
 
     @Test
-    @Tag("long") // Also covered by MachineSimulationTest.
     void delaysAndDeliveryCountsOutliveAKill() throws Exception {
         publish(Message.of("tomorrow").withDelayMs(TEN_MINUTES_MS));
         publish("twice");

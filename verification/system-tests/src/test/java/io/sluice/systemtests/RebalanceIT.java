@@ -6,14 +6,12 @@ import io.sluice.nodes.EmbeddedNodes;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster grows under load. Each shard has one replica, so a new holder has only the old one to copy from. */
-@Tag("long")
 @Timeout(400)
 class RebalanceIT {
     @RegisterExtension

@@ -18,7 +18,6 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Has the release of the format {@code -Dsluice.release=FORMAT} write its archives for {@link ReleaseDataIT} and
  * {@link ReleaseCopiesIT}. Each data folder holds {@link Stored} tenants in the snapshots, and in the logs behind them.
  */
-@Tag("long")
 @Timeout(900)
 @EnabledIfSystemProperty(named = "sluice.release", matches = "\\d+", disabledReason = "writes archives only when asked")
 class ReleaseArchivesIT {

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,7 +84,6 @@ class ReleaseDataIT {
      * After an election, a repeated ack answers false, and a lost answer changes the order of deliveries. So a check
      * that fails beside an election starts again from the archive. Any other failure counts at once.
      */
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("dataFolders")
     void findsEverything(String archive) throws Exception {
@@ -133,7 +131,6 @@ class ReleaseDataIT {
     }
 
     /** {@link UpgradeIT} raises the version by one at most; this raises it by several. */
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void keepsTheFormatOfAFolderUntilAHeldVersionIsRaised(int format) throws Exception {
@@ -153,7 +150,6 @@ class ReleaseDataIT {
     }
 
     @Test
-    @Tag("long")
     void findsTheOrdersOfTheFirstArchive() throws Exception {
         Path data = unpack("0.1.zip", dir);
         String key = Files.readString(data.resolve("key.txt"));

@@ -3,14 +3,12 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.nodes.EmbeddedNodes;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What clients see when the nodes of a cluster are stopped in order and started again, under load. */
 @Timeout(360)
-@Tag("long")
 class RestartIT {
     /** The grace outlasts an election and a stall, so that a redelivery is a fault. */
     @RegisterExtension

@@ -25,13 +25,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups in a real object store, behind a network that fails. */
-@Tag("long")
 @Timeout(300)
 class S3BackupIT {
     private static final String URL = "s3://vault/site a/sluice";

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Seeded scripts give each key the same deliveries, failure counts and dead letters in a queue with partitions as in a
  * plain one. The scripts of a seed run side by side, on both queues and with the clients of all languages.
  */
-@Tag("long")
 @VertxTest
 class SameAsPlainIT {
     private static final int PARTITION_COUNT = 4;

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -110,7 +109,6 @@ class SelectorsIT {
     }
 
     @Test
-    @Tag("long")
     void screeningContinuesOnANewLeaderAndInAnotherShard(@TempDir Path data) throws Exception {
         try (TestCluster cluster = TestCluster.start(data, "--log-shards", "2", "--cluster-name", "three")) {
             String key = cluster.onboard(0, "forms", "g/work");

@@ -11,7 +11,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes with a common secret: clients of SQS sign with keys that were made on another node, and learn nothing of other
  * tenants. A node with another secret is refused.
  */
-@Tag("long")
 @Timeout(180)
 class SigningKeysIT {
     @RegisterExtension

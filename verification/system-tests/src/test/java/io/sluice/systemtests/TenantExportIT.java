@@ -19,13 +19,11 @@ import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A tenant goes to another cluster. Both encrypt, with different secrets. */
-@Tag("long")
 @Timeout(400)
 class TenantExportIT {
     private static final String QUEUE = "orders/created";

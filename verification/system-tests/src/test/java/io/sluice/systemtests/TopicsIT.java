@@ -23,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,7 +60,6 @@ class TopicsIT {
     }
 
     @Test
-    @Tag("long") // Also covered by MachineSimulationTest.
     void eachSubscriptionGetsItsMessagesOverKills() throws Exception {
         String key = onboard("topics");
         Set<Integer> shared = ConcurrentHashMap.newKeySet();

@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -81,7 +80,6 @@ class TransactionIT {
     }
 
     @Test
-    @Tag("long") // Also covered by ChaosIT and MachineSimulationTest.
     void eachMessageHasItsResultOnceWhateverIsKilled() throws Exception {
         int count = 400;
         publishOrders(count);

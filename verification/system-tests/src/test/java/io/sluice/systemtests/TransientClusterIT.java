@@ -19,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Groups in memory and replies across three nodes, when the leader is killed during a change of storage. */
 @Tag("alone")
-@Tag("long")
 @Timeout(240)
 class TransientClusterIT {
     private static final String GROUPS = "/v1/tenants/acme/groups/";

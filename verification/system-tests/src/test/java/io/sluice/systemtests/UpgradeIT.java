@@ -27,14 +27,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades real nodes from the newest release to this build, and takes them back. */
-@Tag("long")
 @Timeout(900)
 class UpgradeIT {
     private static final String TENANT = "upgraded";

@@ -11,13 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Six nodes in three zones. By their names alone, zone a would hold all of shard 0 and the majority of control. */
-@Tag("long")
 @Timeout(400)
 class ZoneLossIT {
     private static final Map<String, String> ZONES =

@@ -15,13 +15,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The judge beside a real node. */
-@Tag("long")
 @Timeout(300)
 class JudgeIT extends PlantedHistory {
     private static final long PATIENCE_MS = 90_000;

@@ -11,14 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.qpid.jms.JmsQueue;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A seeded script gets the same messages, in the same order and with the same counts, from Sluice and from Artemis. */
-@Tag("long")
 @Timeout(600)
 @ExtendWith(SharedNodes.class)
 class SameAsArtemisIT {

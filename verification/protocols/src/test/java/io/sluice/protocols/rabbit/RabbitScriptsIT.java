@@ -9,7 +9,6 @@ import io.sluice.protocols.SharedNodes;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +33,6 @@ class RabbitScriptsIT {
                 () -> account.admin("GET", "/groups/amqp/presences", "").getInteger("total") == 0);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({"amqplib, 3", "pika, 3", "celery, 10"})
     void waitsForRatesAndIsToldOfQuotas(String client, int queues, Account account) throws Exception {
