@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CommandHeapTest {
     private static final int MAX_REPEATS = 20_000;
     /** What the rest of the JVM may allocate or free between two measurements. */
-    private static final int NOISE_BYTES = 128 << 10;
+    private static final int NOISE_BYTES = 96 << 10;
 
     /** Why no client can fill the heap by repeating commands of that type; null if it needs a case. */
     private static @Nullable String excuse(CommandType type) {
@@ -99,20 +99,20 @@ final class CommandHeapTest {
         assertThat(shard.refusal).isNull();
         assertThat(shard.types).contains(growth.type());
         long chargedBefore = shard.count();
-        long liveBefore = liveBytes();
+        long liveBefore = liveBytes(4);
         repeatUntilRefused(shard, growth.repeat());
         double charged = (double) (shard.count() - chargedBefore);
-        double live = (double) (liveBytes() - liveBefore);
+        double live = (double) (liveBytes(1) - liveBefore);
         assertThat(charged)
                 .as("the charge for %.0f live bytes", live)
                 .isBetween(0.8 * (live - NOISE_BYTES), 1.4 * (live + NOISE_BYTES));
         shard.machine.verify();
     }
 
-    /** The serial collector removes all garbage only at every fourth run. */
-    private static long liveBytes() {
+    /** The serial collector removes old garbage, such as the previous case, only at every fourth run. */
+    private static long liveBytes(int runCount) {
         long minBytes = Long.MAX_VALUE;
-        for (int run = 0; run < 4; run++) {
+        for (int run = 0; run < runCount; run++) {
             System.gc();
             minBytes = Math.min(
                     minBytes,

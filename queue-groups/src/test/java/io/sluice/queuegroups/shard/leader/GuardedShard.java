@@ -54,7 +54,7 @@ final class GuardedShard {
 
     private static final long ORIGIN = new Origin(1, 1, 0).pack();
 
-    final HeapAccount account = new HeapAccount(8 << 20);
+    final HeapAccount account = new HeapAccount(4 << 20);
     final ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
     final HeapGuard guard = new HeapGuard(account);
     /** Of the last command. */

@@ -253,7 +253,7 @@ final class LargestCommands {
                         })
                         .withoutRoom(),
                 setting("large entries", i -> entries("", i, 1, 60_000)),
-                setting("many entries", i -> entries("", i, 1_500, 8)),
+                setting("many entries", i -> entries("", i, 750, 8)),
                 setting("small states", i -> entries("", i, 25, 8)).withoutRoom(),
                 setting("deliveries", i -> entries(SessionEntries.DELIVERY_PREFIX, i, 10, 100))
                         .withoutRoom(),
