@@ -30,7 +30,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Answers each {@link ShardQuestion} while this replica leads. <em>Confined to:</em> the shard's context. */
@@ -38,6 +40,7 @@ final class ShardAnswers {
     private final Map<ShardQuestion<?, ?>, Answerer> answerers = new IdentityHashMap<>();
     private final ShardReplica replica;
     private final NodeParts node;
+    private final QuestionTurns turns;
 
     private record Answerer(Function<Record, Future<?>> answer, DeliveryOptions options) {}
 
@@ -47,34 +50,12 @@ final class ShardAnswers {
     ShardAnswers(ShardReplica replica, NodeParts node, ShardLeader leader, Readers readers, ShardExports exports) {
         this.replica = replica;
         this.node = node;
-        fromMachine(ShardQuestion.STATS, this::stats);
-        fromMachine(ShardQuestion.SUBSCRIPTIONS, this::subscriptions);
-
-        fromMachine(ShardQuestion.SURVEY, (machine, query) -> machine.groups().survey(query, nowMs(machine)));
-        fromMachine(ShardQuestion.EXPIRY, (machine, query) -> machine.groups().expiry(query, nowMs(machine)));
-        fromMachine(ShardQuestion.LOCALS, (machine, query) -> machine.groups().locals(query));
-        fromMachine(ShardQuestion.ROUTING, (machine, query) -> machine.groups().routing(query));
-        fromMachine(
-                ShardQuestion.QUEUE_BINDINGS,
-                (machine, query) -> machine.groups().bindings(query));
-        fromMachine(
-                ShardQuestion.EXCHANGE_RATES,
-                (machine, query) -> machine.groups().rates(query, nowMs(machine)));
-        fromMachine(ShardQuestion.QUEUE_PAST, (machine, query) -> readers.figures.past(query, nowMs(machine)));
-        fromMachine(ShardQuestion.POLICIES, (machine, query) -> machine.groups().policies(query));
-        fromMachine(
-                ShardQuestion.HOME_POLICIES,
-                (machine, query) -> machine.groups().homePolicies(query));
-        fromMachine(ShardQuestion.DURABLES, (machine, query) -> machine.groups().durables(query));
-        fromMachine(
-                ShardQuestion.SUBSCRIPTION_SURVEY,
-                (machine, query) -> machine.groups().subscriptionSurvey(query, nowMs(machine)));
-        fromMachine(ShardQuestion.ROUTE, RouteProbes::answer);
-        fromMachine(
-                ShardQuestion.OUTBOXES, (machine, query) -> machine.outboxes().loads(query));
-        fromMachine(
-                ShardQuestion.CONSUMER_GROUPS,
-                (machine, query) -> machine.groups().consumerGroups(query));
+        this.turns = new QuestionTurns(
+                node.router().contention(),
+                this::withMachine,
+                (delayMs, task) -> node.env().vertx().setTimer(delayMs, fired -> task.run()));
+        addQueueQuestions(readers.figures);
+        addRoutingQuestions();
         add(
                 ShardQuestion.MOVE_STATUS,
                 query -> leader.ask(machine -> machine.moves().status(query.groupId(), query.moveId())));
@@ -83,14 +64,76 @@ final class ShardAnswers {
         add(ShardQuestion.USAGE, this::usage);
         add(
                 ShardQuestion.TRANSACTIONS,
-                query -> ofGroup(machine -> machine.groups().transactions(query, nowMs(machine))));
+                query -> ofGroup(query.groupId(), machine -> machine.groups().transactions(query, nowMs(machine))));
         add(
                 ShardQuestion.STREAM_PRODUCERS,
-                query -> ofGroup(machine -> machine.groups().producers(query)));
+                query -> ofGroup(query.groupId(), machine -> machine.groups().producers(query)));
         add(ShardQuestion.PEEK, query -> peek(query, readers.peeks));
         add(ShardQuestion.STREAMS, readers.streams::answer);
         add(ShardQuestion.EXPORT, exports::answer);
         requireAll();
+    }
+
+    private void addQueueQuestions(ShardFigures figures) {
+        fromMachine(ShardQuestion.STATS, ShardAnswers::firstGroup, this::stats);
+        fromMachine(ShardQuestion.SUBSCRIPTIONS, query -> query.groupId(), this::subscriptions);
+
+        fromMachine(
+                ShardQuestion.SURVEY,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().survey(query, nowMs(machine)));
+        fromMachine(
+                ShardQuestion.EXPIRY,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().expiry(query, nowMs(machine)));
+        fromMachine(
+                ShardQuestion.LOCALS,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().locals(query));
+        fromMachine(
+                ShardQuestion.QUEUE_PAST,
+                query -> query.groupId(),
+                (machine, query) -> figures.past(query, nowMs(machine)));
+        fromMachine(
+                ShardQuestion.DURABLES,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().durables(query));
+        fromMachine(
+                ShardQuestion.SUBSCRIPTION_SURVEY,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().subscriptionSurvey(query, nowMs(machine)));
+        fromMachine(
+                ShardQuestion.OUTBOXES,
+                query -> query.tenantId(),
+                (machine, query) -> machine.outboxes().loads(query));
+        fromMachine(
+                ShardQuestion.CONSUMER_GROUPS,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().consumerGroups(query));
+    }
+
+    private void addRoutingQuestions() {
+        fromMachine(ShardQuestion.ROUTE, query -> query.groupId(), RouteProbes::answer);
+        fromMachine(
+                ShardQuestion.ROUTING,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().routing(query));
+        fromMachine(
+                ShardQuestion.QUEUE_BINDINGS,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().bindings(query));
+        fromMachine(
+                ShardQuestion.EXCHANGE_RATES,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().rates(query, nowMs(machine)));
+        fromMachine(
+                ShardQuestion.POLICIES,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().policies(query));
+        fromMachine(
+                ShardQuestion.HOME_POLICIES,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().homePolicies(query));
     }
 
     private void requireAll() {
@@ -107,13 +150,18 @@ final class ShardAnswers {
                 new Answerer(query -> answer.apply(question.query().cast(query)), BusCodecs.forAnswer(question)));
     }
 
+    /** @param subject the id of the group or tenant in whose turn the question is answered */
     private <Q extends Record, A extends Record> void fromMachine(
-            ShardQuestion<Q, A> question, BiFunction<ShardMachine, Q, A> answer) {
-        add(question, query -> look(machine -> answer.apply(machine, query)));
+            ShardQuestion<Q, A> question, ToLongFunction<Q> subject, BiFunction<ShardMachine, Q, A> answer) {
+        add(question, query -> turns.ask(subject.applyAsLong(query), machine -> answer.apply(machine, query)));
     }
 
     /** Looks at the machine between two entries, on another thread. */
-    private <T> Future<T> look(Function<ShardMachine, T> look) {
+    private Future<?> withMachine(Consumer<ShardMachine> task) {
+        Function<ShardMachine, Boolean> look = machine -> {
+            task.accept(machine);
+            return true;
+        };
         return node.threads()
                 .questions()
                 .executeBlocking(() -> replica.machine().read(look), false);
@@ -125,6 +173,10 @@ final class ShardAnswers {
                 .apply(asking.query())
                 .onSuccess(found -> message.reply(found, answerer.options))
                 .onFailure(failure -> ShardRequests.fail(message, failure));
+    }
+
+    private static long firstGroup(QueueReports.Query query) {
+        return query.queues().isEmpty() ? 0 : query.queues().get(0).groupId();
     }
 
     private QueueReports stats(ShardMachine machine, QueueReports.Query query) {
@@ -152,19 +204,21 @@ final class ShardAnswers {
     }
 
     private Future<PeekedMessages> peek(Peek peek, PeekReader peeks) {
-        return look(machine -> Optional.ofNullable(machine.queues().peek(peek)))
+        return turns.ask(
+                        peek.groupId(),
+                        machine -> Optional.ofNullable(machine.queues().peek(peek)))
                 .compose(stored -> stored.isPresent()
                         ? peeks.read(peek, stored.get())
                         : Future.failedFuture(ShardRequests.refusal(ErrorCode.NOT_FOUND, "no such queue")));
     }
 
     private Future<UsePage> use(UsePage.Query query) {
-        return ofGroup(machine -> machine.groups().use(query, nowMs(machine)));
+        return ofGroup(query.groupId(), machine -> machine.groups().use(query, nowMs(machine)));
     }
 
     /** @param look returns null if the group is not in this shard */
-    private <T> Future<T> ofGroup(Function<ShardMachine, @Nullable T> look) {
-        return look(machine -> Optional.ofNullable(look.apply(machine)))
+    private <T> Future<T> ofGroup(long groupId, Function<ShardMachine, @Nullable T> look) {
+        return turns.ask(groupId, machine -> Optional.ofNullable(look.apply(machine)))
                 .compose(found -> found.isPresent()
                         ? Future.succeededFuture(found.get())
                         : Future.failedFuture(ShardRequests.refusal(ErrorCode.NOT_FOUND, "no such group")));
@@ -175,7 +229,7 @@ final class ShardAnswers {
         long term =
                 ShardNumbers.isMemoryShard(replica.shard()) ? replica.machine().term() : 0;
         long source = term * ShardNumbers.COUNT + replica.shard() + 1;
-        return look(machine -> machine.groups().usagePage(source, query));
+        return turns.ask(query.tenantId(), machine -> machine.groups().usagePage(source, query));
     }
 
     private long nowMs(ShardMachine machine) {
