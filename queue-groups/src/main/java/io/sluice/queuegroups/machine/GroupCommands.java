@@ -191,14 +191,17 @@ final class GroupCommands {
         }
     }
 
-    void tick() {
+    void tick(ApplyListener listener) {
         WorkBudget budget = new WorkBudget(scope.limits().tickWorkCount());
-        for (long groupId : groups.due()) {
+        var due = groups.due();
+        listener.applied(0, CommandType.TICK);
+        for (long groupId : due) {
             if (budget.exhausted() || !budget.visit()) {
                 return;
             }
             GroupMachine group = Objects.requireNonNull(groups.find(groupId));
             guarded(group, () -> group.tick(budget), () -> {});
+            listener.applied(group.tenantId(), CommandType.TICK);
         }
     }
 

@@ -86,6 +86,11 @@ public final class ShardMachine {
 
     /** Applies one log entry; effects are handed over in order. The entry is not kept. */
     public void apply(long index, ByteBuffer entry, Effects effects) {
+        apply(index, entry, effects, ApplyListener.NONE);
+    }
+
+    /** Applies one log entry, and tells the listener of each command. */
+    public void apply(long index, ByteBuffer entry, Effects effects, ApplyListener listener) {
         CommandReader command = new CommandReader(entry);
         scope.begin(index, command.timeMs());
         scope.reportDepartures(effects.wantsDepartures());
@@ -99,7 +104,7 @@ public final class ShardMachine {
             scope.elsewhere(command.elsewhere());
             long storedBytes = groups.storedBefore(command);
             try {
-                apply(command, area, ordinal);
+                apply(command, area, ordinal, listener);
             } catch (MalformedCommandException e) {
                 malformedCount++;
                 scope.discardEffects();
@@ -109,6 +114,7 @@ public final class ShardMachine {
             countWork(command);
             groups.countUnpaced(command, storedBytes);
             scope.flush(effects);
+            listener.applied(command.tenantId(), command.type());
         }
         malformedCount += command.damaged() ? 1 : 0;
     }
@@ -125,11 +131,11 @@ public final class ShardMachine {
         return consumerWork;
     }
 
-    private void apply(CommandReader command, MessageArea area, int firstOrdinal) {
+    private void apply(CommandReader command, MessageArea area, int firstOrdinal, ApplyListener listener) {
         switch (command.type()) {
             case TICK -> {
                 sweeps.tick();
-                commands.tick();
+                commands.tick(listener);
             }
             case OUTAGE -> scope.endOutage(OutageCommand.read(command.payload()).sinceMs());
             case RAISE_VERSION -> raiseVersion(command);

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.append;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.Sharing;
+import io.sluice.queuegroups.shard.replica.ApplySample;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -17,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  * tenant that had nothing waiting is <em>new</em>: it is visited before all others, once. So a tenant that sends little
  * never waits for those that send much. A lane that runs empty keeps its place at the end of the ring until its turn
  * comes: a tenant that comes back before that is not new, and gains nothing by emptying its lane. These are the new and
- * old flows of FQ-CoDel (RFC 8290).
+ * old flows of FQ-CoDel (RFC 8290). While slow commands make the rounds long, a light tenant with ordinary commands is
+ * new each time: its allowance limits what it gains.
  *
  * <p>A grant is {@code quantum × weight}. In the ring it is a multiple of that while no
  * {@linkplain #servesLight light tenant} is served: each visit leads to a confirm, a delivery and an ack on the
  * network, whatever its size.
  *
- * <p>Cost is bytes, and for commands of consumers {@link ExpectedWork}, which fills an entry too.
+ * <p>Cost is bytes, and for commands of consumers {@link ExpectedWork}, which fills an entry too. A command whose
+ * apply time is worth more than that costs its time ({@link ApplyCosts}).
  *
  * <p>Lanes of {@link HeavyTenants} are passed over while these are paused.
  *
@@ -51,9 +54,11 @@ public final class FairQueue {
     private final Weights weights;
     private final LongSupplier steadyMs;
     private final ExpectedWork work = new ExpectedWork();
+    private final ApplyCosts times = new ApplyCosts();
     private int count;
     private long pendingBytes;
     private int patientCount;
+    private long servedSlowMs = Long.MIN_VALUE / 2;
     private volatile long servedLightMs = Long.MIN_VALUE / 2;
 
     /** A tenant's share in the fair append, 1–100. */
@@ -96,7 +101,9 @@ public final class FairQueue {
             lanes.put(command.tenantId(), lane);
             newcomers.addLast(lane);
         }
-        lane.commands.add(pending, steadyMs.getAsLong());
+        long nowMs = steadyMs.getAsLong();
+        lane.commands.add(pending, nowMs);
+        times.requested(command.tenantId(), nowMs);
         lane.bytes += command.costBytes();
         counted(command, 1);
         heavy.contention().requested(command.tenantId());
@@ -158,11 +165,28 @@ public final class FairQueue {
      * could hold everybody up.
      */
     int entryBytes(ShardCommand command) {
-        return command.sizeBytes() + work.bytes(command);
+        return Math.max(command.sizeBytes() + work.bytes(command), timeBytes(command));
     }
 
+    /** See {@link ApplyCosts#bytes}. */
+    int timeBytes(ShardCommand command) {
+        return times.bytes(command);
+    }
+
+    /** A light tenant's turn pays only for an ordinary time, since a stall may have raised its estimate. */
     private int cost(ShardCommand command) {
-        return command.costBytes() + work.bytes(command);
+        int timeBytes = timeBytes(command);
+        boolean capped =
+                timeBytes > ApplyCosts.ORDINARY_BYTES && heavy.contention().isLight(command.tenantId());
+        return Math.max(command.costBytes() + work.bytes(command), capped ? ApplyCosts.ORDINARY_BYTES : timeBytes);
+    }
+
+    /** Charges a tenant the time that its commands took. The charge outlasts its lane. */
+    public void charge(ApplySample sample) {
+        long bytes = times.measured(sample, steadyMs.getAsLong());
+        if (bytes > 0) {
+            heavy.served(sample.tenantId(), 0, bytes);
+        }
     }
 
     /** See {@link ExpectedWork#applied}. */
@@ -244,15 +268,24 @@ public final class FairQueue {
         int cost = cost(first.command());
         lane.deficit -= cost;
         lane.bytes -= first.command().costBytes();
-        heavy.served(lane.tenantId, 1, entryBytes(first.command()));
+        heavy.served(lane.tenantId, 1, (long) first.command().sizeBytes() + work.bytes(first.command()));
         work.taken(first.command());
         counted(first.command(), -1);
+        boolean slow = timeBytes(first.command()) > ApplyCosts.ORDINARY_BYTES;
+        if (slow && line == ring) {
+            servedSlowMs = steadyMs.getAsLong();
+        }
         if (lane.commands.isEmpty()) {
             if (pendingBytes >= quantumBytes && isLightBesideHeavy(lane)) {
                 servedLightMs = steadyMs.getAsLong();
             }
-            lane.rest();
-            ring.addLast(line.removeFirst());
+            line.removeFirst();
+            if (!slow && steadyMs.getAsLong() - servedSlowMs < RECENT_MS && !heavy.isHeavy(lane.tenantId)) {
+                lanes.remove(lane.tenantId);
+            } else {
+                lane.rest();
+                ring.addLast(lane);
+            }
             forgetIfIdle();
         }
         return first;
@@ -286,7 +319,7 @@ public final class FairQueue {
             rounds = Math.min(rounds, (missing + lane.grant - 1) / lane.grant);
         }
         for (Lane lane : ring) {
-            lane.deficit += (rounds - 1) * lane.grant;
+            lane.deficit += Math.max(0, rounds - 1) * lane.grant;
         }
     }
 }

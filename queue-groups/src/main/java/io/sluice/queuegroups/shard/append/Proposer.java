@@ -69,8 +69,11 @@ public final class Proposer {
     private boolean awaitsEndOfPause;
     private boolean lastWasHeavy;
 
-    /** @param heavyPart how much of a small entry the commands of heavy tenants would fill, from 0 to 1 */
-    private record Gathered(List<Pending> commands, double heavyPart, long lightBytes) {}
+    /**
+     * @param heavyPart how much of a small entry the commands of heavy tenants would fill, from 0 to 1
+     * @param timeBytes the expected apply time, as {@link ApplyCosts} counts it
+     */
+    private record Gathered(List<Pending> commands, double heavyPart, long lightBytes, int timeBytes) {}
 
     /**
      * @param batchBytes an entry is closed when the next command would make it larger; a single larger command gets an
@@ -194,6 +197,7 @@ public final class Proposer {
         int mostHeavyBytes = isContended() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
         int heavyBytes = 0;
         long allBytes = 0;
+        int timeBytes = 0;
         sealer.begin();
         Pending next = queue.poll(Integer.MAX_VALUE);
         while (next != null) {
@@ -205,10 +209,12 @@ public final class Proposer {
             int bytes = Math.max(LEAST_ROOM_BYTES, queue.entryBytes(next.command()));
             room -= bytes;
             allBytes += bytes;
+            timeBytes += queue.timeBytes(next.command());
             heavyBytes += heavy.isHeavy(next.command().tenantId()) ? bytes : 0;
             next = heavyBytes < mostHeavyBytes ? queue.poll(room) : null;
         }
-        return new Gathered(commands, Math.min(1, heavyBytes / (double) SMALL_BATCH_BYTES), allBytes - heavyBytes);
+        return new Gathered(
+                commands, Math.min(1, heavyBytes / (double) SMALL_BATCH_BYTES), allBytes - heavyBytes, timeBytes);
     }
 
     private void failWithoutKey(Pending pending) {
@@ -227,13 +233,15 @@ public final class Proposer {
         if (inFlightCount == 0) {
             disk.begin();
         }
-        countInFlight(1, sizeBytes, startNs);
+        // By their size alone, hundreds of entries with a few slow commands each could be in flight.
+        int flightBytes = Math.max(sizeBytes, gathered.timeBytes);
+        countInFlight(1, flightBytes, startNs);
         appended(entry).whenComplete((index, failure) -> {
             long applyBeganNs = contention.nowNs() - listener.lastApplyNs();
             context.runOnContext(now -> {
                 long endNs = contention.nowNs();
                 long busyNs = busy ? endNs - changedNs : 0;
-                countInFlight(-1, -sizeBytes, endNs);
+                countInFlight(-1, -flightBytes, endNs);
                 outages.endEntry(entryMs, clockMs.getAsLong(), failure == null, inFlightCount > 0);
                 worked(startNs - beganNs + endNs - applyBeganNs, disk.committed(endNs), gathered);
                 listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);

@@ -36,6 +36,8 @@ public final class TenantShardFigures {
     private final Counter logWaitMs;
     private final Counter logCommands;
     private final Counter logBytes;
+    private final Counter applyMs;
+    private final AtomicLong applyNs = new AtomicLong();
     private final AtomicLong logWaitNs = new AtomicLong();
     private volatile TenantTotals totals = TenantTotals.NONE;
     private boolean shown;
@@ -66,6 +68,7 @@ public final class TenantShardFigures {
                 meters.counter("sluice_compaction_read_bytes_total", "Message bytes that compaction read");
         dwell = meters.timer("sluice_dwell_seconds", "Time from publish to first delivery");
         logWaitMs = meters.counter("sluice_log_wait_ms_total", "Time for which commands waited for the log, summed up");
+        applyMs = meters.counter("sluice_log_apply_ms_total", "Time that leaders took to apply commands, summed up");
         logCommands = meters.counter("sluice_log_commands_total", "Commands in the log");
         logBytes = meters.counter("sluice_log_bytes_total", "Bytes of commands in the log");
     }
@@ -82,9 +85,18 @@ public final class TenantShardFigures {
     public void logged(long count, long sizeBytes, long waitedNs) {
         logCommands.add(count);
         logBytes.add(sizeBytes);
-        long before = logWaitNs.getAndAdd(waitedNs);
-        // Most waits are shorter than the counter's unit.
-        logWaitMs.add((before + waitedNs) / 1_000_000 - before / 1_000_000);
+        addTime(logWaitMs, logWaitNs, waitedNs);
+    }
+
+    /** A shard's leader took this long to apply commands of the tenant. */
+    public void applied(long durationNs) {
+        addTime(applyMs, applyNs, durationNs);
+    }
+
+    /** Most durations are shorter than the counter's unit. */
+    private static void addTime(Counter totalMs, AtomicLong totalNs, long durationNs) {
+        long before = totalNs.getAndAdd(durationNs);
+        totalMs.add((before + durationNs) / 1_000_000 - before / 1_000_000);
     }
 
     public void routed(long steps) {

@@ -308,6 +308,10 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         if (failure == null) {
             meters.applied(entry, commands);
             hashes.applied(entry.sizeBytes());
+            machine.takeApplyTimes(sample -> {
+                queue.charge(sample);
+                meters.timed(sample.tenantId(), sample.totalNs());
+            });
             machine.takeConsumerWork(queue::applied);
             queue.fadeRouting();
             machine.takeSelectorWork((tenantId, use) -> {

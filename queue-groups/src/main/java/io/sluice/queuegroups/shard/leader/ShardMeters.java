@@ -87,6 +87,10 @@ public final class ShardMeters {
         tenants.tenant(tenantId(logged, 0)).logged(logged.size(), sizeBytes, waitedNs);
     }
 
+    void timed(long tenantId, long applyNs) {
+        tenants.tenant(tenantId).applied(applyNs);
+    }
+
     void routed(long tenantId, SelectorWork.Use use) {
         tenants.tenant(tenantId).routed(use.steps());
         tenants.tenant(tenantId).undecided(use.overrunCount());

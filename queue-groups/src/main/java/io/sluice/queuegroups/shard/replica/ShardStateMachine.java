@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class ShardStateMachine implements LogStateMachine {
 
     private final LogClock clock;
     private final LongSupplier steadyNs;
+    private final ApplyTimer timer;
     private final ExportHolds exportHolds = new ExportHolds();
     /** Held by users of the machine. Fair, since readers could otherwise wait while entries follow each other. */
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -100,6 +102,7 @@ public final class ShardStateMachine implements LogStateMachine {
     /** @param clock follows the entries that are applied */
     public ShardStateMachine(MachineLimits limits, LogClock clock, LongSupplier steadyNs) {
         this.steadyNs = steadyNs;
+        this.timer = new ApplyTimer(steadyNs);
         this.limits = limits;
 
         this.clock = clock;
@@ -140,7 +143,13 @@ public final class ShardStateMachine implements LogStateMachine {
 
     private void applyNow(long index, ByteBuffer entry) {
         long malformedCount = machine.malformedCount();
-        machine.apply(index, entry, effects);
+        if (effects == Effects.DROP) {
+            machine.apply(index, entry, effects);
+        } else {
+            timer.beginEntry();
+            machine.apply(index, entry, effects, timer);
+            timer.endEntry();
+        }
         if (machine.malformedCount() != malformedCount) {
             refuseUnreadable(index, entry);
         }
@@ -348,6 +357,11 @@ public final class ShardStateMachine implements LogStateMachine {
                 taker.accept(tenantId, use);
             }
         }
+    }
+
+    /** The same for the time that the commands took. */
+    public void takeApplyTimes(Consumer<ApplySample> taker) {
+        timer.drain(taker);
     }
 
     /** What the tenant has here, as of the last entry. Any thread. */

@@ -381,7 +381,7 @@ class ProposerTest {
     }
 
     /** Every method does the same. */
-    private static <T> T fake(Class<T> type, Function<Object[], Object> answer) {
+    static <T> T fake(Class<T> type, Function<Object[], Object> answer) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> answer.apply(arguments)));
     }

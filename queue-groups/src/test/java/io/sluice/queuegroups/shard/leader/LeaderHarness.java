@@ -77,6 +77,10 @@ final class LeaderHarness implements AutoCloseable {
     final AtomicLong steadyMs = new AtomicLong(1_000_000);
 
     final BlockingQueue<EventBatch> batches = new LinkedBlockingQueue<>();
+    /** The time that each command seems to take. */
+    volatile long applyNs;
+
+    private final AtomicLong applyClockNs = new AtomicLong();
     final RecordingMeters meters = new RecordingMeters();
     final ShardStateMachine machine;
     private final ShardLeader leader;
@@ -86,7 +90,7 @@ final class LeaderHarness implements AutoCloseable {
         this.context = vertx.getOrCreateContext();
         BusCodecs.register(vertx.eventBus());
         LogClock clock = new LogClock("shard-0", System::currentTimeMillis);
-        machine = new ShardStateMachine(MachineLimits.DEFAULT, clock, () -> 0);
+        machine = new ShardStateMachine(MachineLimits.DEFAULT, clock, () -> applyClockNs.addAndGet(applyNs));
         machine.attach(new Gatherer(), new Nobody());
         log = new MemoryLog("shard-0", machine, List.of());
         vertx.eventBus().<EventBatch>consumer(ORIGIN.address(), m -> {

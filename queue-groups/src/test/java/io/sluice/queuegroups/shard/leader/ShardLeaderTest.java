@@ -24,6 +24,7 @@ import io.vertx.junit5.VertxTest;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,25 @@ class ShardLeaderTest {
         List<List<String>> entries = shard.logged();
         assertThat(entries.get(before)).hasSize(1);
         assertThat(entries.get(before + 2)).hasSize(48);
+    }
+
+    @Test
+    void measuredApplyTimeShowsInTheMetricAndFillsEntries() throws Exception {
+        shard.applyNs = 8_000_000;
+        shard.send(publishes(1, 50));
+        shard.awaitIdle();
+        assertThat(shard.meters.count("t11/sluice_log_apply_ms_total")).isEqualTo(400);
+
+        int before = shard.logged().size();
+        shard.send(publishes(51, 100));
+        shard.awaitIdle();
+        assertThat(shard.logged().stream().skip(before)).isNotEmpty().allMatch(types -> types.size() <= 5);
+    }
+
+    private ShardCommand[] publishes(int first, int last) {
+        return IntStream.rangeClosed(first, last)
+                .mapToObj(sequence -> shard.publish(epoch, sequence, 100))
+                .toArray(ShardCommand[]::new);
     }
 
     @Test

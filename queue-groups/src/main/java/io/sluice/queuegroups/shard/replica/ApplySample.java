@@ -1,0 +1,65 @@
+package io.sluice.queuegroups.shard.replica;
+
+import io.sluice.queuegroups.api.CommandType;
+
+/**
+ * The apply time of one tenant's commands of one type in one entry.
+ *
+ * <p><em>Confined to:</em> the apply thread until the entry is done. It does not change afterwards.
+ */
+public final class ApplySample {
+    /** An ordinary command may take this long when the CPU's caches are cold. A longer one is <em>slow</em>. */
+    public static final long ORDINARY_NS = 100_000;
+
+    private final long tenantId;
+    private final CommandType type;
+    private int count;
+    private int slowCount;
+    private long totalNs;
+    private long excessNs;
+    private long maxNs;
+
+    ApplySample(long tenantId, CommandType type) {
+        this.tenantId = tenantId;
+        this.type = type;
+    }
+
+    void add(long durationNs) {
+        count++;
+        totalNs += durationNs;
+        maxNs = Math.max(maxNs, durationNs);
+        if (durationNs > ORDINARY_NS) {
+            slowCount++;
+            excessNs += durationNs - ORDINARY_NS;
+        }
+    }
+
+    public long tenantId() {
+        return tenantId;
+    }
+
+    public CommandType type() {
+        return type;
+    }
+
+    public int count() {
+        return count;
+    }
+
+    public int slowCount() {
+        return slowCount;
+    }
+
+    public long totalNs() {
+        return totalNs;
+    }
+
+    /** The time that the slow commands took beyond {@link #ORDINARY_NS} each. */
+    public long excessNs() {
+        return excessNs;
+    }
+
+    public long maxNs() {
+        return maxNs;
+    }
+}

@@ -1,0 +1,60 @@
+package io.sluice.queuegroups.shard.replica;
+
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.machine.ApplyListener;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Times the commands that a leader applies, with one reading of the clock for each.
+ *
+ * <p><em>Confined to:</em> the shard's apply thread, except for {@link #drain}.
+ */
+public final class ApplyTimer implements ApplyListener {
+    private final LongSupplier steadyNs;
+    private final Map<Key, ApplySample> ofEntry = new LinkedHashMap<>();
+    private final Queue<ApplySample> finished = new ConcurrentLinkedQueue<>();
+    private @Nullable ApplySample last;
+    private long lastNs;
+
+    private record Key(long tenantId, CommandType type) {}
+
+    public ApplyTimer(LongSupplier steadyNs) {
+        this.steadyNs = steadyNs;
+    }
+
+    /** Call it with the machine locked, so that no tenant pays for the wait for the lock. */
+    public void beginEntry() {
+        lastNs = steadyNs.getAsLong();
+    }
+
+    @Override
+    public void applied(long tenantId, CommandType type) {
+        long nowNs = steadyNs.getAsLong();
+        ApplySample sample = last;
+        if (sample == null || sample.tenantId() != tenantId || sample.type() != type) {
+            sample = ofEntry.computeIfAbsent(new Key(tenantId, type), key -> new ApplySample(key.tenantId, key.type));
+            last = sample;
+        }
+        sample.add(nowNs - lastNs);
+        lastNs = nowNs;
+    }
+
+    public void endEntry() {
+        finished.addAll(ofEntry.values());
+        ofEntry.clear();
+        last = null;
+    }
+
+    /** Hands over each sample of the finished entries once. Any thread. */
+    public void drain(Consumer<ApplySample> taker) {
+        for (ApplySample next = finished.poll(); next != null; next = finished.poll()) {
+            taker.accept(next);
+        }
+    }
+}
