@@ -103,6 +103,12 @@ public enum AttackKind {
             1,
             KafkaInflation::batches,
             KafkaInflation::makeTopic),
+    OFFSET_FETCHES(
+            "offset-fetches",
+            "200 clients of Kafka fetch the offsets of groups in which open transactions have staged 25,000",
+            1,
+            OffsetFetches::new,
+            OffsetFetches::prepare),
     RABBIT_INFLATION(
             "rabbit-inflation",
             "400 clients of AMQP 0-9-1 consume or get messages of 63 kB that inflate to 16 MB",

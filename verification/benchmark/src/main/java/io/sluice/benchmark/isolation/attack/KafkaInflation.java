@@ -1,9 +1,10 @@
 package io.sluice.benchmark.isolation.attack;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.sluice.benchmark.isolation.attack.RawKafka.framed;
+import static io.sluice.benchmark.isolation.attack.RawKafka.head;
+import static io.sluice.benchmark.isolation.attack.RawKafka.text;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,8 +16,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 final class KafkaInflation implements Inflation.Client {
     private static final int PRODUCE = 0;
     private static final int FETCH = 1;
-    private static final int SASL_HANDSHAKE = 17;
-    private static final int SASL_AUTHENTICATE = 36;
     private static final int WAIT_MS = 30_000;
     private static final int FETCH_BYTES = 1 << 20;
     private static final int RECORD_COUNT = 39;
@@ -67,14 +66,7 @@ final class KafkaInflation implements Inflation.Client {
 
     @Override
     public RawLink open() throws IOException {
-        byte[] token = ("\0" + target.self().name() + "/" + Order.GROUP + "\0"
-                        + target.self().key())
-                .getBytes(UTF_8);
-        return Inflation.converse(
-                target.open("kafka"),
-                framed(text(head(SASL_HANDSHAKE, 1), "PLAIN")),
-                framed(head(SASL_AUTHENTICATE, 0).writeInt(token.length).writeBytes(token)),
-                request.duplicate());
+        return RawKafka.open(target, request);
     }
 
     @Override
@@ -82,25 +74,7 @@ final class KafkaInflation implements Inflation.Client {
         link.send(request.duplicate());
     }
 
-    private static ByteBuf head(int api, int version) {
-        return text(
-                Unpooled.buffer()
-                        .writeInt(0)
-                        .writeShort(api)
-                        .writeShort(version)
-                        .writeInt(1),
-                "hostile");
-    }
-
     private static ByteBuf partitionZero(ByteBuf out, Target target) {
         return text(out.writeInt(1), topic(target)).writeInt(1).writeInt(0);
-    }
-
-    private static ByteBuf text(ByteBuf out, String ascii) {
-        return out.writeShort(ascii.length()).writeBytes(ascii.getBytes(UTF_8));
-    }
-
-    private static ByteBuffer framed(ByteBuf request) {
-        return request.setInt(0, request.readableBytes() - Integer.BYTES).nioBuffer();
     }
 }
