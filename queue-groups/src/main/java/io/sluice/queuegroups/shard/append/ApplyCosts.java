@@ -30,7 +30,7 @@ final class ApplyCosts {
     /** In the moving average, the past weighs as much as this many new commands. */
     private static final int PAST_COUNT = 8;
 
-    /** A command that took longer may have met a GC pause, or its thread may have lost its core. */
+    /** A command that took longer may have met a stall that counts as CPU time, such as the loading of classes. */
     private static final long STALL_NS = 1_000_000;
 
     private static final long STALL_INTERVAL_MS = 1_000;

@@ -2,6 +2,8 @@ package io.sluice.queuegroups.shard.replica;
 
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.machine.ApplyListener;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
@@ -13,23 +15,39 @@ import org.jspecify.annotations.Nullable;
 /**
  * Times the commands that a leader applies, with one reading of the clock for each.
  *
+ * <p>A command that seems slow counts with the thread's CPU time, which leaves out GC pauses and waits for a core. That
+ * clock costs a system call, so it is read only once for each entry, and after such a command.
+ *
  * <p><em>Confined to:</em> the shard's apply thread, except for {@link #drain}.
  */
 public final class ApplyTimer implements ApplyListener {
     private final LongSupplier steadyNs;
+    private final LongSupplier cpuNs;
     private final Map<Key, ApplySample> ofEntry = new LinkedHashMap<>();
     private final Queue<ApplySample> finished = new ConcurrentLinkedQueue<>();
     private @Nullable ApplySample last;
     private long lastNs;
 
+    /** The thread's CPU time up to which commands have been counted. */
+    private long countedCpuNs;
+
     private record Key(long tenantId, CommandType type) {}
 
-    public ApplyTimer(LongSupplier steadyNs) {
+    public ApplyTimer(LongSupplier steadyNs, LongSupplier cpuNs) {
         this.steadyNs = steadyNs;
+        this.cpuNs = cpuNs;
+    }
+
+    /** Returns a clock of the calling thread's CPU time, or the steady clock if the JVM has none. */
+    static LongSupplier cpuClock(LongSupplier steadyNs) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        boolean available = threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled();
+        return available ? threads::getCurrentThreadCpuTime : steadyNs;
     }
 
     /** Call it with the machine locked, so that no tenant pays for the wait for the lock. */
     public void beginEntry() {
+        countedCpuNs = cpuNs.getAsLong();
         lastNs = steadyNs.getAsLong();
     }
 
@@ -41,7 +59,12 @@ public final class ApplyTimer implements ApplyListener {
             sample = ofEntry.computeIfAbsent(new Key(tenantId, type), key -> new ApplySample(key.tenantId, key.type));
             last = sample;
         }
-        sample.add(nowNs - lastNs);
+        long tookNs = nowNs - lastNs;
+        if (tookNs > ApplySample.ORDINARY_NS) {
+            tookNs = Math.max(0, cpuNs.getAsLong() - countedCpuNs);
+        }
+        countedCpuNs += tookNs;
+        sample.add(tookNs);
         lastNs = nowNs;
     }
 

@@ -101,8 +101,13 @@ public final class ShardStateMachine implements LogStateMachine {
 
     /** @param clock follows the entries that are applied */
     public ShardStateMachine(MachineLimits limits, LogClock clock, LongSupplier steadyNs) {
+        this(limits, clock, steadyNs, ApplyTimer.cpuClock(steadyNs));
+    }
+
+    /** @param cpuNs the calling thread's CPU time; it matters only if the steady clock advances during a command */
+    public ShardStateMachine(MachineLimits limits, LogClock clock, LongSupplier steadyNs, LongSupplier cpuNs) {
         this.steadyNs = steadyNs;
-        this.timer = new ApplyTimer(steadyNs);
+        this.timer = new ApplyTimer(steadyNs, cpuNs);
         this.limits = limits;
 
         this.clock = clock;

@@ -127,6 +127,15 @@ class ApplyCostsTest {
     }
 
     @Test
+    void aThreadThatKeepsLosingItsCoreLeavesATenantLight() {
+        shard.offCoreNs = 8 * MILLI_NS;
+        probe(10);
+        shard.run(5_000);
+        assertThat(shard.heavy.contention().isLight(NEIGHBOUR)).isTrue();
+        assertThat(shard.usedNs.get(NEIGHBOUR)).isEqualTo(latenciesMs.size() * CHEAP_NS);
+    }
+
+    @Test
     void ordinaryCommandsOnColdCachesLeaveATenantLight() {
         bursts(NEIGHBOUR, PUBLISH, 2, 90_000);
         shard.run(5_000);

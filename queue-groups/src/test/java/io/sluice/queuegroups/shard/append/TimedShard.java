@@ -30,6 +30,10 @@ final class TimedShard implements Proposer.Listener {
     final Map<Long, Integer> weights = new HashMap<>();
     final HeavyTenants heavy = new HeavyTenants(new Contention(() -> nowNs, this::weight));
 
+    /** The thread waits this long for a core in each command. */
+    long offCoreNs;
+
+    private long cpuNs;
     private long applyThreadNs;
     private long lastApplyNs;
     private long eventCount;
@@ -93,10 +97,11 @@ final class TimedShard implements Proposer.Listener {
     private Object append(ByteBuffer entry) {
         long startNs = Math.max(applyThreadNs, nowNs + commitNs);
         applyThreadNs = startNs;
-        ApplyTimer timer = new ApplyTimer(() -> applyThreadNs);
+        ApplyTimer timer = new ApplyTimer(() -> applyThreadNs, () -> cpuNs);
         timer.beginEntry();
         for (CommandReader command = new CommandReader(entry); command.next(); ) {
-            applyThreadNs += command.sender();
+            applyThreadNs += command.sender() + offCoreNs;
+            cpuNs += command.sender();
             timer.applied(command.tenantId(), command.type());
         }
         timer.endEntry();

@@ -90,7 +90,8 @@ final class LeaderHarness implements AutoCloseable {
         this.context = vertx.getOrCreateContext();
         BusCodecs.register(vertx.eventBus());
         LogClock clock = new LogClock("shard-0", System::currentTimeMillis);
-        machine = new ShardStateMachine(MachineLimits.DEFAULT, clock, () -> applyClockNs.addAndGet(applyNs));
+        machine = new ShardStateMachine(
+                MachineLimits.DEFAULT, clock, () -> applyClockNs.addAndGet(applyNs), applyClockNs::get);
         machine.attach(new Gatherer(), new Nobody());
         log = new MemoryLog("shard-0", machine, List.of());
         vertx.eventBus().<EventBatch>consumer(ORIGIN.address(), m -> {
