@@ -22,6 +22,9 @@ final class ApplyCosts {
 
     static final int ORDINARY_BYTES = (int) (ApplySample.ORDINARY_NS / NS_PER_BYTE);
 
+    /** On a cold or overloaded node, the estimate for ordinary commands can rise this far. */
+    static final int COLD_BYTES = 3 * ORDINARY_BYTES;
+
     private static final long MAX_ESTIMATE_NS = 64_000_000;
 
     /** The estimate for a type that the tenant has not used yet, unless {@link ExpectedWork} covers that type. */

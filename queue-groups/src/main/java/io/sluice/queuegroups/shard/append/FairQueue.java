@@ -173,12 +173,14 @@ public final class FairQueue {
         return times.bytes(command);
     }
 
-    /** A light tenant's turn pays only for an ordinary time, since a stall may have raised its estimate. */
+    /** A light tenant's turn pays for little time or none, since a stall or cold caches may raise its estimate. */
     private int cost(ShardCommand command) {
+        int bytes = command.costBytes() + work.bytes(command);
         int timeBytes = timeBytes(command);
-        boolean capped =
-                timeBytes > ApplyCosts.ORDINARY_BYTES && heavy.contention().isLight(command.tenantId());
-        return Math.max(command.costBytes() + work.bytes(command), capped ? ApplyCosts.ORDINARY_BYTES : timeBytes);
+        if (timeBytes > bytes && heavy.contention().isLight(command.tenantId())) {
+            timeBytes = timeBytes > ApplyCosts.COLD_BYTES ? ApplyCosts.ORDINARY_BYTES : 0;
+        }
+        return Math.max(bytes, timeBytes);
     }
 
     /** Charges a tenant the time that its commands took. The charge outlasts its lane. */
@@ -271,8 +273,8 @@ public final class FairQueue {
         heavy.served(lane.tenantId, 1, (long) first.command().sizeBytes() + work.bytes(first.command()));
         work.taken(first.command());
         counted(first.command(), -1);
-        boolean slow = timeBytes(first.command()) > ApplyCosts.ORDINARY_BYTES;
-        if (slow && line == ring) {
+        int timeBytes = timeBytes(first.command());
+        if (timeBytes > ApplyCosts.ORDINARY_BYTES && line == ring) {
             servedSlowMs = steadyMs.getAsLong();
         }
         if (lane.commands.isEmpty()) {
@@ -280,7 +282,9 @@ public final class FairQueue {
                 servedLightMs = steadyMs.getAsLong();
             }
             line.removeFirst();
-            if (!slow && steadyMs.getAsLong() - servedSlowMs < RECENT_MS && !heavy.isHeavy(lane.tenantId)) {
+            if (timeBytes <= ApplyCosts.COLD_BYTES
+                    && steadyMs.getAsLong() - servedSlowMs < RECENT_MS
+                    && !heavy.isHeavy(lane.tenantId)) {
                 lanes.remove(lane.tenantId);
             } else {
                 lane.rest();

@@ -47,8 +47,8 @@ public final class ApplyTimer implements ApplyListener {
 
     /** Call it with the machine locked, so that no tenant pays for the wait for the lock. */
     public void beginEntry() {
-        countedCpuNs = cpuNs.getAsLong();
         lastNs = steadyNs.getAsLong();
+        countedCpuNs = cpuNs.getAsLong();
     }
 
     @Override

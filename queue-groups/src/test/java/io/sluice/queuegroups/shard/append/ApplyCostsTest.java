@@ -136,6 +136,20 @@ class ApplyCostsTest {
     }
 
     @Test
+    void aLightTenantOnAColdNodeKeepsItsWholeTurn() {
+        for (int i = 0; i < 50; i++) {
+            bursts(NOISY + i, TRANSACT, 20, 2 * MILLI_NS);
+        }
+        shard.run(5_000);
+        for (int i = 0; i < 20; i++) {
+            long sentNs = shard.nowNs;
+            shard.send(NEIGHBOUR, PUBLISH, 30, 150_000, () -> latenciesMs.add((shard.nowNs - sentNs) / MILLI_NS));
+            shard.run(200);
+        }
+        assertThat(latenciesMs).hasSize(20).allMatch(ms -> ms <= 40);
+    }
+
+    @Test
     void ordinaryCommandsOnColdCachesLeaveATenantLight() {
         bursts(NEIGHBOUR, PUBLISH, 2, 90_000);
         shard.run(5_000);
