@@ -7,7 +7,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -191,20 +190,14 @@ final class JsonFields {
 
     /** Positive whole numbers in ascending order, each once. */
     long[] numbers(String field) {
-        if (!(object.getValue(field) instanceof JsonArray values)) {
+        if (!(object.getValue(field) instanceof JsonRequestParser.ParsedTags tags)) {
             fail(field + " must be an array of whole numbers");
             return new long[0];
         }
-        long[] numbers = new long[values.size()];
-        for (int i = 0; i < numbers.length; i++) {
-            Object value = values.getValue(i);
-            numbers[i] = value instanceof Integer || value instanceof Long ? ((Number) value).longValue() : 0;
-            if (numbers[i] < 1) {
-                fail(field + "[" + i + "] must be a whole number of at least 1");
-                return new long[0];
-            }
+        if (tags.invalidIndex() >= 0) {
+            fail(field + "[" + tags.invalidIndex() + "] must be a whole number of at least 1");
         }
-        return Arrays.stream(numbers).sorted().distinct().toArray();
+        return tags.ascending().toLongArray();
     }
 
     /** Reads each object of an array that may be missing. A problem names the element. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.frame.PartitionTags;
 import io.sluice.protocol.frame.Publish;
@@ -12,9 +13,11 @@ import io.sluice.protocol.frame.TagSettlement;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.json.jackson.JacksonCodec;
+import it.unimi.dsi.fastutil.longs.LongArrayList;
+import it.unimi.dsi.fastutil.longs.LongList;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,10 @@ final class JsonRequestParser {
             "consumer consumerId prefetch prefetchBytes lastTag received tags outcome requeue",
             "maxMessages maxBytes waitMs leaseMs action receipts to count timeoutMs");
 
+    /** A shared cache would retain thousands of names of 50,000 characters, also those of skipped fields. */
+    private static final JsonFactory TEXTS = factory(false);
+
+    private static final int MIN_COMPACTED_TAGS = 1_024;
     private static final InvalidValue INVALID = new InvalidValue();
 
     /** Replaces a value of the wrong type, or an array that is too long. {@link JsonFields} refuses to read it. */
@@ -48,6 +55,14 @@ final class JsonRequestParser {
 
     /** Replaces the headers of a message that has too many. */
     record TooManyHeaders(int count) {}
+
+    /**
+     * Replaces an array of tags.
+     *
+     * @param ascending has each tag once
+     * @param invalidIndex of the first element that is no positive whole number, or -1
+     */
+    record ParsedTags(LongList ascending, int invalidIndex) {}
 
     private interface ElementReader {
         @Nullable
@@ -64,40 +79,42 @@ final class JsonRequestParser {
         return Set.of(String.join(" ", lines).split(" ", -1));
     }
 
-    /** @throws DecodeException unless the bytes are a JSON object */
-    static JsonObject parse(Buffer bytes) {
-        return bytes.length() <= StreamReadConstraints.DEFAULT_MAX_STRING_LEN
-                ? parse(JacksonCodec.createParser(bytes))
-                : parse(bytes.toString());
+    /** The transport limits the length of strings. */
+    private static JsonFactory factory(boolean cachesNames) {
+        return JsonFactory.builder()
+                .configure(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES, cachesNames)
+                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+                .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+                .build();
     }
 
-    /** @throws DecodeException unless the text is a JSON object */
-    static JsonObject parse(String text) {
-        if (text.length() <= StreamReadConstraints.DEFAULT_MAX_STRING_LEN) {
-            return parse(JacksonCodec.createParser(text));
-        }
-        // The parser of Vert.x refuses a body of that length. The transport has limited it.
-        JsonFactory factory = JsonFactory.builder()
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxStringLength(text.length())
-                        .build())
-                .build();
+    /** @throws DecodeException unless the bytes are a JSON object */
+    static JsonObject parse(Buffer bytes) {
         try {
-            return parse(factory.createParser(text));
+            // Only a parser that caches names refuses malformed UTF-8. So each request gets a cache of its own.
+            return parse(factory(true).createParser(bytes.getBytes()));
         } catch (IOException e) {
             throw new DecodeException("cannot read the text", e);
         }
     }
 
-    private static JsonObject parse(JsonParser parser) {
+    /** @throws DecodeException unless the text is a JSON object */
+    static JsonObject parse(String text) {
+        try {
+            return parse(TEXTS.createParser(text));
+        } catch (IOException e) {
+            throw new DecodeException("cannot read the text", e);
+        }
+    }
+
+    private static JsonObject parse(JsonParser parser) throws IOException {
         try (parser) {
             if (parser.nextToken() == JsonToken.START_OBJECT
                     && new JsonRequestParser(parser).object(REQUEST_FIELDS) instanceof JsonObject request
                     && parser.nextToken() == null) {
                 return request;
             }
-        } catch (IOException e) {
-            throw new DecodeException("cannot read the text", e);
         }
         throw new DecodeException("the text is not exactly one object");
     }
@@ -125,9 +142,7 @@ final class JsonRequestParser {
             case "settle" -> array(TagSettlement.MAX_COUNT, () -> object(SETTLEMENT_FIELDS));
             case "received" -> array(PartitionTags.MAX_COUNT, () -> object(RECEIVED_FIELDS));
             case "ack", "receipts" -> array(SettleReceipts.MAX_RECEIPTS, this::scalar);
-            // Only the frame size limits the number of tags. They take about five times their text at most.
-            case "tags" ->
-                array(Integer.MAX_VALUE, () -> parser.hasToken(JsonToken.VALUE_NUMBER_INT) ? scalar() : skip());
+            case "tags" -> tags();
             default -> scalar();
         };
     }
@@ -148,6 +163,46 @@ final class JsonRequestParser {
             }
         }
         return skippedCount == 0 ? headers : new TooManyHeaders(headers.size() + skippedCount);
+    }
+
+    /** Only the frame size limits the number of tags. So they are not boxed, and repeats are dropped early. */
+    private @Nullable Object tags() throws IOException {
+        if (!parser.hasToken(JsonToken.START_ARRAY)) {
+            return scalar();
+        }
+        LongArrayList tags = new LongArrayList();
+        int invalidIndex = -1;
+        int compactAtCount = MIN_COMPACTED_TAGS;
+        for (int index = 0; parser.nextToken() != JsonToken.END_ARRAY; index++) {
+            if (parser.hasToken(JsonToken.VALUE_NUMBER_INT)
+                    && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER
+                    && parser.getLongValue() > 0) {
+                tags.add(parser.getLongValue());
+            } else {
+                parser.skipChildren();
+                invalidIndex = invalidIndex < 0 ? index : invalidIndex;
+            }
+            if (tags.size() == compactAtCount) {
+                compact(tags);
+                compactAtCount = Math.max(MIN_COMPACTED_TAGS, 2 * tags.size());
+            }
+        }
+        compact(tags);
+        tags.trim();
+        return new ParsedTags(tags, invalidIndex);
+    }
+
+    /** Sorts the tags, and removes repeats. */
+    private static void compact(LongArrayList tags) {
+        long[] values = tags.elements();
+        Arrays.sort(values, 0, tags.size());
+        int count = 0;
+        for (int i = 0; i < tags.size(); i++) {
+            if (count == 0 || values[i] != values[count - 1]) {
+                values[count++] = values[i];
+            }
+        }
+        tags.size(count);
     }
 
     private @Nullable Object array(int maxCount, ElementReader element) throws IOException {

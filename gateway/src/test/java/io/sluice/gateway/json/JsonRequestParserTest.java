@@ -10,6 +10,7 @@ import io.sluice.gateway.testkit.FakeWire;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import it.unimi.dsi.fastutil.longs.LongList;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,7 +70,7 @@ final class JsonRequestParserTest {
     void theLargestTransactionIsParsedWhole() {
         String message = "{'queue':'g/q','body':'b','key':null,'ttlMs':5000000000,'headers':" + headers(64) + "}";
         String text = json("{'mandatory':true,'publish':[" + String.join(",", Collections.nCopies(1_024, message))
-                + "],'settle':[{'consumer':1,'tags':[" + "7,".repeat(300_000) + "8]}]}");
+                + "],'settle':[{'consumer':1}]}");
 
         assertThat(parse(text).encode().equals(text)).isTrue();
     }
@@ -85,9 +86,8 @@ final class JsonRequestParserTest {
                     .isEqualTo(json("{'publish':[{}]}"));
         }
         assertThat(parse(headers(5_000))).isEmpty();
-        assertThat(parse("{'tags':" + MANY_NODES + "}").getJsonArray("tags").stream()
-                        .distinct())
-                .hasSize(1);
+        assertThat(parse("{'tags':" + MANY_NODES + "}").getValue("tags"))
+                .isEqualTo(new JsonRequestParser.ParsedTags(LongList.of(), 0));
     }
 
     @Test
@@ -114,5 +114,37 @@ final class JsonRequestParserTest {
         for (String text : List.of("", "null", "[]", "{}{}", "{", "{'tags':[1", "{'own':[}", "{'own':'\\x'}")) {
             assertThatThrownBy(() -> parse(text)).as(text).isInstanceOf(DecodeException.class);
         }
+    }
+
+    @Test
+    void repeatedTagsAreKeptOnce() {
+        JsonObject request = parse("{'settle':[{'tags':[5000000000," + "9,7,".repeat(150_000) + "8]}]}");
+        assertThat(request.getJsonArray("settle").getJsonObject(0).getValue("tags"))
+                .isEqualTo(new JsonRequestParser.ParsedTags(LongList.of(7, 8, 9, 5_000_000_000L), -1));
+
+        for (String invalid : List.of("0", "1.5", "null", "[1]", "9".repeat(20))) {
+            JsonFields fields = new JsonFields(parse("{'tags':[1," + invalid + ",-1]}"));
+            JsonRequests.tags(fields);
+            assertThat(fields.problem()).startsWith("tags[1] must be");
+        }
+    }
+
+    @Test
+    void noFieldNameIsCachedBeyondItsRequest() {
+        String text = json("{'body':''}");
+        Buffer bytes = Buffer.buffer(text);
+
+        assertThat(firstName(parse(text))).isNotSameAs(firstName(parse(text)));
+        assertThat(firstName(JsonRequestParser.parse(bytes))).isNotSameAs(firstName(JsonRequestParser.parse(bytes)));
+    }
+
+    private static String firstName(JsonObject request) {
+        return request.fieldNames().iterator().next();
+    }
+
+    @Test
+    void malformedUtf8IsRefused() {
+        Buffer latin = Buffer.buffer(json("{'body':'ü'}"), "ISO-8859-1");
+        assertThatThrownBy(() -> JsonRequestParser.parse(latin)).isInstanceOf(DecodeException.class);
     }
 }
