@@ -52,7 +52,7 @@ public enum KafkaApi {
     private static final Map<Integer, KafkaApi> BY_KEY =
             Stream.of(values()).collect(Collectors.toUnmodifiableMap(api -> api.key, api -> api));
 
-    private static final Pattern ADOPTS_TOPIC_IDS = Pattern.compile("apache-kafka-java|librdkafka|confluent-kafka-.+");
+    private static final Pattern USES_TOPIC_IDS = Pattern.compile("apache-kafka-java|librdkafka|confluent-kafka-.+|platformatic-kafka");
 
     public final int key;
     public final int minVersion;
@@ -76,12 +76,13 @@ public enum KafkaApi {
 
     /**
      * Offers the versions with topic ids only to clients that are known to adopt the id of a recreated topic. franz-go
-     * keeps the old id and would stall, and a program can give it any name.
+     * keeps the old id and would stall, and a program can give it any name. Platformatic's client gets them too,
+     * since its older releases cannot fetch by name.
      *
      * @param software what the client calls itself in ApiVersions
      */
     public int advertisedMaxVersion(String software) {
-        return ADOPTS_TOPIC_IDS.matcher(software).matches()
+        return USES_TOPIC_IDS.matcher(software).matches()
                 ? maxVersion
                 : switch (this) {
                     case PRODUCE, FETCH -> 12;
