@@ -73,7 +73,12 @@ class DataLossGuardsTest {
 
     @Test
     void aBackupThatWouldNotFitFirstDeletesThoseBeyondKeep() throws IOException {
-        assertThat(backupsAfterFailedCopy(1L << 60)).containsExactly("1");
+        assertThat(backupsAfterFailedCopy(1L << 55)).containsExactly("1");
+    }
+
+    @Test
+    void aBackupThatCannotFitAnywayDeletesNoOlderOne() throws IOException {
+        assertThat(backupsAfterFailedCopy(1L << 59)).containsExactly("0", "1");
     }
 
     /** The copy fails at its first file, which has a wrong checksum. */
@@ -81,7 +86,10 @@ class DataLossGuardsTest {
         BackupFolder folder = new BackupFolder(dir);
         folder.lock().close();
         BackupManifest.Log control = new BackupManifest.Log("control", 1, 0, 100, List.of());
-        folder.commit("0", new BackupManifest("sluice", 3, 9, List.of(control)));
+        BackupManifest.Part large = new BackupManifest.Part("state/old", 1L << 56, "a".repeat(64));
+        Files.createFile(dir.resolve("objects").resolve(large.sha256()));
+        BackupManifest.Log older = new BackupManifest.Log("control", 1, 0, 99, List.of(large));
+        folder.commit("0", new BackupManifest("sluice", 3, 9, List.of(older)));
         folder.commit("1", new BackupManifest("sluice", 3, 9, List.of(control)));
         String begun = "{'format':3,'logs':[{'name':'control','cluster':'sluice','lastIndex':102,"
                 + "'files':[{'name':'state/a','bytes':1},{'name':'state/b','bytes':" + secondFileBytes + "}]}]}";

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Copies one backup from the admin API into a locked folder. <em>Confined to:</em> one thread, used once. */
@@ -76,7 +77,7 @@ final class BackupDownload {
         return sharesFiles;
     }
 
-    /** @param keepCount older backups of this cluster beyond so many are deleted first if the new one would not fit */
+    /** @param keepCount older backups of this cluster beyond so many are deleted first if only that lets the new one fit */
     BackupManifest run(int keepCount) throws IOException {
         JsonNode recorded = patiently(() -> api.get(AdminApi.path("backups"))).path("last");
         branch = recorded.path("branch")
@@ -101,7 +102,7 @@ final class BackupDownload {
             if (last != null) {
                 checkOwner(last, begun, !own.isEmpty(), !recorded.isMissingNode());
             }
-            makeSpace(begun, keepCount);
+            makeSpace(begun, last == null ? List.of() : last.parts(), keepCount);
             manifest = store(begun);
         } catch (IOException | RuntimeException e) {
             try {
@@ -125,17 +126,23 @@ final class BackupDownload {
         return patiently(() -> api.post(path, null));
     }
 
-    private void makeSpace(JsonNode begun, int keepCount) {
+    /** A segment of the last backup needs no further space, except while it is being replaced. */
+    private void makeSpace(JsonNode begun, List<Part> lastParts, int keepCount) {
+        Set<String> storedNames = lastParts.stream().map(Part::name).collect(Collectors.toSet());
         long newBytes = MANIFEST_BYTES;
+        long replacedBytes = 0;
         for (JsonNode log : begun.path("logs")) {
             for (JsonNode file : log.path("files")) {
-                if (!known.containsKey(file.path("name").asText())) {
+                String name = file.path("name").asText();
+                if (!name.startsWith("segments/") || !storedNames.contains(name)) {
                     newBytes += file.path("bytes").asLong();
+                } else if (!known.containsKey(name)) {
+                    replacedBytes = Math.max(replacedBytes, file.path("bytes").asLong());
                 }
             }
         }
         try {
-            folder.makeSpace(newBytes, branch, keepCount);
+            folder.makeSpace(newBytes + replacedBytes, branch, keepCount);
         } catch (IOException e) {
             progress.end("No backup was deleted in advance: " + e.getMessage());
         }

@@ -243,12 +243,24 @@ public final class BackupFolder {
         return ids.isEmpty() ? List.of() : displacedBy(ids.get(ids.size() - 1), keepCount);
     }
 
-    /** Deletes the {@link #surplus} of a branch, but only if the store lacks the space for so many more bytes. */
+    /** Deletes the {@link #surplus} of a branch, but only if that is necessary and sufficient to store these bytes. */
     public void makeSpace(long bytes, String branch, int keepCount) throws IOException {
-        List<String> surplus = store.lacksSpaceFor(bytes) ? surplus(branch, keepCount) : List.of();
-        if (!surplus.isEmpty()) {
+        long missingBytes = bytes - store.freeBytes();
+        List<String> surplus = missingBytes > 0 ? surplus(branch, keepCount) : List.of();
+        if (!surplus.isEmpty() && bytesOnlyIn(surplus) >= missingBytes) {
             delete(surplus);
         }
+    }
+
+    private long bytesOnlyIn(List<String> unwanted) throws IOException {
+        Set<Fingerprint> freed = new HashSet<>();
+        Set<Fingerprint> needed = new HashSet<>();
+        for (String id : ids()) {
+            Set<Fingerprint> files = unwanted.contains(id) ? freed : needed;
+            manifest(id).parts().forEach(part -> files.add(fingerprint(part)));
+        }
+        freed.removeAll(needed);
+        return freed.stream().mapToLong(Fingerprint::bytes).sum();
     }
 
     /** Frees a disk of what a failed backup has copied. In an object store it stays for the next one. */

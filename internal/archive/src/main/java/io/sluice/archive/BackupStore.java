@@ -87,9 +87,9 @@ public interface BackupStore extends Closeable {
     /** Leaves the file {@link BackupFolder#MARKER}. */
     WriteLock lock() throws IOException;
 
-    /** Whether the store is known to have less free space than this. */
-    default boolean lacksSpaceFor(long bytes) {
-        return false;
+    /** The free space, or the largest number if it is unknown. */
+    default long freeBytes() {
+        return Long.MAX_VALUE;
     }
 
     /** Whether deleted files are known to take room for ever, as in a bucket with versions and no rule for them. */

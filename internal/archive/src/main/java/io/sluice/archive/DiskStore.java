@@ -74,9 +74,9 @@ record DiskStore(Path path) implements BackupStore {
     }
 
     @Override
-    public boolean lacksSpaceFor(long bytes) {
+    public long freeBytes() {
         // A file system that does not report its space has a size of 0.
-        return path.toFile().getTotalSpace() > 0 && path.toFile().getUsableSpace() < bytes;
+        return path.toFile().getTotalSpace() > 0 ? path.toFile().getUsableSpace() : Long.MAX_VALUE;
     }
 
     @Override
