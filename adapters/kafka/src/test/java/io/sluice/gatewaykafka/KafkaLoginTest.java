@@ -57,7 +57,8 @@ final class KafkaLoginTest {
 
     @Test
     void franzGoIsOfferedNoTopicIdsUnderAnyNameOfItsOwn() {
-        List<String> withIds = List.of("apache-kafka-java", "librdkafka", "confluent-kafka-python", "platformatic-kafka");
+        List<String> withIds =
+                List.of("apache-kafka-java", "librdkafka", "confluent-kafka-python", "platformatic-kafka");
         for (String software :
                 Stream.concat(withIds.stream(), Stream.of("kgo", "billing", "")).toList()) {
             ApiVersionsResponseData answer = rig.connect()

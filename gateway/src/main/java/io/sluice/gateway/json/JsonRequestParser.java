@@ -85,7 +85,9 @@ final class JsonRequestParser {
                 .configure(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES, cachesNames)
                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                 .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
-                .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .build())
                 .build();
     }
 

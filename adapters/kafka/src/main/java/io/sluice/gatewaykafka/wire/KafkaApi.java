@@ -52,7 +52,8 @@ public enum KafkaApi {
     private static final Map<Integer, KafkaApi> BY_KEY =
             Stream.of(values()).collect(Collectors.toUnmodifiableMap(api -> api.key, api -> api));
 
-    private static final Pattern USES_TOPIC_IDS = Pattern.compile("apache-kafka-java|librdkafka|confluent-kafka-.+|platformatic-kafka");
+    private static final Pattern USES_TOPIC_IDS =
+            Pattern.compile("apache-kafka-java|librdkafka|confluent-kafka-.+|platformatic-kafka");
 
     public final int key;
     public final int minVersion;

@@ -45,7 +45,10 @@ public final class BoundedJsonFactory implements io.vertx.core.spi.JsonFactory {
             JsonFactory shared = mapper().getFactory();
             return length <= MAX_SHARED_LENGTH
                     ? shared
-                    : shared.rebuild().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build().setCodec(mapper());
+                    : shared.rebuild()
+                            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                            .build()
+                            .setCodec(mapper());
         }
     }
 }
