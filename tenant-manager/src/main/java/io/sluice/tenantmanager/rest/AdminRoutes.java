@@ -54,6 +54,7 @@ import io.sluice.tenantmanager.rest.validation.QueryCheck;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.RedriveArrivals;
 import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.ClusterView;
@@ -125,7 +126,8 @@ public final class AdminRoutes {
         new RoutingHandlers(control.state(), changes, shards).addTo(handlers);
         handlers.put("peek", new MessageHandlers(vertx, control, admission, shards, figures.pages())::peek);
         addShardState(handlers, control, changes, shards);
-        addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards)));
+        RedriveArrivals arrivals = new RedriveArrivals(vertx, control.state(), shards);
+        addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards), arrivals));
 
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
         addOperator(handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes));

@@ -205,6 +205,23 @@ class PartitionOperationsIT {
     }
 
     @Test
+    void aRedriveByPositionRespondsAfterItsMessageHasArrived() throws Exception {
+        fill("");
+        int count = 0;
+        for (Object each : admin("GET", QUEUE + "/messages", "").getJsonArray("messages")) {
+            JsonObject message = (JsonObject) each;
+            String group = "g~" + message.getInteger("partition");
+            admin(
+                    "POST",
+                    "/groups/" + group + "/queues/q/redrive",
+                    "{'to':'dead','positions':[" + message.getLong("position") + "]}");
+            assertThat(admin("GET", "/groups/g/queues/dead/messages", "").getJsonArray("messages"))
+                    .hasSize(++count);
+        }
+        assertThat(count).isEqualTo(ALL);
+    }
+
+    @Test
     void aHoldOfExpiryReachesEachPartition() throws Exception {
         fill(",'ttlMs':3600000");
         assertThat(admin("POST", "/expiry/hold?queue=g/q", "").getInteger("heldQueues"))

@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.RedriveArrivals;
 import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.service.Redrives.Order;
 import io.sluice.tenantmanager.service.Redrives.Source;
@@ -23,11 +24,13 @@ public final class RedriveHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
     private final Redrives redrives;
+    private final RedriveArrivals arrivals;
 
-    public RedriveHandlers(ControlState state, ChangeResponder changes, Redrives redrives) {
+    public RedriveHandlers(ControlState state, ChangeResponder changes, Redrives redrives, RedriveArrivals arrivals) {
         this.state = state;
         this.changes = changes;
         this.redrives = redrives;
+        this.arrivals = arrivals;
     }
 
     public void redrive(Request request) {
@@ -41,24 +44,38 @@ public final class RedriveHandlers {
         answer(
                 request,
                 from -> redrives.send(from, order),
+                !order.positions().isEmpty(),
                 messages -> new JsonObject().put("to", order.to()).put("messages", messages));
     }
 
     public void stop(Request request) {
-        answer(request, from -> redrives.stop(from), none -> new JsonObject().put("stopped", true));
+        answer(request, from -> redrives.stop(from), false, none -> new JsonObject().put("stopped", true));
     }
 
     public void discard(Request request) {
         List<Long> positions = positions(request.body());
-        answer(request, from -> redrives.discard(from, positions), count -> new JsonObject().put("discarded", count));
+        answer(
+                request,
+                from -> redrives.discard(from, positions),
+                false,
+                count -> new JsonObject().put("discarded", count));
     }
 
-    private void answer(Request request, Function<Source, ChangeOrder> order, LongFunction<JsonObject> view) {
+    private void answer(
+            Request request,
+            Function<Source, ChangeOrder> order,
+            boolean awaitsArrival,
+            LongFunction<JsonObject> view) {
         QueuePath at = QueuePath.find(state, request);
-        changes.then(
-                request,
-                order.apply(new Source(at.tenant(), at.parts())),
-                made -> request.answer(200, view.apply(made.count()).put("queue", at.address())));
+        Source source = new Source(at.tenant(), at.parts());
+        changes.then(request, order.apply(source), made -> {
+            JsonObject response = view.apply(made.count()).put("queue", at.address());
+            if (awaitsArrival && made.count() > 0) {
+                arrivals.await(source).onComplete(arrived -> request.answer(200, response));
+            } else {
+                request.answer(200, response);
+            }
+        });
     }
 
     private static List<Long> positions(JsonObject body) {
