@@ -121,14 +121,11 @@ public final class MessageHandlers {
         TenantView view = directory.tenant(tenantId);
         PageCharge charge = new PageCharge(memory, tenantId, view == null ? 1 : view.weight());
         PageRequest page = new PageRequest(request, at, peek, wish.limit);
-        page.serve(charge)
-                .compose(served -> served ? Future.succeededFuture(true) : loan.run(page::serveOnLoan))
-                .eventually(() -> page.paid)
-                .onComplete(over -> {
-                    if (peek.content()) {
-                        busy.remove(tenantId);
-                    }
-                });
+        page.serveOrWait(charge).eventually(() -> page.paid).onComplete(over -> {
+            if (peek.content()) {
+                busy.remove(tenantId);
+            }
+        });
     }
 
     /** One peek or search. <em>Confined to:</em> one thread at a time. */
@@ -149,8 +146,15 @@ public final class MessageHandlers {
             this.limit = limit;
         }
 
+        Future<Boolean> serveOrWait(PageCharge charge) {
+            return serve(charge)
+                    .compose(served -> served
+                            ? Future.succeededFuture(true)
+                            : loan.run(charge::coverRefused, lent -> lent ? serveOnLoan() : serveOrWait(charge)));
+        }
+
         /** Completes once the client's socket has taken the response, or with false if the memory was refused. */
-        Future<Boolean> serve(PageCharge charge) {
+        private Future<Boolean> serve(PageCharge charge) {
             if (peek.content() && !charge.coverRead()) {
                 return Future.succeededFuture(false);
             }
@@ -160,23 +164,31 @@ public final class MessageHandlers {
                     .onFailure(failure -> request.shardFailed(at.group(), failure))
                     .compose(read -> request.offLoop(() -> Optional.ofNullable(charge.select(read, search, limit)))
                             .onFailure(request.ctx()::fail)
-                            .compose(shown -> shown.isEmpty()
-                                    ? Future.succeededFuture(false)
-                                    : respond(walk, search, read, shown.get()).map(true)))
+                            .compose(shown -> {
+                                long waitMs = payFor(read, search);
+                                return shown.isEmpty()
+                                        ? Future.succeededFuture(false)
+                                        : respond(walk, search, shown.get(), waitMs)
+                                                .map(true);
+                            }))
                     .andThen(ended -> charge.close());
         }
 
-        Future<Boolean> serveOnLoan() {
+        private Future<Boolean> serveOnLoan() {
             hasLoan = true;
             return request.ctx().response().closed() ? Future.succeededFuture(false) : serve(PageCharge.onLoan());
         }
 
-        private Future<Void> respond(
-                PeekWalk walk, @Nullable MessageSearch search, PeekedMessages read, PeekedMessages shown) {
+        /** A read counts also if it is dropped, since its client may disconnect before the next one. */
+        private long payFor(PeekedMessages read, @Nullable MessageSearch search) {
             long waitMs = peek.content() ? pay(peek, read.messages(), search == null ? 0 : search.plainBytes()) : 0;
             if (waitMs > 0) {
                 paid = vertx.timer(waitMs);
             }
+            return waitMs;
+        }
+
+        private Future<Void> respond(PeekWalk walk, @Nullable MessageSearch search, PeekedMessages shown, long waitMs) {
             Future<Void> sent = request.answer(
                     200,
                     () -> search == null

@@ -25,6 +25,10 @@ final class PageCharge {
     private final long tenantId;
     private final int weight;
     private @Nullable Runnable giveBack;
+    private long refusedBytes;
+
+    /** The memory that {@link #coverRefused} has taken for all steps up to the refused one. */
+    private long reservedBytes;
 
     PageCharge(BodyMemory memory, long tenantId, int weight) {
         this.memory = memory;
@@ -40,6 +44,13 @@ final class PageCharge {
     /** Returns false without room. */
     boolean coverRead() {
         return hold(READ_BYTES);
+    }
+
+    /** Takes the memory that was refused last, so that a new attempt gets further. Returns false without room. */
+    synchronized boolean coverRefused() {
+        long bytes = Math.max(READ_BYTES, refusedBytes);
+        reservedBytes = hold(bytes) ? bytes : 0;
+        return reservedBytes > 0;
     }
 
     /** The messages to show, with their text charged. Null without room. @param search null to show all */
@@ -76,12 +87,17 @@ final class PageCharge {
 
     /** In the place of what it held. */
     private synchronized boolean hold(long bytes) {
+        if (giveBack != null && bytes <= reservedBytes) {
+            return true;
+        }
         close();
         giveBack = memory.take(tenantId, weight, bytes);
+        refusedBytes = giveBack == null ? bytes : refusedBytes;
         return giveBack != null;
     }
 
     synchronized void close() {
+        reservedBytes = 0;
         if (giveBack != null) {
             giveBack.run();
             giveBack = null;

@@ -5,7 +5,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Runs the peeks and searches that do not fit their tenant's memory, one at a time and in order (docs/adr/0230).
@@ -14,11 +15,13 @@ import java.util.function.Supplier;
  * for any thread.
  */
 final class PageLoan {
+    private static final long POLL_MS = 100;
+
     private final Vertx vertx;
     private final long maxSendMs;
 
     /** The first one has the loan. */
-    private final Queue<Promise<Void>> borrowers = new ArrayDeque<>();
+    private final Queue<Promise<Boolean>> borrowers = new ArrayDeque<>();
 
     /** @param maxSendMs how long a client may take to read its response while another peek waits */
     PageLoan(Vertx vertx, long maxSendMs) {
@@ -26,23 +29,45 @@ final class PageLoan {
         this.maxSendMs = maxSendMs;
     }
 
-    /** Starts the peek in its turn. It has the loan until its future completes. */
-    <T> Future<T> run(Supplier<Future<T>> peek) {
-        Promise<Void> turn = Promise.promise();
+    /**
+     * Starts the peek in its turn, or as soon as its own tenant has the memory.
+     *
+     * @param takeOwnMemory is polled while the peek waits
+     * @param peek is told whether it has the loan, which it then keeps until its future completes
+     */
+    <T> Future<T> run(BooleanSupplier takeOwnMemory, Function<Boolean, Future<T>> peek) {
+        Promise<Boolean> turn = Promise.promise();
         synchronized (this) {
             borrowers.add(turn);
             if (borrowers.size() == 1) {
-                turn.complete();
+                turn.complete(true);
             }
         }
-        return turn.future().compose(granted -> peek.get()).andThen(ended -> passOn());
+        long timer = vertx.setPeriodic(POLL_MS, fired -> {
+            if (leaves(turn, takeOwnMemory)) {
+                turn.complete(false);
+            }
+        });
+        return turn.future()
+                .andThen(started -> vertx.cancelTimer(timer))
+                .compose(peek)
+                .andThen(ended -> {
+                    if (turn.future().result()) {
+                        passOn();
+                    }
+                });
+    }
+
+    private synchronized boolean leaves(Promise<Boolean> turn, BooleanSupplier takeOwnMemory) {
+        boolean waits = !turn.future().isComplete() && !turn.equals(borrowers.peek());
+        return waits && takeOwnMemory.getAsBoolean() && borrowers.remove(turn);
     }
 
     private synchronized void passOn() {
         borrowers.remove();
-        Promise<Void> next = borrowers.peek();
+        Promise<Boolean> next = borrowers.peek();
         if (next != null) {
-            vertx.runOnContext(now -> next.complete());
+            vertx.runOnContext(now -> next.complete(true));
         }
     }
 

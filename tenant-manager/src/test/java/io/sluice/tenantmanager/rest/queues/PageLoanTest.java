@@ -9,6 +9,7 @@ import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -19,9 +20,9 @@ final class PageLoanTest {
         PageLoan loan = new PageLoan(vertx, 1);
         List<Integer> served = new CopyOnWriteArrayList<>();
         Promise<Void> unread = Promise.promise();
-        Future<?> first = loan.run(unread::future);
-        Future<?> second = loan.run(() -> Future.succeededFuture(served.add(2)));
-        Future<?> third = loan.run(() -> Future.succeededFuture(served.add(3)));
+        Future<?> first = loan.run(() -> false, lent -> unread.future());
+        Future<?> second = loan.run(() -> false, lent -> Future.succeededFuture(served.add(2)));
+        Future<?> third = loan.run(() -> false, lent -> Future.succeededFuture(served.add(3)));
         assertThat(served).isEmpty();
 
         loan.watch(unread.future(), () -> unread.tryFail("disconnected"));
@@ -29,5 +30,25 @@ final class PageLoanTest {
         Future.all(second, third).await(60, TimeUnit.SECONDS);
         assertThat(served).containsExactly(2, 3);
         assertThatThrownBy(() -> first.await(60, TimeUnit.SECONDS)).hasMessage("disconnected");
+    }
+
+    @Test
+    void aPeekWhoseTenantHasMemoryAgainDoesNotWaitForTheBorrower(Vertx vertx) throws Exception {
+        PageLoan loan = new PageLoan(vertx, 1);
+        Semaphore grants = new Semaphore(0);
+        PageCharge charge = new PageCharge((tenantId, weight, bytes) -> grants.tryAcquire() ? () -> {} : null, 1, 1);
+        Promise<Void> unread = Promise.promise();
+        loan.run(() -> false, lent -> unread.future());
+        Future<Boolean> neighbour =
+                loan.run(charge::coverRefused, lent -> Future.succeededFuture(!lent && charge.coverRead()));
+        Future<Boolean> last = loan.run(
+                () -> false,
+                lent -> Future.succeededFuture(lent && unread.future().isComplete()));
+
+        grants.release();
+
+        assertThat(neighbour.await(60, TimeUnit.SECONDS)).isTrue();
+        unread.complete();
+        assertThat(last.await(60, TimeUnit.SECONDS)).isTrue();
     }
 }
