@@ -248,20 +248,21 @@
     <test.node.archive>${test.nodes}/node-${java.specification.version}.jsa</test.node.archive>
     <!-- JVMs that run the tests of a module beside each other. -->
     <test.forks>1</test.forks>
+    <!-- Patterns of test classes. Surefire 3.6 ignores a pattern that follows white space, and its "/**/" stands for at
+         least one package. -->
+    <tests.round-trips>**/BetweenProtocolsIT.java,**/KafkaAmongProtocolsIT.java</tests.round-trips>
     <!-- The end-to-end tests of a plain build. The first one creates the class archive for all child JVMs. -->
-    <tests.main-job>
-      **/SharedClassesIT.java,**/MainJobIT.java,**/ClusterIT.java,**/BetweenProtocolsIT.java,
-      **/KafkaAmongProtocolsIT.java
-    </tests.main-job>
+    <tests.main-job>**/SharedClassesIT.java,**/MainJobIT.java,**/ClusterIT.java,${tests.round-trips}</tests.main-job>
     <!-- The classes of the later stages. The stage "integration" has every *IT that is not named here. -->
-    <tests.simulation>
-      io/sluice/simulation/**/*Test.java,**/*SimulationTest.java,**/*SeedTest.java,**/*FuzzTest.java,
-      **/Planted*Test.java,**/*HeapTest.java,**/ReleasedMachineTest.java,**/NextReleaseTest.java
-    </tests.simulation>
-    <tests.architecture>io/sluice/architecture/**/*Test.java</tests.architecture>
-    <tests.protocols>io/sluice/protocols/**/*IT.java,io/sluice/sqs/**/*IT.java</tests.protocols>
-    <tests.browser>io/sluice/browser/**/*IT.java</tests.browser>
-    <tests.system>io/sluice/systemtests/**/*IT.java</tests.system>
+    <tests.seeded>**/*SimulationTest.java,**/*SeedTest.java,**/*FuzzTest.java,**/Planted*Test.java</tests.seeded>
+    <tests.replays>**/ReleasedMachineTest.java,**/NextReleaseTest.java</tests.replays>
+    <tests.simulation>${tests.seeded},${tests.replays},**/*HeapTest.java</tests.simulation>
+    <tests.architecture>io/sluice/architecture/*Test.java</tests.architecture>
+    <tests.protocols>
+      io/sluice/protocols/*IT.java,io/sluice/protocols/**/*IT.java,io/sluice/sqs/*IT.java
+    </tests.protocols>
+    <tests.browser>io/sluice/browser/*IT.java</tests.browser>
+    <tests.system>io/sluice/systemtests/*IT.java</tests.system>
     <!-- The classes that this build runs. The pattern "none" matches no class. -Dtest and -Dit.test override them. -->
     <unit.includes>**/*Test.java</unit.includes>
     <unit.excludes>${tests.simulation},${tests.architecture}</unit.excludes>
