@@ -245,7 +245,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
 
     private void rename(String name) {
         String id = name.substring(0, Math.min(name.length(), MOST_CLIENT_ID_CHARS));
-        if (gateway.isLoggedIn() && id.length() != clientId.length()) {
+        if (gateway.isLoggedIn() && !id.equals(clientId)) {
             heap().add((long) TextHeap.bytes(id) - TextHeap.bytes(clientId));
         }
         clientId = id;

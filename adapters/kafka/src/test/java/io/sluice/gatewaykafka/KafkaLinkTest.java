@@ -121,6 +121,17 @@ final class KafkaLinkTest {
     }
 
     @Test
+    void changesOfTheClientIdLeaveNoErrorInTheCharge() {
+        long idleBytes = heap.heldBytes(AdapterRig.ACME);
+        for (String id : List.of("x".repeat(50), "€".repeat(50), client.clientId)) {
+            client.clientId = id;
+            client.send(PRODUCE);
+            answer(begun.size() - 1, EMPTY);
+        }
+        assertThat(heap.heldBytes(AdapterRig.ACME)).isEqualTo(idleBytes);
+    }
+
+    @Test
     void withoutHeapSmallRequestsTakeTurnsAndLargeOnesAreRefused() {
         KafkaRig.Client large = rig.logIn();
         heap.charge(AdapterRig.ACME, HeapUse.CLIENTS, heap.capacityBytes());
