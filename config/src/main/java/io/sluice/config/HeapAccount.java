@@ -1,6 +1,5 @@
 package io.sluice.config;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,8 +39,7 @@ public final class HeapAccount {
     /** Bytes by use, and their sum behind them. Only tenants that hold something. */
     private final Map<Long, AtomicLongArray> byTenant = new ConcurrentHashMap<>();
 
-    /** By tenant and use without room: the least that the use has held since it first drew on the overdraft. */
-    private final Map<Long, Map<HeapUse, Long>> overdraftBases = new ConcurrentHashMap<>();
+    private final Map<Long, Overdraft> overdrafts = new ConcurrentHashMap<>();
 
     private final Map<HeapReservation.Kind, HeapReservation.Loan> loans = new ConcurrentHashMap<>();
 
@@ -69,7 +67,7 @@ public final class HeapAccount {
             if (held.addAndGet(USE_COUNT, bytes) != 0) {
                 return held;
             }
-            overdraftBases.remove(id);
+            overdrafts.remove(id);
             return null;
         });
     }
@@ -83,9 +81,9 @@ public final class HeapAccount {
     public boolean allows(long tenantId, HeapUse use, long moreBytes) {
         boolean allowed = roomAfter(tenantId, use, moreBytes) >= 0
                 && !fullElsewhere.getOrDefault(tenantId, Set.of()).contains(use);
-        Map<HeapUse, Long> bases = allowed && moreBytes >= 0 ? overdraftBases.get(tenantId) : null;
-        if (bases != null) {
-            bases.remove(use);
+        Overdraft overdraft = allowed && moreBytes >= 0 ? overdrafts.get(tenantId) : null;
+        if (overdraft != null) {
+            overdraft.exclude(use);
         }
         return allowed;
     }
@@ -95,17 +93,15 @@ public final class HeapAccount {
         if (allows(tenantId, use, moreBytes)) {
             return true;
         }
-        Map<HeapUse, Long> bases = overdraftBases.computeIfAbsent(tenantId, any -> new ConcurrentHashMap<>());
-        bases.putIfAbsent(use, heldBytes(tenantId, use));
+        Overdraft overdraft = overdrafts.computeIfAbsent(tenantId, any -> new Overdraft());
         // Only growth counts. A tenant can be far beyond its limit just because its neighbours have lowered that.
         long drawnBytes = 0;
-        for (HeapUse each : List.copyOf(bases.keySet())) {
-            if (!allows(tenantId, each, 0)) {
-                long heldBytes = heldBytes(tenantId, each);
-                drawnBytes += heldBytes - bases.merge(each, heldBytes, Math::min);
+        for (HeapUse each : HeapUse.values()) {
+            if ((each == use || overdraft.includes(each)) && !allows(tenantId, each, 0)) {
+                drawnBytes += overdraft.drawnBytes(each, heldBytes(tenantId, each));
             }
         }
-        return drawnBytes + moreBytes <= purpose.maxBytes(overdraftBytes());
+        return drawnBytes + moreBytes <= overdraft.maxBytes(purpose, drawnBytes, overdraftBytes());
     }
 
     /** How far a tenant's uses without room may grow together. It falls with the share, so the sum is limited too. */
@@ -115,7 +111,7 @@ public final class HeapAccount {
 
     /** Call it when stored state has been charged, which must not count as growth. */
     public void resetOverdrafts() {
-        overdraftBases.clear();
+        overdrafts.clear();
     }
 
     /** Null if the tenant may hold so much more. Otherwise it is refused with this sentence, which leaves an event. */

@@ -88,10 +88,25 @@ class HeapAccountTest {
         assertThat(overdraw(1, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.CONTINUE))
                 .isEqualTo(32_000);
         assertThat(overdraw(1, HeapUse.CLIENTS, OverdraftPurpose.CONTINUE)).isZero();
-        assertThat(overdraw(1, HeapUse.CLIENTS, OverdraftPurpose.CONSUME)).isEqualTo(26_000);
+        assertThat(overdraw(1, HeapUse.CLIENTS, OverdraftPurpose.CONSUME)).isEqualTo(28_000);
         assertThat(overdraw(1, HeapUse.CLIENTS, OverdraftPurpose.ACK)).isEqualTo(6_000);
         account.charge(1, HeapUse.SUBSCRIPTIONS, -(1 << 20));
         assertThat(overdraw(1, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.ACK)).isEqualTo(32_000);
+    }
+
+    @Test
+    void theReserveForConsumersOutlastsAShareThatANeighbourLowers() {
+        account.charge(1, HeapUse.SUBSCRIPTIONS, account.uncrowdedBytes());
+        long drawnBytes = overdraw(1, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.CONTINUE);
+        account.charge(NEIGHBOUR, HeapUse.BACKLOG, account.capacityBytes() / 16);
+        long sizeBytes = account.overdraftBytes();
+        assertThat(sizeBytes).isLessThan(drawnBytes);
+
+        assertThat(overdraw(1, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.CONTINUE))
+                .isZero();
+        assertThat(overdraw(1, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.CONSUME))
+                .isBetween(sizeBytes / 4, sizeBytes * 2 / 5);
+        assertThat(overdraw(1, HeapUse.SUBSCRIPTIONS, OverdraftPurpose.ACK)).isBetween(sizeBytes / 20, sizeBytes / 10);
     }
 
     @Test

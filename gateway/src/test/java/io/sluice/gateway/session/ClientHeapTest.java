@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
+import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.spi.HeapCharge;
@@ -78,7 +79,9 @@ class ClientHeapTest {
         Harness.Client second = node.connected("acme");
         first.connection.heap().add(MB);
         first.openProducer("");
-        first.connection.heap().add(heap.overdraftBytes());
+        while (first.connection.heap().overdraftRefusal(100, OverdraftPurpose.ACK) == null) {
+            first.connection.heap().add(100);
+        }
         second.send(new OpenProducer(5, false, "orders", ""));
         assertThat(second.link.last(Failure.class).message()).isEqualTo(HeapUse.CLIENTS.refusal());
     }
