@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
@@ -142,7 +143,22 @@ public final class QueueQueries {
         return queue != null && queue.definition().partitions() > 1;
     }
 
-    public boolean isStateQueue(long groupId, long queueId) {
+    /** Whether the queue stores an entry for each message key, id or filter, and not just one for a run of messages. */
+    public boolean expandsRuns(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null
+                && (queue.definition().isState()
+                        || queue.definition().dedupes()
+                        || queue.definition().form() == GroupForm.TOPIC);
+    }
+
+    /** Whether the queue holds no messages, or does not exist. */
+    public boolean isEmpty(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue == null || queue.heldMessages() == 0;
+    }
+
+    private boolean isStateQueue(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
         return queue != null && queue.definition().isState();
     }

@@ -24,7 +24,7 @@ import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.queuegroups.shard.forward.DeadLetterAllowance;
-import io.sluice.queuegroups.shard.leader.HeapDemand;
+import io.sluice.queuegroups.shard.leader.InternalHeapGuard;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.GroupMover;
 import io.sluice.queuegroups.shard.move.ShardExports;
@@ -35,7 +35,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the bus messages for one replica of a shard. <em>Confined to:</em> the shard's context. */
@@ -45,6 +44,7 @@ final class ShardRequests {
     private final NodeParts node;
     private final ShardLeader leader;
     private final InternalAnswers internalAnswers;
+    private final InternalHeapGuard heap;
     private final GroupMover mover;
     private final ShardExports exports;
     private final DeadLetterAllowance allowance = new DeadLetterAllowance();
@@ -60,6 +60,7 @@ final class ShardRequests {
         this.replica = replica;
         this.node = node;
         this.leader = leader;
+        this.heap = new InternalHeapGuard(node.figures().heap());
         this.internalAnswers = internalAnswers;
         StoredMessageReader messages = replica.messages(node);
         QueueGroupsEnvironment env = node.env();
@@ -129,22 +130,18 @@ final class ShardRequests {
         }
     }
 
-    /**
-     * A key of a state queue takes far more heap than its message does in an outbox. Other queues take about as much.
-     */
     private Future<Long> logWithinMemory(ShardCommand command) {
         if (command.type() == CommandType.CHANGE_ROUTING || command.type() == CommandType.COPY_SUBSCRIPTION) {
-            return logOwn(lacksHeap(command) ? command.overLimit() : command);
+            return logOwn(heap.limit(command));
         }
         if (forwardsDeadLetters(command)) {
             return markDeadLetters(command).compose(this::logOwn);
         }
-        if (command.type() != CommandType.FORWARD || !lacksHeap(command)) {
+        if (command.type() != CommandType.FORWARD || !heap.lacksHeap(command)) {
             return logOwn(command);
         }
-        long queueId = ForwardCommand.read(new PayloadReader(command)).queueId();
-        return leader.ask(machine -> machine.queues().isStateQueue(command.groupId(), queueId))
-                .compose(state -> state
+        return leader.ask(machine -> heap.mustWait(command, machine.queues()))
+                .compose(waits -> waits
                         ? Future.failedFuture(refusal(ErrorCode.UNAVAILABLE, HeapUse.BACKLOG.refusal()))
                         : logOwn(command));
     }
@@ -154,7 +151,7 @@ final class ShardRequests {
         long tenantId = command.tenantId();
         boolean paces = FormatFeature.GUARDED_CHANGES.isIn(replica.machine().machineVersion());
         boolean farOver = paces && node.env().tenants().isFarOverStorage(tenantId);
-        ShardCommand passing = lacksHeap(command) ? command.overLimit() : command;
+        ShardCommand passing = heap.limit(command);
         ShardCommand over = node.env().tenants().isOverStorage(tenantId) ? command.overLimit() : passing;
         ShardCommand waiting = farOver ? over.farOverLimit() : over;
 
@@ -173,11 +170,6 @@ final class ShardRequests {
     void housekeeping() {
         exports.closeOfEarlierTerms();
         allowance.retain(tenantId -> leader.leads() && node.env().tenants().isFarOverStorage(tenantId));
-    }
-
-    private boolean lacksHeap(ShardCommand command) {
-        HeapUse use = Objects.requireNonNullElse(HeapDemand.useOf(command.type()), HeapUse.BACKLOG);
-        return node.figures().heap().refusal(command.tenantId(), use, 0) != null;
     }
 
     private static boolean forwardsDeadLetters(ShardCommand command) {

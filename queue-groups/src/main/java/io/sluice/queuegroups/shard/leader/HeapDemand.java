@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param purpose for which it draws on the overdraft, if its tenant has no room
  * @param alsoGrows a second use, for which the tenant needs room or overdraft too
  */
-public record HeapDemand(
+record HeapDemand(
         long bytes, OverdraftPurpose purpose, @Nullable HeapUse alsoGrows) {
     private static final int THING_BYTES = 2_000;
     private static final int SMALL_THING_BYTES = 200;
@@ -38,7 +38,7 @@ public record HeapDemand(
     private static final int MAX_CONSUMER_BYTES = 8 << 10;
 
     /** The use for which a command needs room, or null. A PUBLISH needs room for its messages too. */
-    public static @Nullable HeapUse useOf(CommandType type) {
+    static @Nullable HeapUse useOf(CommandType type) {
         return switch (type) {
             case DECLARE, CHANGE_ROUTING -> HeapUse.QUEUES;
             case SUBSCRIBE, COPY_SUBSCRIPTION, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT -> HeapUse.SUBSCRIPTIONS;

@@ -18,6 +18,7 @@ import io.sluice.queuegroups.api.presence.StoredMqttSession;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,12 +65,10 @@ final class CommandHeapTest {
                     HOLD_GROUP -> "It changes a fixed number of fields of something that is charged already.";
             case SETTLE, SETTLE_RECEIPTS, DETACH_CONSUMER, ATTACH_CONSUMER, GATEWAY_LOST, TICK, FAN_OUT ->
                 "It delivers or returns stored messages, within UnackedRunLimit. StateHeapTest measures those.";
-            case REDRIVE, PICK_MESSAGES, FORWARD, RELOCATE, SORT_LANES, DROP ->
+            case REDRIVE, PICK_MESSAGES, RELOCATE, SORT_LANES, DROP ->
                 "It moves or drops messages that a PUBLISH was charged for.";
             case KEEP_DELETED, KEEP_SUBSCRIPTION -> "It moves a charge to HeapAccount.KEPT, which ItemEraser limits.";
-            case COPY_SUBSCRIPTION -> "It creates what a SUBSCRIBE does, by the same code and for the same use.";
             case SCREEN -> "SelectorScanner sizes it by the tenant's room. StateHeapTest measures its matches.";
-            case MARK -> "It opens one branch of a fixed size for a partition that a TRANSACT was admitted to add.";
             case RESTORE_MESSAGES, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP ->
                 "It brings stored data of a move or an import, which must arrive whole.";
             default -> null;
@@ -103,6 +102,10 @@ final class CommandHeapTest {
         repeatUntilRefused(shard, growth.repeat());
         double charged = (double) (shard.count() - chargedBefore);
         double live = (double) (liveBytes(1) - liveBefore);
+        if (charged < 0.8 * live) {
+            // One collection may have left garbage.
+            live = (double) (liveBytes(4) - liveBefore);
+        }
         assertThat(charged)
                 .as("the charge for %.0f live bytes", live)
                 .isBetween(0.8 * (live - NOISE_BYTES), 1.4 * (live + NOISE_BYTES));
@@ -154,6 +157,26 @@ final class CommandHeapTest {
         shard.count();
         LargestCommands.begin(shard, 1);
         assertThat(shard.refusal).isNull();
+    }
+
+    @Test
+    void withoutOverdraftAnOutboxStillDrainsAndDeletesKeys() {
+        GuardedShard shard = new GuardedShard(FormatVersion.NEWEST);
+        shard.define(20, Map.of("form", "topic", "subscriptions", Map.of("s", "#")));
+        shard.takeRoomOf(HeapUse.BACKLOG);
+        repeatUntilRefused(
+                shard,
+                (same, i) -> LargestCommands.forward(shard, GuardedShard.STATE, i, LargestCommands.message("k" + i)));
+
+        ByteBuffer deletion = LargestCommands.message("k101");
+        deletion.limit(deletion.limit() - 1).putInt(0, deletion.limit() - Integer.BYTES);
+        LargestCommands.forward(shard, GuardedShard.STATE, 2 * MAX_REPEATS, deletion);
+        LargestCommands.forward(shard, WORK, 1, LargestCommands.message("k"));
+        LargestCommands.forward(shard, WORK, 2, LargestCommands.message("k"));
+        LargestCommands.forward(shard, 20, 1, LargestCommands.message("k"));
+        assertThat(shard.refusal).isNull();
+        LargestCommands.forward(shard, 20, 2, LargestCommands.message("k"));
+        assertThat(shard.refusal).isEqualTo(HeapUse.BACKLOG.refusal());
     }
 
     @Test

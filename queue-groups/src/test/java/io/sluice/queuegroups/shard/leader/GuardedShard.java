@@ -123,6 +123,20 @@ final class GuardedShard {
         }
     }
 
+    /** Sends a command as another shard or the admin API does. */
+    void tell(Payload payload) {
+        InternalHeapGuard internal = new InternalHeapGuard(account);
+        ShardCommand command = payload.from(TENANT, GROUP, ORIGIN, 0);
+        if (command.type() != CommandType.FORWARD) {
+            log(internal.limit(command));
+        } else if (internal.mustWait(command, machine.queues())) {
+            refusal = HeapUse.BACKLOG.refusal();
+        } else {
+            log(command);
+        }
+        count();
+    }
+
     void log(ShardCommand command) {
         assertThat(command.isKnownIn(machine.machineVersion())).isTrue();
         types.add(command.type());

@@ -27,11 +27,17 @@ import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.Stamp;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.ChangePresenceCommand;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.sluice.queuegroups.api.command.CopySubscriptionCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
@@ -44,6 +50,7 @@ import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,6 +64,8 @@ import java.util.stream.Stream;
 final class LargestCommands {
     static final int FIRST = 100;
     static final int OWNER_COUNT = 200;
+
+    private static final long GROWING = 20;
 
     /** @param repeat gets a new number each time, from {@link #FIRST} on */
     record Growth(CommandType type, String name, Consumer<GuardedShard> prepare, ObjIntConsumer<GuardedShard> repeat) {
@@ -82,7 +91,14 @@ final class LargestCommands {
     private LargestCommands() {}
 
     static Stream<Growth> all() {
-        return Stream.of(definitions(), routing(), producers(), subscriptions(), presences(), transactions())
+        return Stream.of(
+                        definitions(),
+                        routing(),
+                        producers(),
+                        subscriptions(),
+                        presences(),
+                        transactions(),
+                        betweenShards())
                 .flatMap(each -> each);
     }
 
@@ -94,7 +110,7 @@ final class LargestCommands {
         return of(payload.apply(FIRST).type(), name, (shard, i) -> shard.send(i, payload.apply(i)));
     }
 
-    /** The control shard or an import asks the account for these, before they reach a data shard. */
+    /** The control shard, an import or a TRANSACT asks the account for these, before they reach their shard. */
     private static Growth checkedEarlier(CommandType type, HeapUse use, ObjIntConsumer<GuardedShard> repeat) {
         return of(type, "until the account has no room", (shard, i) -> {
             shard.count();
@@ -293,6 +309,57 @@ final class LargestCommands {
                         .afterEach(LargestCommands::begin),
                 staging("large offsets", 1, 4_000),
                 staging("many offsets", 20, 64).withoutRoom());
+    }
+
+    private static Stream<Growth> betweenShards() {
+        var added = new DefineQueueCommand(
+                        FIRST, GROWING, 0, "growing", QueueOptions.DEFAULT.with(Map.of("form", "topic")))
+                .with(new DefineQueueCommand.Inherited(1, null, true));
+        return Stream.of(
+                of(
+                                CommandType.COPY_SUBSCRIPTION,
+                                "filters",
+                                (shard, i) -> shard.tell(new CopySubscriptionCommand(
+                                        GROWING, new DurablePage.Durable(name(i), wide(i, 255), "", 0, false))))
+                        .after(shard -> shard.send(0, added)),
+                of(
+                        CommandType.FORWARD,
+                        "message keys",
+                        (shard, i) -> forward(shard, STATE, i, message(wide(i, 1_024)))),
+                of(CommandType.FORWARD, "delays", (shard, i) -> forward(shard, WORK, i, delayed(i)))
+                        .after(shard -> shard.takeRoomOf(HeapUse.BACKLOG)),
+                of(
+                                CommandType.FORWARD,
+                                "filters",
+                                (shard, i) -> forward(shard, TOPIC, i, message("k.".repeat(9) + "k")))
+                        .afterEach(
+                                (shard, i) -> keep(shard, i, TOPIC, durable(i).withFilter(matchingFilter(i))))
+                        .after(shard -> shard.takeRoomOf(HeapUse.BACKLOG)),
+                checkedEarlier(
+                        CommandType.MARK,
+                        HeapUse.BACKLOG,
+                        (shard, i) -> shard.send(
+                                0,
+                                new MarkCommand(
+                                        List.of(new MarkCommand.Marker(i, MarkCommand.Kind.BEGIN, writer(i), 1))))));
+    }
+
+    /** The message comes from the outbox of partition 0. */
+    static void forward(GuardedShard shard, long queueId, int position, ByteBuffer message) {
+        shard.tell(new ForwardCommand(OutboxId.fromHome(queueId), GROUP + 1, position, 1, message));
+    }
+
+    private static String matchingFilter(int i) {
+        String[] words = Collections.nCopies(10, "k").toArray(String[]::new);
+        Stream.of(i % 10, i / 10 % 10, i / 100).forEach(at -> words[at] = "*");
+        return String.join(".", words);
+    }
+
+    /** Each is due before the previous one. */
+    private static ByteBuffer delayed(int i) {
+        ByteBuffer out = ByteBuffer.allocate(MessageFormat.FIXED_BYTES + Long.BYTES);
+        out.putInt(out.capacity() - 4).putShort((short) MessageFormat.HAS_DELAY).putInt(0);
+        return out.putLong(100_000_000 - 1_000L * i).flip();
     }
 
     private static Growth staging(String name, int count, int bytes) {
