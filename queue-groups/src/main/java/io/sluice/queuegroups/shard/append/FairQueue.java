@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * never waits for those that send much. A lane that runs empty keeps its place at the end of the ring until its turn
  * comes: a tenant that comes back before that is not new, and gains nothing by emptying its lane. These are the new and
  * old flows of FQ-CoDel (RFC 8290). While slow commands make the rounds long, a light tenant with ordinary commands is
- * new each time: its allowance limits what it gains.
+ * new each time. New tenants may then never run out, so the ring keeps a quarter of the room.
  *
  * <p>A grant is {@code quantum × weight}. In the ring it is a multiple of that while no
  * {@linkplain #servesLight light tenant} is served: each visit leads to a confirm, a delivery and an ack on the
@@ -45,6 +45,14 @@ public final class FairQueue {
     /** Larger grants make a round no longer than this. */
     private static final int QUANTA_OF_A_ROUND = 256;
 
+    /** The ring goes first while new tenants are further ahead of their share than this. */
+    private static final int MAX_NEWCOMER_LEAD_QUANTA = 32;
+
+    private static final int NEWCOMER_BYTES_PER_RING_BYTE = 3;
+
+    /** A full entry has the room of this many small ones. */
+    private static final int SMALL_ENTRIES_PER_FULL = 4;
+
     private final Long2ObjectOpenHashMap<Lane> lanes = new Long2ObjectOpenHashMap<>();
     private final ArrayDeque<Lane> newcomers = new ArrayDeque<>();
     private final ArrayDeque<Lane> ring = new ArrayDeque<>();
@@ -58,6 +66,10 @@ public final class FairQueue {
     private int count;
     private long pendingBytes;
     private int patientCount;
+
+    /** The room that new tenants have taken beyond their share while the ring waited. */
+    private long newcomerLeadBytes;
+
     private long servedSlowMs = Long.MIN_VALUE / 2;
     private volatile long servedLightMs = Long.MIN_VALUE / 2;
 
@@ -123,7 +135,7 @@ public final class FairQueue {
             resume(pause);
         }
         while (!newcomers.isEmpty() || !ring.isEmpty()) {
-            ArrayDeque<Lane> line = newcomers.isEmpty() ? ring : newcomers;
+            ArrayDeque<Lane> line = nextLine();
             Lane lane = line.getFirst();
             if (lane.commands.isEmpty()) {
                 line.removeFirst();
@@ -149,6 +161,14 @@ public final class FairQueue {
         return null;
     }
 
+    private ArrayDeque<Lane> nextLine() {
+        if (ring.isEmpty()) {
+            newcomerLeadBytes = 0;
+        }
+        boolean ringIsDue = newcomerLeadBytes > (long) MAX_NEWCOMER_LEAD_QUANTA * quantumBytes;
+        return newcomers.isEmpty() || ringIsDue ? ring : newcomers;
+    }
+
     /** Pauses may follow each other without a gap. A tenant that has become light meanwhile goes on all the same. */
     private void resume(boolean pause) {
         for (Iterator<Lane> parked = paused.descendingIterator(); parked.hasNext(); ) {
@@ -166,6 +186,18 @@ public final class FairQueue {
      */
     int entryBytes(ShardCommand command) {
         return Math.max(command.sizeBytes() + work.bytes(command), timeBytes(command));
+    }
+
+    /**
+     * As {@link #entryBytes}, for a small entry. Such entries commit one at a time, so each must hold as much of the
+     * light tenants' ordinary work as a full one.
+     */
+    int smallEntryBytes(ShardCommand command) {
+        int timeBytes = timeBytes(command);
+        boolean ordinary =
+                timeBytes <= ApplyCosts.COLD_BYTES && heavy.contention().isLight(command.tenantId());
+        return Math.max(
+                command.sizeBytes() + work.bytes(command), ordinary ? timeBytes / SMALL_ENTRIES_PER_FULL : timeBytes);
     }
 
     /** See {@link ApplyCosts#bytes}. */
@@ -274,6 +306,7 @@ public final class FairQueue {
         work.taken(first.command());
         counted(first.command(), -1);
         int timeBytes = timeBytes(first.command());
+        countLead(line, Math.max(cost, timeBytes));
         if (timeBytes > ApplyCosts.ORDINARY_BYTES && line == ring) {
             servedSlowMs = steadyMs.getAsLong();
         }
@@ -282,9 +315,7 @@ public final class FairQueue {
                 servedLightMs = steadyMs.getAsLong();
             }
             line.removeFirst();
-            if (timeBytes <= ApplyCosts.COLD_BYTES
-                    && steadyMs.getAsLong() - servedSlowMs < RECENT_MS
-                    && !heavy.isHeavy(lane.tenantId)) {
+            if (timeBytes <= ApplyCosts.COLD_BYTES && servesSlow() && !heavy.isHeavy(lane.tenantId)) {
                 lanes.remove(lane.tenantId);
             } else {
                 lane.rest();
@@ -293,6 +324,18 @@ public final class FairQueue {
             forgetIfIdle();
         }
         return first;
+    }
+
+    private void countLead(ArrayDeque<Lane> line, long bytes) {
+        if (line == ring) {
+            newcomerLeadBytes = Math.max(0, newcomerLeadBytes - NEWCOMER_BYTES_PER_RING_BYTE * bytes);
+        } else if (servesSlow()) {
+            newcomerLeadBytes += bytes;
+        }
+    }
+
+    private boolean servesSlow() {
+        return steadyMs.getAsLong() - servedSlowMs < RECENT_MS;
     }
 
     private boolean isLightBesideHeavy(Lane lane) {

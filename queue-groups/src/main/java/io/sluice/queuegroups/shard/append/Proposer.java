@@ -194,6 +194,7 @@ public final class Proposer {
     private Gathered gather() {
         List<Pending> commands = new ArrayList<>();
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
+        boolean small = room < SMALL_BATCH_BYTES;
         int mostHeavyBytes = isContended() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
         int heavyBytes = 0;
         long allBytes = 0;
@@ -206,7 +207,8 @@ public final class Proposer {
             } else {
                 failWithoutKey(next);
             }
-            int bytes = Math.max(LEAST_ROOM_BYTES, queue.entryBytes(next.command()));
+            int bytes = Math.max(
+                    LEAST_ROOM_BYTES, small ? queue.smallEntryBytes(next.command()) : queue.entryBytes(next.command()));
             room -= bytes;
             allBytes += bytes;
             timeBytes += queue.timeBytes(next.command());

@@ -156,6 +156,39 @@ class ApplyCostsTest {
         assertThat(shard.heavy.contention().isLight(NEIGHBOUR)).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"10,20000", "1,90000", "4,60000"})
+    void manyLightTenantsDoNotStarveATenantThatNeedsSeveralTurns(int burstCount, long applyNs) {
+        bursts(NOISY, TRANSACT, 200, MILLI_NS / 2);
+        for (int i = 1; i <= 200; i++) {
+            bursts(NOISY + i, PUBLISH, burstCount, applyNs);
+        }
+        shard.run(2_000);
+        for (int i = 0; i < 4; i++) {
+            long sentNs = shard.nowNs;
+            shard.send(NEIGHBOUR, PUBLISH, 200, CHEAP_NS, () -> latenciesMs.add((shard.nowNs - sentNs) / MILLI_NS));
+            shard.run(1_300);
+        }
+        assertThat(latenciesMs).hasSize(4).allMatch(ms -> ms <= 150);
+    }
+
+    @Test
+    void smallEntriesCarryTheSingleMessagesOfManyLightTenants() {
+        shard.commitNs = 10 * MILLI_NS;
+        bursts(NOISY, PUBLISH, 2_000, 1_000);
+        bursts(NOISY, PUBLISH, 2_000, 1_000);
+        for (int i = 1; i <= 200; i++) {
+            long tenantId = NOISY + i;
+            shard.after(i * MILLI_NS / 4, () -> publishEvery(50, tenantId, 60_000));
+        }
+        assertThat(maxLatencyMs(50)).isLessThanOrEqualTo(60);
+    }
+
+    private void publishEvery(long intervalMs, long tenantId, long applyNs) {
+        shard.send(tenantId, PUBLISH, 1, applyNs, () -> {});
+        shard.after(intervalMs * MILLI_NS, () -> publishEvery(intervalMs, tenantId, applyNs));
+    }
+
     /** The tenant's queue runs empty between two bursts. */
     private void bursts(long tenantId, CommandType type, int count, long applyNs) {
         shard.send(tenantId, type, count, applyNs, () -> bursts(tenantId, type, count, applyNs));
