@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.AuthResult.Granted;
 import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.TopicRules;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
@@ -50,6 +51,10 @@ class DeviceKeysIT {
         return server.manager.directory().authenticate(new Credential.Key("acme", secret));
     }
 
+    private TopicRules compiledRules(String secret) {
+        return ((Granted) login(secret)).principal().permissions().publishTopics();
+    }
+
     @Test
     void eachOfTenThousandDevicesHasAShortSecretThatEndsAlone() throws Exception {
         List<String> secrets = new ArrayList<>();
@@ -59,7 +64,7 @@ class DeviceKeysIT {
                     .getJsonArray("keys")
                     .forEach(key -> secrets.add(((JsonObject) key).getString("key")));
         }
-        AuthResult untouched = login(secrets.get(9));
+        TopicRules untouched = compiledRules(secrets.get(9));
 
         server.delete("/tenants/acme/keys/d7");
         String rotated = server.post("/tenants/acme/keys/d8/rotate", "{'oldValidMs':0}")
@@ -72,9 +77,10 @@ class DeviceKeysIT {
                         .filter(i -> !(login(secrets.get(i)) instanceof Granted granted
                                 && granted.principal().keyName().equals("d" + i))))
                 .containsExactly(7);
-        assertThat(login(secrets.get(9)))
+        assertThat(compiledRules(secrets.get(9)))
                 .as("a change does no work for other keys")
-                .isSameAs(untouched);
+                .isSameAs(untouched)
+                .isNotSameAs(compiledRules(secrets.get(10)));
         assertThat(server.get("/tenants/acme/definition").json().getJsonArray("keys"))
                 .isEmpty();
         assertThat(server.get(PATH + "?after=d6999&limit=2").json().getString("next"))
