@@ -154,6 +154,10 @@ public enum FormatFeature {
     QUEUE_MERGES(5),
     /** An internal queue has its role as a field, and no policy or permission reaches it by its internal name. */
     QUEUE_ROLES(6),
+    /** A redrive leaves room for the delayed messages of its target. */
+    ROOM_FOR_DELAYED(6),
+    /** A survey can count the messages that have their own time to live. */
+    OWN_TTL_SURVEY(6),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */

@@ -26,7 +26,7 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
 
     private static final String MERGE_PREFIX = "amq.merging.";
 
-    /** What a query counts. All but the first need format version 5. Only the first and the last have rows. */
+    /** What a query counts. All but the first need format version 5. Only the subjects for queues have rows. */
     public enum Subject {
         QUEUES,
         /**
@@ -39,7 +39,9 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
         /** Dead letters that no queue counts, since theirs was deleted or has another dead-letter exchange by now. */
         LEFT_BEHIND,
         /** As {@link #QUEUES}, for deleted queues that would return as merge sources. It needs format version 6. */
-        MERGE_SOURCES
+        MERGE_SOURCES,
+        /** An upper bound of the messages with their own TTL in the query's queues. It needs format version 6. */
+        OWN_TTL
     }
 
     /**
@@ -131,7 +133,7 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
      * @param overflowing those beyond its new bounds, also once its outboxes are forwarded; for a bound of bytes by
      *     their average size
      * @param expiring those beyond {@code lifeMs}
-     * @param counted false if {@code expiring} is only an upper bound
+     * @param counted false if the greater count is only an upper bound
      * @param idleMs the shorter time after which a local queue would end unused, or 0
      * @param deadLettered whether overflowing and expiring messages go to a dead-letter exchange
      */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which policies reach internal queues, and what the survey predicts for an undeletion. */
@@ -92,6 +93,44 @@ class QueueRolesTest {
         tell(definition(OLD, SOURCE, PLAIN));
 
         assertThat(drain(NEW)).hasSize(version == 5 ? 2 : 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5,max-length,2,2", "6,max-length,2,5", "6,max-length-bytes,250,5"})
+    void aMergeLeavesRoomForDelayedMessagesFromFormat6On(int version, String key, int limit, int survivors) {
+        group.shards.raise(version);
+        tell(definition(OLD, "q10", PLAIN));
+        group.bind("amq.fanout", OLD, "");
+        group.publish(
+                "amq.fanout",
+                Harness.plain(0, 5).stream().map(each -> each.withBody(100)).toList());
+        tell(new KeepDeletedCommand(++controlIndex, OLD));
+        policy("^q10", Map.of(key, limit));
+        tell(definition(NEW, "q10", PLAIN.with(QueueOption.DELAY_MS, 1_000L)));
+        tell(definition(OLD, SOURCE, PLAIN));
+
+        int received = 0;
+        for (int round = 0; round < 10; round++) {
+            received += drain(NEW).size();
+        }
+        assertThat(received).isEqualTo(survivors);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSurveyCountsTheDelayedMessagesThatANewLimitDrops(boolean deleted) {
+        QueueOptions delaying = PLAIN.with(QueueOption.DELAY_MS, 60_000L);
+        QueueOptions limited = delaying.with(Map.of("maxMessages", 2, "overflow", "drop-oldest", "bounds", "ready"));
+        deleteFive(6, delaying);
+        if (!deleted) {
+            tell(definition(OLD, "q10", delaying));
+        }
+
+        assertThat(excess(QueueSurvey.Proposed.of(OLD, limited)).overflowing()).isEqualTo(3);
+        tell(definition(OLD, "q10", limited));
+        assertThat(excess(QueueSurvey.Proposed.of(OLD, limited)).overflowing()).isZero();
+        group.pass(60_000);
+        assertThat(drain(OLD)).hasSize(2);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the messages that a merge drops or puts at risk, in its source and in its successor. Safe for any thread.
@@ -26,9 +29,14 @@ import java.util.TreeMap;
  * @param begins whether the source is still deleted
  */
 record MergeQuestions(Surveys surveys, List<QueuePart> sources, String successor, boolean begins) {
+    private static final String RAISE_LIMIT = ", so raise its limit first";
 
     /** One partition of the source or of the successor, with its effective options. */
     private record Side(QueueOptions options, long messages, long bytes) {}
+
+    /** The shard's responses for one partition. See {@link Surveys#withOwnTtl} for {@code ownTtlCount}. */
+    private record ShardFacts(
+            QueueSurvey source, QueueSurvey target, long ownTtlCount, Optional<LocalsPage.LocalQueueRow> localTarget) {}
 
     List<ConsequenceQuestion> all() {
         return sources.stream()
@@ -51,12 +59,20 @@ record MergeQuestions(Surveys surveys, List<QueuePart> sources, String successor
         Future<QueueSurvey> held = begins
                 ? surveys.returning(source, successor)
                 : surveys.one(group, source.queue().id());
-        return held.compose(from -> surveys.one(group, targetId)
-                .compose(to -> HomePolicies.read(
-                        surveys.shards(), sources.get(0).group(), policies -> list(source, from, to, policies))));
+        Future<QueueSurvey> target = surveys.one(group, targetId);
+        Future<Long> ownTtl = surveys.withOwnTtl(source);
+        Future<Optional<LocalsPage.LocalQueueRow>> local = defined == null
+                ? LocalQueueLookup.find(surveys.state(), surveys.shards(), group, successor)
+                : Future.succeededFuture(Optional.empty());
+        return Future.all(held, target, ownTtl, local)
+                .map(all -> new ShardFacts(held.result(), target.result(), ownTtl.result(), local.result()))
+                .compose(facts -> HomePolicies.read(
+                        surveys.shards(), sources.get(0).group(), policies -> list(source, facts, policies)));
     }
 
-    private List<Consequence> list(QueuePart part, QueueSurvey from, QueueSurvey to, HomePolicies policies) {
+    private List<Consequence> list(QueuePart part, ShardFacts facts, HomePolicies policies) {
+        QueueSurvey from = facts.source;
+        QueueSurvey to = facts.target;
         List<Consequence> found = new ArrayList<>(OptionQuestions.excess(part.group(), from));
         if (from.queues().isEmpty() || to.queues().isEmpty()) {
             return found;
@@ -78,9 +94,32 @@ record MergeQuestions(Surveys surveys, List<QueuePart> sources, String successor
         }
         QueueSurvey.Surveyed target = to.queues().get(0);
         QueueRecord named = new QueueRecord(target.queueId(), successor, target.ownOptions(), new TreeMap<>(), 0, true);
-        ofTransfer(subject, source, new Side(policies.effective(named), target.messages(), target.bytes()))
+        ofTransfer(
+                        subject,
+                        source,
+                        new Side(policies.effective(named), target.messages(), target.bytes()),
+                        facts.ownTtlCount)
+                .ifPresent(found::add);
+        facts.localTarget
+                .filter(local -> source.messages > 0)
+                .flatMap(local -> automaticDeletion(local, policies.choose(named, named.options())))
+                .map(when -> Consequence.loss(
+                        subject + "is deleted " + when + ", with up to " + several(source.messages, "merged message")
+                                + "; define the queue first, or use --as",
+                        source.messages))
                 .ifPresent(found::add);
         return found;
+    }
+
+    /** Says when a local queue is deleted automatically, if ever. */
+    private static Optional<String> automaticDeletion(LocalsPage.LocalQueueRow local, @Nullable PolicySpec policy) {
+        if (local.autoDelete()) {
+            return Optional.of("when its last consumer leaves");
+        }
+        return Stream.of(local.idleMs(), policy == null ? 0L : policy.idleMs())
+                .filter(idleMs -> idleMs > 0)
+                .min(Long::compare)
+                .map(idleMs -> "after " + idleMs + " ms without use");
     }
 
     /** Delayed messages count too, since the policy's limits take them when they are due. */
@@ -92,7 +131,7 @@ record MergeQuestions(Surveys surveys, List<QueuePart> sources, String successor
     }
 
     /** A merge takes only free room, so it keeps a successor with a limit full until the source is empty. */
-    private static Optional<Consequence> ofTransfer(String subject, Side source, Side target) {
+    private Optional<Consequence> ofTransfer(String subject, Side source, Side target, long ownTtlCount) {
         long lifeMs = QueueSurvey.lifeMs(target.options);
         if (source.messages > 0 && lifeMs > 0 && lifeMs <= QueueSurvey.SOON_MS) {
             return Optional.of(Consequence.loss(
@@ -113,16 +152,31 @@ record MergeQuestions(Surveys surveys, List<QueuePart> sources, String successor
         String full = subject + "has no room for " + waiting + " of " + several(source.messages, "merged message")
                 + " yet, and stays full until all have arrived";
         if (target.options.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST) {
-            return Optional.of(Consequence.loss(
-                    full + "; meanwhile each publish drops its oldest message, so raise its limit first", waiting));
+            boolean overfills = !surveys.state().has(FormatFeature.ROOM_FOR_DELAYED)
+                    && target.options.get(QueueOption.DELAY_MS) > 0
+                    && target.options.get(QueueOption.BOUNDS).equals("ready");
+            String what = overfills
+                    ? subject + "drops up to " + several(waiting, "message") + " when the merged messages are due"
+                    : full + "; meanwhile each publish drops its oldest message";
+            return Optional.of(Consequence.loss(what + RAISE_LIMIT, waiting));
         }
-        long waitMs = QueueSurvey.lifeMs(source.options);
-        return Optional.of(
-                waitMs == 0
-                        ? Consequence.note(full)
-                        : Consequence.loss(
-                                full + "; waiting messages expire by a time to live of " + waitMs
-                                        + " ms, so raise its limit first",
-                                waiting));
+        return Optional.of(ofWaiting(full, waiting, QueueSurvey.lifeMs(source.options), ownTtlCount));
+    }
+
+    /** Messages still expire while they wait for room. */
+    private static Consequence ofWaiting(String full, long waiting, long ttlMs, long ownTtlCount) {
+        if (ttlMs > 0) {
+            return Consequence.loss(
+                    full + "; waiting messages expire by a time to live of " + ttlMs + " ms" + RAISE_LIMIT, waiting);
+        } else if (ownTtlCount == Consequence.UNCOUNTED) {
+            return Consequence.note(full + "; waiting messages that have their own time to live may expire");
+        }
+        long expiring = Math.min(waiting, ownTtlCount);
+        return expiring == 0
+                ? Consequence.note(full)
+                : Consequence.loss(
+                        full + "; the messages' own time to live drops up to " + several(expiring, "waiting message")
+                                + RAISE_LIMIT,
+                        expiring);
     }
 }

@@ -215,6 +215,18 @@ public record Surveys(ControlState state, DataShards shards) {
         return count(group, subject, List.of(), new byte[0], 0);
     }
 
+    /** See {@link QueueSurvey.Subject#OWN_TTL}. Finds {@link Consequence#UNCOUNTED} before format version 6. */
+    Future<Long> withOwnTtl(QueuePart part) {
+        return state.has(FormatFeature.OWN_TTL_SURVEY)
+                ? count(
+                        part.group(),
+                        QueueSurvey.Subject.OWN_TTL,
+                        List.of(part.queue().id()),
+                        new byte[0],
+                        0)
+                : Future.succeededFuture(Consequence.UNCOUNTED);
+    }
+
     /** See {@link QueueSurvey.Subject#AT_RISK}. */
     Future<Long> atRisk(GroupRecord group, List<Long> deletedQueueIds, byte[] change, long endedPresenceId) {
         return count(group, QueueSurvey.Subject.AT_RISK, deletedQueueIds, change, endedPresenceId);

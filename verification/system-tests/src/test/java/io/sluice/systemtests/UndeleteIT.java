@@ -267,6 +267,40 @@ class UndeleteIT {
         assertThat(run(undelete)).contains("undeleted", loss);
     }
 
+    @ParameterizedTest
+    @CsvSource({"600000,1,true", "600000,3,false", "0,1,false"})
+    void aMergeReportsWaitingMessagesWithTheirOwnTtl(long ttlMs, int limit, boolean drops) throws Exception {
+        fill("{}", Message.of("old").withTtlMs(ttlMs));
+        admin("DELETE", QUEUE, "");
+        shop.createQueue("g/q", "{\"maxMessages\":" + limit + "}");
+
+        assertThat(run("queue undelete g/q --merge --keep-messages" + (drops ? "" : " --dry-run")))
+                .containsPattern(drops ? "drops messages.*own time to live drops up to 2" : "drops: false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto-delete,when its last consumer leaves", "x-expires,after 600000 ms", "policy,after 700000 ms"})
+    void aMergeReportsASuccessorThatIsDeletedAutomatically(String cause, String when) throws Exception {
+        try (Connection connection = connect()) {
+            var channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.queueDeclare("mail", false, false, true, null);
+            channel.basicPublish("", "mail", null, new byte[1]);
+            channel.waitForConfirmsOrDie();
+            admin("DELETE", "/groups/amqp/local-queues/mail", "");
+            admin("POST", "/groups/amqp/policies", "{'name':'p','pattern':'^mail','definition':{'expires':700000}}");
+            channel.queueDeclare(
+                    "mail",
+                    false,
+                    false,
+                    cause.equals("auto-delete"),
+                    cause.equals("x-expires") ? java.util.Map.of(cause, 600_000) : null);
+
+            assertThat(run("queue undelete amqp/mail --merge --keep-messages"))
+                    .contains("the change drops messages", "is deleted " + when, "up to 1 merged message");
+        }
+    }
+
     @Test
     void aMergeOfLocalQueuesGoesOnAndIsFinishedLater() throws Exception {
         try (Connection connection = connect()) {

@@ -17,12 +17,15 @@ final class Overflows {
     private static final MessageLoad NOTHING = new MessageLoad(0, 0);
 
     private final Queues queues;
+    private final boolean afterDelays;
 
     /** By the id of their dead-letter queue. */
     private @Nullable Map<Long, MessageLoad> waitingDeadLetters;
 
-    Overflows(Queues queues) {
+    /** @param afterDelays whether to count as if all delayed messages were due */
+    Overflows(Queues queues, boolean afterDelays) {
         this.queues = queues;
+        this.afterDelays = afterDelays;
     }
 
     /**
@@ -65,7 +68,7 @@ final class Overflows {
     }
 
     /** A queue moves the same messages to its dead-letter queue that it would otherwise drop. */
-    private static MessageLoad moved(Queue queue, QueueDefinition bounds, MessageLoad arriving) {
+    private MessageLoad moved(Queue queue, QueueDefinition bounds, MessageLoad arriving) {
         QueueDefinition dropping = new QueueDefinition(
                 0, 0, 0, bounds.name(), bounds.options().with(QueueOption.OVERFLOW, OverflowPolicy.DROP_OLDEST));
         return ofAverageSize(queue, overflowing(queue, dropping, arriving), arriving);
@@ -79,10 +82,10 @@ final class Overflows {
         return new MessageLoad(count, count * ((queue.stats().bytes() + arriving.bytes()) / messages));
     }
 
-    private static long overflowing(Queue queue, QueueDefinition bounds, MessageLoad arriving) {
+    private long overflowing(Queue queue, QueueDefinition bounds, MessageLoad arriving) {
         WorkBacklog backlog = queue.backlog();
         return backlog != null
-                ? backlog.bounds().overflowingUnder(bounds, arriving)
+                ? backlog.bounds().overflowingUnder(bounds, arriving, afterDelays)
                 : Objects.requireNonNull(queue.named()).all().overflowingUnder(bounds, arriving);
     }
 }

@@ -43,6 +43,7 @@ public final class QueueSurveyor {
     private final BiFunction<String, PolicyTarget, @Nullable PolicySpec> policies;
     private final @Nullable RoutingChange policyChange;
     private final Overflows overflows;
+    private final Overflows overflowsAfterDelays;
     private final Map<Long, QueueSurvey.Arriving> arrivals = new TreeMap<>();
     private int chunksLeft = MOST_CHUNKS;
     private int stepsLeft = MOST_POLICY_STEPS;
@@ -53,13 +54,17 @@ public final class QueueSurveyor {
         this.nowMs = nowMs;
         this.policyChange = query.decodedChange();
         this.policies = queues.exchanges().policies().choiceAfter(policyChange);
-        this.overflows = new Overflows(queues);
+        this.overflows = new Overflows(queues, false);
+        this.overflowsAfterDelays = new Overflows(queues, true);
         query.arrivals().forEach(each -> arrivals.put(each.queueId(), each));
     }
 
     public static QueueSurvey survey(@Nullable GroupMachine group, QueueSurvey.Query query, long nowMs) {
         if (group == null) {
             return QueueSurvey.EMPTY;
+        }
+        if (query.subject() == QueueSurvey.Subject.OWN_TTL) {
+            return new QueueSurvey(List.of(), 0, 0, new QueueSurveyor(group, query, nowMs).countOwnTtl(query), false);
         }
         if (query.subject() != QueueSurvey.Subject.QUEUES && query.subject() != QueueSurvey.Subject.MERGE_SOURCES) {
             return new QueueSurvey(List.of(), 0, 0, new UnroutedMessages(group, group.queues()).count(query), false);
@@ -181,12 +186,15 @@ public final class QueueSurveyor {
         long idleMs = policy == null || !LocalQueueIds.isLocal(now.queueId()) ? 0 : policy.idleMs();
         long formerIdleMs = queues.policies().idleMs(now.queueId());
         // No message arrives in a queue that stays deleted.
-        long droppedAnyway = overflows.dropped(queue, now, returns ? new MessageLoad(0, 0) : coming);
+        MessageLoad comingAnyway = returns ? new MessageLoad(0, 0) : coming;
+        long atOnce = Math.max(0, overflows.dropped(queue, next, coming) - overflows.dropped(queue, now, comingAnyway));
+        long whenDue = overflowsAfterDelays.dropped(queue, next, coming)
+                - overflowsAfterDelays.dropped(queue, now, comingAnyway);
         return new QueueSurvey.Excess(
-                Math.max(0, overflows.dropped(queue, next, coming) - droppedAnyway),
+                Math.max(atOnce, whenDue),
                 expiring,
                 next.ttl().ms(),
-                chunksLeft >= 0,
+                chunksLeft >= 0 && whenDue <= Math.max(atOnce, expiring),
                 queue.stats().consumers() == 0 && (formerIdleMs == 0 || idleMs < formerIdleMs) ? idleMs : 0,
                 next.hasDeadLetterExchange());
     }
@@ -216,6 +224,19 @@ public final class QueueSurveyor {
                 queue,
                 chunk -> chunk.hasVersion1() || after.endMs(chunk.minTtlFromMs()) <= byMs,
                 run -> after.expiryMs(run) <= byMs && after.expiryMs(run) < before.expiryMs(run));
+    }
+
+    private long countOwnTtl(QueueSurvey.Query query) {
+        Ttl none = new Ttl(0, Ttl.UNCHANGED);
+        long sum = 0;
+        for (QueueSurvey.Proposed each : query.queues()) {
+            Queue queue = queues.findStored(each.queueId());
+            if (queue != null) {
+                sum += count(
+                        queue, chunk -> chunk.firstExpiryMs(none) != Run.NEVER, run -> none.expiryMs(run) != Run.NEVER);
+            }
+        }
+        return sum;
     }
 
     /** Beyond the budget, a chunk whose oldest message expires counts as a whole. */

@@ -328,7 +328,9 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public int fitting(Run run) {
-        return bounds.fitting(run);
+        return context.shard().has(FormatFeature.ROOM_FOR_DELAYED)
+                ? bounds.fittingWithDelayed(run)
+                : bounds.fitting(run);
     }
 
     @Override

@@ -13,12 +13,12 @@ import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
-import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.LocalQueueLookup;
 import io.sluice.tenantmanager.service.Surveys;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -62,7 +62,7 @@ public record LocalQueueDeletion(
 
     /** A client declares an empty queue again, and nobody else may read an exclusive one. */
     private Future<Optional<QueueSurvey.Surveyed>> worthKeeping(GroupRecord group, String name) {
-        return LocalQueueWalk.find(control.state(), shards, group, name)
+        return LocalQueueLookup.find(control.state(), shards, group, name)
                 .compose(row ->
                         row.isEmpty() || row.get().ownerId() != 0 || name.equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
                                 ? Future.succeededFuture(QueueSurvey.EMPTY)

@@ -15,11 +15,11 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Declined;
-import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.LocalQueueLookup;
 import io.sluice.tenantmanager.service.QueueMerges;
 import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -152,7 +152,7 @@ final class MergeRequest {
         QueueRecord defined = group.queues().get(name);
         return defined != null
                 ? Future.succeededFuture(Optional.of(new Successor(defined.options(), false)))
-                : LocalQueueWalk.find(state, shards, group, name)
+                : LocalQueueLookup.find(state, shards, group, name)
                         .map(found -> found.map(local -> new Successor(
                                 QueueOptions.DEFAULT.with(Map.of(QueueOption.FORM.label(), local.form())),
                                 local.ownerId() != 0)));

@@ -13,12 +13,12 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
-import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.LocalQueueLookup;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.vertxaccess.VertxSockets;
@@ -83,7 +83,7 @@ public final class MessageHandlers {
 
     private void peekLocal(Request request, TenantRecord tenant, GroupRecord group, Wish wish) {
         String name = request.path("queue");
-        LocalQueueWalk.find(state, shards, group, name)
+        LocalQueueLookup.find(state, shards, group, name)
                 .onFailure(failure -> request.shardFailed(group, failure))
                 .onSuccess(found -> {
                     if (found.isEmpty()) {

@@ -10,12 +10,12 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.Declined;
-import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ChangeRequests;
+import io.sluice.tenantmanager.service.LocalQueueLookup;
 import io.sluice.tenantmanager.service.PartitionCalls;
 import io.sluice.tenantmanager.service.RoutingViews;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -120,7 +120,7 @@ public record QueueInsights(ControlState state, DataShards shards) {
         QueueRecord defined = group.queues().get(name);
         Future<Optional<QueuePath>> queue = defined != null
                 ? Future.succeededFuture(Optional.of(new QueuePath(tenant, group, defined, request.path("group"))))
-                : LocalQueueWalk.find(state, shards, group, name)
+                : LocalQueueLookup.find(state, shards, group, name)
                         .map(found -> found.map(row -> QueuePath.ofLocal(tenant, group, row)));
         queue.compose(found -> found.map(view).orElseGet(Future::succeededFuture))
                 .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)

@@ -11,8 +11,8 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.rest.request.Declined;
-import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.service.LocalQueueLookup;
 import io.sluice.tenantmanager.service.PartitionFigures;
 import io.sluice.tenantmanager.service.PartitionSums;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -50,7 +50,7 @@ record ManagedQueues(DataShards shards, Admission admission) {
         if (defined != null) {
             return Future.succeededFuture(RabbitQueue.of(group, defined));
         }
-        return call.await(group, LocalQueueWalk.find(call.state(), shards, group, name))
+        return call.await(group, LocalQueueLookup.find(call.state(), shards, group, name))
                 .map(found -> found.map(row -> RabbitQueue.of(group, row)).orElseThrow(() -> call.missing("queue")));
     }
 

@@ -1,11 +1,9 @@
 package io.sluice.tenantmanager.rest.request;
 
-import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.LocalsPage;
-import io.sluice.queuegroups.api.ShardQuestion;
-import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.LocalQueueLookup;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -14,9 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -29,7 +25,6 @@ public final class LocalQueueWalk {
     private static final int AT_ONCE = 100;
     private static final int MOST_EXAMINED = 100_000;
     private static final int EXAMINED_PER_OPERATION = 10;
-    private static final long SHARD_TIMEOUT_MS = 5_000;
 
     private final DataShards shards;
     private final Predicate<QueuePath> wanted;
@@ -47,27 +42,6 @@ public final class LocalQueueWalk {
         this.shards = shards;
         this.wanted = wanted;
         this.mostCount = mostCount;
-    }
-
-    /** The local queue that has this valid name. */
-    public static Future<Optional<LocalsPage.LocalQueueRow>> find(
-            ControlState state, DataShards shards, GroupRecord group, String name) {
-        if (!state.has(FormatFeature.LOCAL_QUEUES)) {
-            return Future.succeededFuture(Optional.empty());
-        }
-        // No name lies between this text and the wanted one, since every character of a name is less than '~'.
-        int last = name.length() - 1;
-        String before = name.substring(0, last) + (char) (name.charAt(last) - 1) + '~';
-        return page(shards, group, before, 1)
-                .map(rows ->
-                        rows.stream().filter(row -> row.name().equals(name)).findFirst());
-    }
-
-    private static Future<List<LocalsPage.LocalQueueRow>> page(
-            DataShards shards, GroupRecord group, String after, int most) {
-        return shards.ask(group.shard(), ShardQuestion.LOCALS, new LocalsPage.Query(group.id(), false, after, 0, most))
-                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .map(LocalsPage::queues);
     }
 
     /** Adds the queues of a group whose names follow {@code after}. */
@@ -88,7 +62,8 @@ public final class LocalQueueWalk {
             Start start = waiting.remove();
             if (!isSilent(start.group)) {
                 askedCount++;
-                Future<List<LocalsPage.LocalQueueRow>> page = page(shards, start.group, start.after, AT_ONCE);
+                Future<List<LocalsPage.LocalQueueRow>> page =
+                        LocalQueueLookup.page(shards, start.group, start.after, AT_ONCE);
                 if (!page.isComplete()) {
                     page.onComplete(answer -> {
                         take(start, answer);

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue.work;
 
 import io.sluice.protocol.Selector;
+import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -69,6 +70,11 @@ public final class AvailableMessages {
 
     boolean inOrder() {
         return log.lanes() == null && subscription.screening().takenEnd() == 0;
+    }
+
+    /** The delayed messages, which become available when they are due. */
+    MessageLoad delayed() {
+        return new MessageLoad(log.delayed().messages(), log.delayed().bytes());
     }
 
     long overheadBytes() {

@@ -193,9 +193,22 @@ public final class WorkQueueBounds {
 
     /** How many of the first messages there is free room for. */
     public int fitting(Run run) {
-        long bytes = Math.max(0, roomBytes());
+        return fitting(run, roomMessages(), roomBytes());
+    }
+
+    private static int fitting(Run run, long freeMessages, long freeBytes) {
+        long bytes = Math.max(0, freeBytes);
         long byBytes = bytes >= run.bytes() ? run.count() : bytes * run.count() / run.bytes();
-        return (int) Math.max(0, Math.min(run.count(), Math.min(roomMessages(), byBytes)));
+        return (int) Math.max(0, Math.min(run.count(), Math.min(freeMessages, byBytes)));
+    }
+
+    /** As {@link #fitting(Run)}, but leaves room for delayed messages that would push others out when they are due. */
+    public int fittingWithDelayed(Run run) {
+        if (!definition().boundsReady() || definition().overflow() == OverflowPolicy.REJECT) {
+            return fitting(run);
+        }
+        MessageLoad delayed = loose.delayed();
+        return fitting(run, roomMessages() - delayed.messages(), roomBytes() - delayed.bytes());
     }
 
     /** The room for {@link NewRun#countedBytes}. */
@@ -203,12 +216,20 @@ public final class WorkQueueBounds {
         return roomBytes() + (definition().boundsBodies() ? loose.overheadBytes() : 0);
     }
 
-    /** How many messages it would drop to get within the bounds of that definition, once more have arrived. */
-    public long overflowingUnder(QueueDefinition other, MessageLoad arriving) {
-        long messages = arriving.messages() + (other.boundsReady() ? loose.messages() : totals.messages());
-        long bytes = arriving.bytes() + (other.boundsReady() ? loose.bytes() : totals.bytes());
+    /**
+     * How many messages it would drop to get within the bounds of that definition, once more have arrived.
+     *
+     * @param afterDelays whether to count as if all delayed messages were due
+     */
+    public long overflowingUnder(QueueDefinition other, MessageLoad arriving, boolean afterDelays) {
+        MessageLoad available = new MessageLoad(loose.messages(), loose.bytes());
+        if (afterDelays) {
+            available = available.plus(loose.delayed());
+        }
+        long messages = arriving.messages() + (other.boundsReady() ? available.messages() : totals.messages());
+        long bytes = arriving.bytes() + (other.boundsReady() ? available.bytes() : totals.bytes());
         return Math.min(
-                loose.messages() + arriving.messages(),
+                available.messages() + arriving.messages(),
                 QueueSurvey.overflowing(
                         other.options(), messages, bytes - (other.boundsBodies() ? loose.overheadBytes() : 0)));
     }
