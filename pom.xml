@@ -268,6 +268,11 @@
     <unit.excludes>${tests.simulation},${tests.architecture}</unit.excludes>
     <it.includes>${tests.main-job}</it.includes>
     <it.excludes>none</it.excludes>
+    <!-- Names the scratch files of this build. Failsafe would take the summary of an earlier build for its own, and
+         stages that run at the same time would delete each other's files. -->
+    <test.run>${test.stage}-${maven.build.timestamp}</test.run>
+    <test.stage>verify</test.stage>
+    <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <!-- How many system tests run at a time, and which run by themselves. -->
     <test.system.forks>4</test.system.forks>
     <test.alone.tags>alone</test.alone.tags>
@@ -1209,6 +1214,7 @@
             <excludes>
               <exclude>${unit.excludes}</exclude>
             </excludes>
+            <tempDir>surefire-${test.run}</tempDir>
           </configuration>
         </plugin>
         <plugin>
@@ -1224,6 +1230,8 @@
             <excludes>
               <exclude>${it.excludes}</exclude>
             </excludes>
+            <tempDir>surefire-${test.run}</tempDir>
+            <summaryFile>${project.build.directory}/failsafe-reports/summary-${test.run}.xml</summaryFile>
             <systemPropertyVariables>
               <!-- Clusters start with its JVM options. -->
               <sluice.launcher>${maven.multiModuleProjectDirectory}/sluice</sluice.launcher>

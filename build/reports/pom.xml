@@ -15,6 +15,9 @@
 
   <properties>
     <internal>true</internal>
+    <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss'Z'</maven.build.timestamp.format>
+    <!-- That format has colons, which a file name must not have on Windows. -->
+    <test.run>${test.stage}</test.run>
     <build.start>${maven.build.timestamp}</build.start>
   </properties>
 
