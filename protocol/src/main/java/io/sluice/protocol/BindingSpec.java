@@ -55,6 +55,14 @@ public record BindingSpec(
         return RoutingFields.lengthProblem(source, destination, key);
     }
 
+    int sizeBytes() {
+        return RoutingFields.textBytes(source)
+                + RoutingFields.textBytes(destination)
+                + Byte.BYTES
+                + RoutingFields.textBytes(key)
+                + RoutingFields.tableBytes(arguments);
+    }
+
     void write(ByteBuf out) {
         RoutingFields.text(out, source);
         RoutingFields.text(out, destination);

@@ -104,6 +104,11 @@ public sealed interface RoutingChange {
         public byte[] toBytes() {
             return RoutingFields.encode(out -> binding.write(out.writeByte(4)));
         }
+
+        /** Returns the length of {@link #toBytes} without encoding the binding. */
+        public int sizeBytes() {
+            return Byte.BYTES + binding.sizeBytes();
+        }
     }
 
     /** Succeeds also if the binding, or one of its ends, is missing. */

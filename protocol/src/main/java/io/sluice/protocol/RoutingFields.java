@@ -26,6 +26,18 @@ final class RoutingFields {
         return in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
     }
 
+    static int textBytes(String text) {
+        return Short.BYTES + ByteBufUtil.utf8Bytes(text);
+    }
+
+    static int tableBytes(Map<String, String> table) {
+        int bytes = Short.BYTES;
+        for (Map.Entry<String, String> entry : table.entrySet()) {
+            bytes += textBytes(entry.getKey()) + textBytes(entry.getValue());
+        }
+        return bytes;
+    }
+
     static byte[] encode(Consumer<ByteBuf> writer) {
         ByteBuf out = Unpooled.buffer(64);
         writer.accept(out);

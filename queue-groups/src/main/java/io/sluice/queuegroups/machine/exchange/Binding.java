@@ -2,8 +2,9 @@ package io.sluice.queuegroups.machine.exchange;
 
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.RoutingChange;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.Map;
 
 /**
@@ -11,11 +12,7 @@ import java.util.Map;
  */
 final class Binding {
     /** Tenants choose all of these fields, so hash tables could be made to collide. */
-    static final Comparator<Binding> BY_CONTENT = Comparator.comparingLong(Binding::queueId)
-            .thenComparing(binding -> binding.queueId == 0 ? binding.spec.destination() : "")
-            .thenComparing(binding -> binding.spec.key())
-            .thenComparing(binding -> binding.spec.arguments().keySet().toArray(String[]::new), Arrays::compare)
-            .thenComparing(binding -> binding.spec.arguments().values().toArray(String[]::new), Arrays::compare);
+    static final Comparator<Binding> BY_CONTENT = Binding::compareContent;
 
     static final Comparator<Binding> BY_ID = Comparator.comparingLong(Binding::id);
 
@@ -26,6 +23,9 @@ final class Binding {
     private final BindingSpec spec;
     private final long queueId;
     long useStamp;
+
+    /** It is 0 until the first use, because a binding that is only a search key never needs it. */
+    private int heapBytes;
 
     /**
      * @param id unique in its group; later bindings have greater ones
@@ -51,9 +51,42 @@ final class Binding {
 
     /** About the memory that it takes, with its share of the indexes. */
     long heapBytes() {
-        return BASE_BYTES
-                + (long) ARGUMENT_BYTES * spec.arguments().size()
-                + 2L * new RoutingChange.Bind(spec).toBytes().length;
+        if (heapBytes == 0) {
+            heapBytes = BASE_BYTES
+                    + ARGUMENT_BYTES * spec.arguments().size()
+                    + 2 * new RoutingChange.Bind(spec).sizeBytes();
+        }
+        return heapBytes;
+    }
+
+    /** This order decides the order of a message's copies, so a change needs a format version. */
+    private int compareContent(Binding other) {
+        if (queueId != other.queueId) {
+            return Long.compare(queueId, other.queueId);
+        }
+        int order = queueId == 0 ? spec.destination().compareTo(other.spec.destination()) : 0;
+        if (order == 0) {
+            order = spec.key().compareTo(other.spec.key());
+        }
+        if (order == 0) {
+            order = compareTexts(
+                    spec.arguments().keySet(), other.spec.arguments().keySet());
+        }
+        return order != 0
+                ? order
+                : compareTexts(spec.arguments().values(), other.spec.arguments().values());
+    }
+
+    private static int compareTexts(Collection<String> first, Collection<String> second) {
+        Iterator<String> left = first.iterator();
+        Iterator<String> right = second.iterator();
+        for (int pairs = Math.min(first.size(), second.size()); pairs > 0; pairs--) {
+            int order = left.next().compareTo(right.next());
+            if (order != 0) {
+                return order;
+            }
+        }
+        return Integer.compare(first.size(), second.size());
     }
 
     boolean matches(Map<String, String> headers) {
