@@ -177,7 +177,9 @@ public enum FormatFeature {
     /** A publish can ask partition 0 to confirm the messages that it forwards. */
     EARLY_CONFIRMS(6),
     /** A redriven message that stays in its partition keeps its timestamp. */
-    REDRIVE_TIMESTAMPS(6);
+    REDRIVE_TIMESTAMPS(6),
+    /** A merge moves all bindings, also if twice their number exceeds the tenant's limit. */
+    MOVED_BINDINGS(6);
 
     private final int since;
 

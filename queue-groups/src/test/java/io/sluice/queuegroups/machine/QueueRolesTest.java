@@ -13,11 +13,13 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.machine.exchange.RoutingRules;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +133,36 @@ class QueueRolesTest {
         assertThat(excess(QueueSurvey.Proposed.of(OLD, limited)).overflowing()).isZero();
         group.pass(60_000);
         assertThat(drain(OLD)).hasSize(2);
+    }
+
+    @Test
+    void theSurveyOfAShortTtlCountsTheMessagesThatWaitToBeMerged() {
+        deleteFive(6, PLAIN);
+        tell(definition(NEW, "q10", SMALL));
+        tell(definition(OLD, SOURCE, PLAIN));
+        group.pass(4_000);
+
+        QueueOptions brief = SMALL.with(QueueOption.TTL_MS, 1_000L);
+        assertThat(excess(QueueSurvey.Proposed.of(NEW, brief)).expiring()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5,0", "6,5"})
+    void aMergeMovesMoreThanHalfOfTheAllowedBindingsFromFormat6On(int version, int routedCount) {
+        group.shards.raise(version);
+        tell(definition(OLD, "q10", PLAIN));
+        for (int i = 0; i < RoutingRules.MAX_BINDINGS / 2; i++) {
+            var bind = new RoutingChange.Bind(BindingSpec.of("amq.direct", "q10", "k" + i));
+            group.home().applyUnverified(RoutedGroup.command(new ChangeRoutingCommand(bind)));
+        }
+        group.bind("amq.fanout", OLD, "");
+        tell(new KeepDeletedCommand(++controlIndex, OLD));
+        tell(definition(NEW, "q10", PLAIN));
+        tell(definition(OLD, SOURCE, PLAIN));
+
+        group.publish("amq.fanout", Harness.plain(0, 5));
+
+        assertThat(drain(NEW)).hasSize(routedCount);
     }
 
     @Test

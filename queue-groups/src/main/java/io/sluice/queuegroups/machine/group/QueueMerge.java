@@ -10,6 +10,7 @@ import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.exchange.RoutingRules;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,13 @@ record QueueMerge(GroupContext context, Queues queues) {
     long begin(Queue source, Queue successor) {
         long sourceId = source.definition().queueId();
         String name = successor.definition().clientName();
-        RoutingRules rules = new RoutingRules(queues.exchanges(), context.ledger(), TenantCounts.NONE, false, false);
-        for (RoutingChange change : queues.exchanges().changesThatBind(sourceId)) {
+        List<RoutingChange> changes = queues.exchanges().changesThatBind(sourceId);
+        // The originals are removed last, so that auto-delete exchanges stay. They must not count towards the limit.
+        TenantCounts originals = context.shard().has(FormatFeature.MOVED_BINDINGS)
+                ? new TenantCounts(0, 0, 0, -changes.size())
+                : TenantCounts.NONE;
+        RoutingRules rules = new RoutingRules(queues.exchanges(), context.ledger(), originals, false, false);
+        for (RoutingChange change : changes) {
             if (change instanceof RoutingChange.Bind bind) {
                 BindingSpec old = bind.binding();
                 rules.apply(

@@ -16,6 +16,7 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.QueueSums;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
+import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Ttl;
@@ -45,6 +46,10 @@ public final class QueueSurveyor {
     private final Overflows overflows;
     private final Overflows overflowsAfterDelays;
     private final Map<Long, QueueSurvey.Arriving> arrivals = new TreeMap<>();
+
+    /** The messages of merge sources, by the name of their target. */
+    private @Nullable Map<String, Long> merging;
+
     private int chunksLeft = MOST_CHUNKS;
     private int stepsLeft = MOST_POLICY_STEPS;
 
@@ -165,7 +170,7 @@ public final class QueueSurveyor {
     private QueueSurvey.Excess excess(Queue queue, QueueDefinition proposed, long held, QueueSurvey.Arriving arriving) {
         QueueDefinition now = queue.definition();
         MessageLoad coming = new MessageLoad(arriving.messages(), arriving.bytes()).plus(overflows.deadLettersFor(now));
-        if (held + coming.messages() == 0) {
+        if (held + coming.messages() == 0 && waitingToMerge(now) == 0) {
             return QueueSurvey.Excess.NONE;
         }
         QueueOptions own = proposed.options();
@@ -179,9 +184,9 @@ public final class QueueSurveyor {
             // The messages of a delayed exchange expire in order to be delivered.
             expiring = now.isDelayQueue() || now.isState() ? 0 : Math.min(held, expiringOnReturn(queue, next.ttl()));
         } else if (QueueSurvey.shortensLife(now.options(), next.options())) {
-            // The time of a forwarded message begins when it arrives.
+            // The time of a forwarded or merged message begins when it arrives.
             expiring = Math.min(held, expiring(queue, next.ttl()))
-                    + (next.ttl().ms() <= QueueSurvey.SOON_MS ? arriving.messages() : 0);
+                    + (next.ttl().ms() <= QueueSurvey.SOON_MS ? arriving.messages() + waitingToMerge(now) : 0);
         }
         long idleMs = policy == null || !LocalQueueIds.isLocal(now.queueId()) ? 0 : policy.idleMs();
         long formerIdleMs = queues.policies().idleMs(now.queueId());
@@ -197,6 +202,21 @@ public final class QueueSurveyor {
                 chunksLeft >= 0 && whenDue <= Math.max(atOnce, expiring),
                 queue.stats().consumers() == 0 && (formerIdleMs == 0 || idleMs < formerIdleMs) ? idleMs : 0,
                 next.hasDeadLetterExchange());
+    }
+
+    private long waitingToMerge(QueueDefinition target) {
+        if (merging == null) {
+            merging = new TreeMap<>();
+            for (Queue source : queues.all()) {
+                WorkBacklog backlog = source.backlog();
+                if (backlog != null
+                        && !backlog.mergeTarget().isEmpty()
+                        && !queues.kept().has(source.definition().queueId())) {
+                    merging.merge(backlog.mergeTarget(), source.heldMessages(), Long::sum);
+                }
+            }
+        }
+        return merging.getOrDefault(target.name(), 0L);
     }
 
     private @Nullable PolicySpec choose(String name, PolicyTarget target) {
