@@ -19,11 +19,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which servers the client takes for the right one, over real TLS. */
 @VertxTest(instrumentVertx = false) // A server without TLS throws when it gets a handshake.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TlsIT {
     @TempDir
     Path folder;
@@ -129,7 +133,9 @@ final class TlsIT {
         }
     }
 
+    /** Runs last, since loading the TLS classes on a busy machine would use up its short timeout. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void refusesAServerThatSpeaksPlainly() throws Exception {
         try (FakeServer server = new FakeServer(vertx)) {
             assertThatThrownBy(() -> SluiceClient.connect(options(server.address())
