@@ -147,6 +147,10 @@ public final class MessageHandlers {
         }
 
         Future<Boolean> serveOrWait(PageCharge charge) {
+            if (request.ctx().response().closed()) {
+                charge.close();
+                return Future.succeededFuture(false);
+            }
             return serve(charge)
                     .compose(served -> served
                             ? Future.succeededFuture(true)
