@@ -1534,7 +1534,7 @@
                   <goal>check</goal>
                 </goals>
               </execution>
-              <!-- They are no module. To format them: ./mvnw -N spotless:apply@formatting-of-engines -->
+              <!-- They are no module. To format them: ./mvnw -N -Pchecks spotless:apply@formatting-of-engines -->
               <execution>
                 <id>formatting-of-engines</id>
                 <inherited>false</inherited>

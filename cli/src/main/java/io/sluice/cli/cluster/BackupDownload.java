@@ -77,7 +77,7 @@ final class BackupDownload {
         return sharesFiles;
     }
 
-    /** @param keepCount older backups of this cluster beyond so many are deleted first if only that lets the new one fit */
+    /** @param keepCount this cluster's backups beyond so many are deleted first if the new one fits only then */
     BackupManifest run(int keepCount) throws IOException {
         JsonNode recorded = patiently(() -> api.get(AdminApi.path("backups"))).path("last");
         branch = recorded.path("branch")
