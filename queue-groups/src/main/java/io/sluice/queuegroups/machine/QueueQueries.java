@@ -2,7 +2,9 @@ package io.sluice.queuegroups.machine;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.Retain;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
@@ -16,6 +18,7 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.state.StateHeap;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -152,10 +155,22 @@ public final class QueueQueries {
                         || queue.definition().form() == GroupForm.TOPIC);
     }
 
-    /** Whether the queue holds no messages, or does not exist. */
-    public boolean isEmpty(long groupId, long queueId) {
+    /**
+     * Whether the queue holds no messages, or does not exist. Consumers cannot remove retained and delayed messages, so
+     * these count only if the arriving message would join them.
+     */
+    public boolean isDrainedFor(long groupId, long queueId, ByteBuffer message) {
         Queue queue = queue(groupId, queueId);
-        return queue == null || queue.heldMessages() == 0;
+        if (queue == null) {
+            return true;
+        }
+        int at = message.position();
+        boolean delays =
+                queue.definition().delayMs() > 0 || (MessageFormat.flags(message, at) & MessageFormat.HAS_DELAY) != 0;
+        long delayedCount =
+                delays || queue.backlog() == null ? 0 : queue.stats().delayed();
+        long retainedCount = Retain.isSet(message, at) ? 0 : queue.retainedCount();
+        return queue.heldMessages() == delayedCount + retainedCount;
     }
 
     private boolean isStateQueue(long groupId, long queueId) {

@@ -142,6 +142,11 @@ public interface Queue {
 
     long heldMessages();
 
+    /** Returns how many of the {@link #heldMessages} are retained messages of MQTT. */
+    default long retainedCount() {
+        return 0;
+    }
+
     /** About the memory that it takes. */
     StateHeap heap();
 

@@ -472,9 +472,12 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public long heldMessages() {
-        return shared.messages()
-                + (retainedMessages == null ? 0 : retainedMessages.table().keyCount())
-                + lines.heldMessages();
+        return shared.messages() + retainedCount() + lines.heldMessages();
+    }
+
+    @Override
+    public long retainedCount() {
+        return retainedMessages == null ? 0 : retainedMessages.table().keyCount();
     }
 
     @Override

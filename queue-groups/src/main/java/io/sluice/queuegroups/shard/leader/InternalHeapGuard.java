@@ -41,7 +41,7 @@ public record InternalHeapGuard(HeapAccount account) {
         if (forward.count() == 0
                 || OutboxId.isForRedrive(forward.queueId())
                 || queues.deletesKeysAtOnce(command.groupId(), queueId) && MessageFormat.areBareKeys(messages)
-                || forward.count() == 1 && queues.isEmpty(command.groupId(), queueId)) {
+                || forward.count() == 1 && queues.isDrainedFor(command.groupId(), queueId, messages)) {
             return false;
         }
         return (queues.expandsRuns(command.groupId(), queueId) || hasDelay(messages))

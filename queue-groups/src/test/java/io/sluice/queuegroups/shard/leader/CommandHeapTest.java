@@ -4,9 +4,15 @@ import static io.sluice.queuegroups.shard.leader.GuardedShard.TENANT;
 import static io.sluice.queuegroups.shard.leader.GuardedShard.WORK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.sluice.config.HeapUse;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.OriginSection;
+import io.sluice.protocol.Retain;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.command.ChangePresenceCommand;
@@ -177,6 +183,32 @@ final class CommandHeapTest {
         assertThat(shard.refusal).isNull();
         LargestCommands.forward(shard, 20, 2, LargestCommands.message("k"));
         assertThat(shard.refusal).isEqualTo(HeapUse.BACKLOG.refusal());
+    }
+
+    @Test
+    void withoutOverdraftRetainedAndDelayedMessagesHoldUpOnlyTheirOwnKind() {
+        GuardedShard shard = new GuardedShard(FormatVersion.NEWEST);
+        shard.define(20, Map.of("form", "topic", "keySyntax", "mqtt"));
+        shard.define(21, Map.of("dedupeHeader", "id"));
+        LargestCommands.forward(shard, 20, 1, retained("a"));
+        LargestCommands.forward(shard, 21, 1, LargestCommands.delayed(1));
+        shard.takeRoomOf(HeapUse.BACKLOG);
+        repeatUntilRefused(
+                shard,
+                (same, i) -> LargestCommands.forward(shard, GuardedShard.STATE, i, LargestCommands.message("k" + i)));
+
+        LargestCommands.forward(shard, 20, 2, LargestCommands.message("k"));
+        LargestCommands.forward(shard, 21, 2, LargestCommands.message("k"));
+        assertThat(shard.refusal).isNull();
+        LargestCommands.forward(shard, 20, 3, retained("b"));
+        assertThat(shard.refusal).isEqualTo(HeapUse.BACKLOG.refusal());
+    }
+
+    private static ByteBuffer retained(String key) {
+        OriginSection origin = new OriginSection(OriginSection.MQTT, new byte[] {Retain.FLAG});
+        ByteBuf out = Unpooled.buffer();
+        MessageWriter.write(Message.of("x").withKey(key).withOrigin(origin), out);
+        return out.nioBuffer();
     }
 
     @Test

@@ -356,7 +356,7 @@ final class LargestCommands {
     }
 
     /** Each is due before the previous one. */
-    private static ByteBuffer delayed(int i) {
+    static ByteBuffer delayed(int i) {
         ByteBuffer out = ByteBuffer.allocate(MessageFormat.FIXED_BYTES + Long.BYTES);
         out.putInt(out.capacity() - 4).putShort((short) MessageFormat.HAS_DELAY).putInt(0);
         return out.putLong(100_000_000 - 1_000L * i).flip();

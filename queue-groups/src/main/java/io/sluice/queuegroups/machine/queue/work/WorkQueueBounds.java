@@ -208,7 +208,10 @@ public final class WorkQueueBounds {
             return fitting(run);
         }
         MessageLoad delayed = loose.delayed();
-        return fitting(run, roomMessages() - delayed.messages(), roomBytes() - delayed.bytes());
+        int count = fitting(run, roomMessages() - delayed.messages(), roomBytes() - delayed.bytes());
+        // Messages that are scheduled for much later must not stop a redrive to consumers that keep up.
+        boolean isDrained = loose.messages() == 0 && definition().delayMs() == 0;
+        return count == 0 && isDrained ? Math.min(1, fitting(run)) : count;
     }
 
     /** The room for {@link NewRun#countedBytes}. */
