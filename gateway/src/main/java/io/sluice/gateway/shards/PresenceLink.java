@@ -66,6 +66,10 @@ public final class PresenceLink implements ConsumerProbe.Target {
         if (owner != null) {
             claiming = ShardCall.start(shards, route, claim, ShardCall.FOR_A_WHILE, this::answered);
             sender = claiming.sender();
+            if (claim.willCount() > 0) {
+                // A shard that has given this gateway up has published the will. A repeat would store it again.
+                claiming.repeatOnlyFor(shards.gatewayLostMs());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.gateway.shards;
 
 import io.sluice.queuegroups.api.ShardCommand;
+import java.util.OptionalLong;
 
 /**
  * One command that is sent until its shard answers: again when the answer is overdue, and to each new leader.
@@ -17,6 +18,7 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
     private final Runnable unanswered;
     private final Backoff backoff = new Backoff();
     private int repeatsLeft;
+    private OptionalLong deadlineNs = OptionalLong.empty();
     private boolean ended;
 
     /** @param unanswered runs when the answer is still overdue after {@code mostRepeats}; it must call {@link #end} */
@@ -49,9 +51,23 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
         }
     }
 
+    /** After that time a response is still awaited, but a refusal or a new leader ends the command as unanswered. */
+    void repeatOnlyFor(long ms) {
+        deadlineNs = OptionalLong.of(shards.timers().nowNs() + ms * 1_000_000);
+    }
+
+    private boolean mayRepeat() {
+        return deadlineNs.isEmpty() || shards.timers().nowNs() - deadlineNs.getAsLong() < 0;
+    }
+
     private void send() {
-        if (!ended) {
+        if (ended) {
+            return;
+        }
+        if (mayRepeat()) {
             shards.send(route.shard(), command);
+        } else {
+            unanswered.run();
         }
     }
 
@@ -69,7 +85,7 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
     public void retransmit() {
         if (repeatsLeft-- == 0) {
             unanswered.run();
-        } else {
+        } else if (mayRepeat()) {
             send();
         }
     }

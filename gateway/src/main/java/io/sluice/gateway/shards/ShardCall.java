@@ -45,6 +45,11 @@ public final class ShardCall {
         return command.sender();
     }
 
+    /** See {@link RetriedCommand#repeatOnlyFor}. */
+    void repeatOnlyFor(long ms) {
+        request.repeatOnlyFor(ms);
+    }
+
     /** Stops the repeats. The command may be applied nevertheless. */
     public void cancel() {
         request.end();

@@ -26,6 +26,7 @@ import java.util.function.LongSupplier;
  * <p><em>Confined to:</em> the event loop.
  */
 public final class ShardLink {
+    private final ShardRouter router;
     private final Timers timers;
     private final Senders senders;
     private final ShardPort port;
@@ -42,6 +43,7 @@ public final class ShardLink {
      * @param secretNumbers see {@link Senders}
      */
     public ShardLink(ShardRouter router, int index, Directory directory, Timers timers, LongSupplier secretNumbers) {
+        this.router = router;
         this.timers = timers;
         this.senders = new Senders(secretNumbers);
         this.port = router.open(index, this::dispatch);
@@ -117,6 +119,11 @@ public final class ShardLink {
     public String anonymousProducer(long sender) {
         Origin origin = origin();
         return OpenProducerCommand.ANONYMOUS + origin.node() + "." + origin.boot() + "." + origin.loop() + "." + sender;
+    }
+
+    /** Returns the silence after which the shards give this gateway up. */
+    int gatewayLostMs() {
+        return router.gatewayLostMs();
     }
 
     public Timers timers() {
