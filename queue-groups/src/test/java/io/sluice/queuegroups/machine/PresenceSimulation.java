@@ -31,6 +31,7 @@ import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
+import io.sluice.queuegroups.machine.state.StateHeap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -426,8 +427,21 @@ final class PresenceSimulation {
         shards.apply(new DeleteQueueCommand(NEVER, WILLS).forGroup(TENANT, GROUP));
         shards.tick();
         assertThat(shards.liveBytes()).isZero();
+        StateHeap deletions = fillRecordOfDeletions();
         assertThat(home().machine.groups().groupHeap(GROUP))
-                .isEqualTo(new Harness().machine.groups().groupHeap(GROUP));
+                .isEqualTo(new Harness().machine.groups().groupHeap(GROUP).plus(deletions));
         assertThat(home().machine.ledgers().usage(TENANT).subscriptions()).isZero();
+    }
+
+    /** A group remembers its last 256 deletions, at 96 bytes each. Returns the size of that record once it is full. */
+    private StateHeap fillRecordOfDeletions() {
+        LocalQueueSpec spec = new LocalQueueSpec(false, false, 0, QueueOptions.DEFAULT, "");
+        var create = new DeclareCommand(DeclareAction.MAKE, "last", 0, true, 0, 9, spec);
+        for (int i = 0; i < 256; i++) {
+            shards.apply(create.from(TENANT, GROUP, Harness.ORIGIN, ++lastNumber));
+            shards.apply(DeclareCommand.deletion("last").from(TENANT, GROUP, Harness.ORIGIN, ++lastNumber));
+        }
+        shards.tick();
+        return new StateHeap(256 * 96, 0, 0, 0, 0);
     }
 }

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.leader;
 import static io.sluice.queuegroups.shard.leader.GuardedShard.TENANT;
 import static io.sluice.queuegroups.shard.leader.GuardedShard.WORK;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,6 +30,7 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -83,6 +85,14 @@ final class CommandHeapTest {
 
     static Stream<LargestCommands.Growth> growths() {
         return LargestCommands.all();
+    }
+
+    /** What earlier test classes left must not be freed amid a measurement. A failed allocation clears their caches. */
+    @BeforeAll
+    static void clearSoftReferences() {
+        int length = Math.toIntExact(Runtime.getRuntime().maxMemory() / Long.BYTES);
+        assertThatThrownBy(() -> assertThat(new long[length]).isEmpty()).isInstanceOf(OutOfMemoryError.class);
+        var unused = liveBytes(8);
     }
 
     @Test
