@@ -21,7 +21,6 @@ import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.machine.exchange.RoutingRules;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -134,23 +133,6 @@ class QueueRolesTest {
         assertThat(excess(QueueSurvey.Proposed.of(OLD, limited)).overflowing()).isZero();
         group.pass(60_000);
         assertThat(drain(OLD)).hasSize(2);
-    }
-
-    @Test
-    void messagesThatAreScheduledForMuchLaterDoNotStopAMerge() {
-        deleteFive(6, PLAIN);
-        policy("^q10", Map.of("max-length", 1));
-        tell(definition(NEW, "q10", PLAIN));
-        group.change(new RoutingChange.Bind(BindingSpec.of("amq.fanout", "q10", "")));
-        group.publish("amq.fanout", List.of(new Messages.Spec(9, "", 0, 86_400_000, 8)));
-        assertThat(group.home().stats(NEW).delayed()).isOne();
-        tell(definition(OLD, SOURCE, PLAIN));
-
-        List<Long> received = new ArrayList<>();
-        for (int round = 0; round < 10; round++) {
-            received.addAll(drain(NEW));
-        }
-        assertThat(received).containsExactly(0L, 1L, 2L, 3L, 4L);
     }
 
     @Test

@@ -208,10 +208,7 @@ public final class WorkQueueBounds {
             return fitting(run);
         }
         MessageLoad delayed = loose.delayed();
-        int count = fitting(run, roomMessages() - delayed.messages(), roomBytes() - delayed.bytes());
-        // Messages that are scheduled for much later must not stop a redrive to consumers that keep up.
-        boolean isDrained = loose.messages() == 0 && definition().delayMs() == 0;
-        return count == 0 && isDrained ? Math.min(1, fitting(run)) : count;
+        return fitting(run, roomMessages() - delayed.messages(), roomBytes() - delayed.bytes());
     }
 
     /** The room for {@link NewRun#countedBytes}. */
