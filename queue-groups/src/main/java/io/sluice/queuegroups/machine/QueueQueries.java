@@ -167,10 +167,17 @@ public final class QueueQueries {
         int at = message.position();
         boolean delays =
                 queue.definition().delayMs() > 0 || (MessageFormat.flags(message, at) & MessageFormat.HAS_DELAY) != 0;
-        long delayedCount =
-                delays || queue.backlog() == null ? 0 : queue.stats().delayed();
+        long delayedCount = delays || queue.backlog() == null ? 0 : scheduledCount(queue);
         long retainedCount = Retain.isSet(message, at) ? 0 : queue.retainedCount();
         return queue.heldMessages() == delayedCount + retainedCount;
+    }
+
+    /** Leaves out the messages that a consumer returned with a delay, since each arrival could add one of those. */
+    private static long scheduledCount(Queue queue) {
+        long returnedCount = queue.subscriptions().stream()
+                .mapToLong(subscription -> subscription.redeliveries().timedMessages())
+                .sum();
+        return queue.stats().delayed() - returnedCount;
     }
 
     private boolean isStateQueue(long groupId, long queueId) {
