@@ -179,7 +179,9 @@ public enum FormatFeature {
     /** A redriven message that stays in its partition keeps its timestamp. */
     REDRIVE_TIMESTAMPS(6),
     /** A merge moves all bindings, also if twice their number exceeds the tenant's limit. */
-    MOVED_BINDINGS(6);
+    MOVED_BINDINGS(6),
+    /** The command that ends a consumer names the messages that its client was not sent. */
+    UNSENT_AT_END(6);
 
     private final int since;
 

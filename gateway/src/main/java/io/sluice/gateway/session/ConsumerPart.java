@@ -71,6 +71,18 @@ final class ConsumerPart {
         doubtfulTag = Math.min(doubtfulTag, session.deliveries().receivedTag());
     }
 
+    /**
+     * Lets the command that ends this part return the unsent messages without counting their delivery. A recall alone
+     * is not enough: a part that is still opening cannot send one, and the shard delivers the messages again if the
+     * change of the prefetch is lost or throttled.
+     */
+    void returnUnsentAtEnd() {
+        long sentTag = session.deliveries().sentTag();
+        if (sentTag >= doubtfulTag) {
+            session.commands().unsentFrom(sentTag + 1);
+        }
+    }
+
     /** Returns what waits here to its queue. */
     void recallHeld() {
         if (holdsBack()) {

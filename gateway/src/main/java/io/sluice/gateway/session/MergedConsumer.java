@@ -467,6 +467,9 @@ final class MergedConsumer implements ClientConsumer {
     private void stop() {
         starts.forEach(PartitionStarts::stop);
         prefetch.close();
+        if (scope.allows(FormatFeature.UNSENT_AT_END)) {
+            parts.forEach(ConsumerPart::returnUnsentAtEnd);
+        }
         if (lastFailingTag != null) {
             Map<ConsumerPart, Long> failing = prefetch.trials.blame(lastFailingTag.getAsLong(), true);
             parts.stream()

@@ -29,6 +29,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     private @Nullable ShardCommand leave;
     private int patientPrefetch;
     private int returnMs;
+    private long firstUnsentTag;
 
     public ConsumerCommands(ShardLink shards, long tenantId, QueueRef queue, long sender) {
         this.shards = shards;
@@ -97,24 +98,29 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         returnMs = ms;
     }
 
+    /** For the command by which it leaves; see {@link UnsubscribeCommand#firstUnsentTag}. */
+    public void unsentFrom(long tag) {
+        firstUnsentTag = tag;
+    }
+
     public void unsubscribe() {
         unsubscribe(false);
     }
 
     /** @param delete whether its subscription goes too */
     public void unsubscribe(boolean delete) {
-        leave(new UnsubscribeCommand(delete, returnMs).from(tenantId, queue.groupId(), origin, sender));
+        leave(new UnsubscribeCommand(delete, returnMs, firstUnsentTag).from(tenantId, queue.groupId(), origin, sender));
     }
 
     /** @param suspectTag up to which a message may be why the client is gone, see {@link DetachConsumerCommand} */
     public void detach(long graceMs, long suspectTag) {
-        leave(new DetachConsumerCommand(graceMs, suspectTag, false, false, returnMs, standing)
+        leave(new DetachConsumerCommand(graceMs, suspectTag, false, false, returnMs, standing, firstUnsentTag)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 
     /** Leaves at once. Each unsettled message up to that tag counts as failed, if its queue counts returns. */
     public void failAll(long lastTag, boolean crashed) {
-        leave(new DetachConsumerCommand(0, lastTag, true, !crashed, returnMs, standing)
+        leave(new DetachConsumerCommand(0, lastTag, true, !crashed, returnMs, standing, firstUnsentTag)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 

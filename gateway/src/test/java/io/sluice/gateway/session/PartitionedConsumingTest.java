@@ -5,6 +5,7 @@ import static io.sluice.protocol.SubscriptionSpec.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.session.PartitionClient.Got;
+import io.sluice.gateway.shards.ShardSilence;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
@@ -24,6 +25,7 @@ import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Reject;
 import io.sluice.protocol.frame.ResumeConsumer;
+import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
@@ -33,6 +35,7 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +45,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers and pull receives of a partitioned queue, with the real machine. */
@@ -140,6 +144,59 @@ final class PartitionedConsumingTest {
         assertThat(client().subscribe(9, NONE).read())
                 .filteredOn(got -> got.run().deliveryCount() == 1)
                 .hasSize(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SET_PREFETCH, true", "SET_PREFETCH, false", "SETTLE, true", "SETTLE, false"})
+    void unsentMessagesAreNotCountedIfACommandIsLostAtTheEnd(CommandType lost, boolean crashes) {
+        define("work", 6);
+        fill(6);
+        PartitionClient worker = client().subscribe(2, NONE);
+        rig.shards.drop(lost, 6);
+        assertOnlySentMessagesCount(worker, crashes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void unsentMessagesAreNotCountedIfTheTenantIsThrottledAtTheEnd(boolean crashes) {
+        define("work", 6);
+        fill(6);
+        PartitionClient worker = client().subscribe(2, NONE);
+        rig.tenants.gate(AdapterRig.ACME).operationWaitNs = 1_000_000_000L;
+        worker.send(new SetPrefetch(worker.handle, 2, 0));
+        rig.tenants.gate(AdapterRig.ACME).operationWaitNs = 0;
+        assertOnlySentMessagesCount(worker, crashes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theMessagesOfAPartitionThatHasNotRespondedAreNotCounted(boolean crashes) {
+        define("work", 6);
+        fill(6);
+        rig.shards.drop(ShardEvent.Subscribed.class, 1);
+        PartitionClient worker = client().send(new Subscribe(1, 2, 0, QUEUE, NONE));
+        for (int ms = 0; ms <= ShardSilence.PATIENCE_MS; ms += 100) {
+            rig.shards.drop(ShardEvent.Subscribed.class, 1);
+            rig.time.pass(100);
+        }
+        rig.shards.drop(ShardEvent.Subscribed.class, 0);
+        assertOnlySentMessagesCount(worker.subscribed(), crashes);
+    }
+
+    private void assertOnlySentMessagesCount(PartitionClient worker, boolean crashes) {
+        if (crashes) {
+            worker.connection.closed();
+        } else {
+            worker.send(new Unsubscribe(worker.handle));
+        }
+        rig.passEverywhere(6_000);
+        PartitionClient next = client().subscribe(9, NONE);
+        List<Integer> counts = new ArrayList<>();
+        for (List<Got> got = next.read(); !got.isEmpty(); got = next.read()) {
+            got.forEach(each -> counts.add(each.run().deliveryCount()));
+            got.forEach(next::ack);
+        }
+        assertThat(counts).containsExactlyInAnyOrder(1, 1, 1, 1, 2, 2);
     }
 
     @Test

@@ -39,10 +39,10 @@ public enum CommandType {
     CLOSE_PRODUCER(17),
     PUBLISH(18, 1, 3, 4, 5, 6),
     SUBSCRIBE(19, 1, 3, 4, 5, 6),
-    UNSUBSCRIBE(20, 1, 3, 5),
+    UNSUBSCRIBE(20, 1, 3, 5, 6),
     SETTLE(21, 1, 5),
     SET_PREFETCH(22, 1, 3, 4),
-    DETACH_CONSUMER(23, 1, 4, 5),
+    DETACH_CONSUMER(23, 1, 4, 5, 6),
     ATTACH_CONSUMER(24, 1, 5),
     GATEWAY_LOST(25),
     SKIP_SEQUENCES(26, 1, 6),
@@ -138,9 +138,7 @@ public enum CommandType {
                         | (FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b100 : 0);
             case SETTLE -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b11 : 0b1;
             case ATTACH_CONSUMER -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b1 : 0;
-            case UNSUBSCRIBE ->
-                (FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0)
-                        | (FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b10 : 0);
+            case UNSUBSCRIBE -> unsubscribeFlags(layout);
             case CHANGE_PRESENCE -> FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b1 : 0;
             case RECEIVE ->
                 FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout)
@@ -184,10 +182,17 @@ public enum CommandType {
         };
     }
 
+    private static int unsubscribeFlags(int layout) {
+        return (FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0)
+                | (FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b10 : 0)
+                | (FormatFeature.UNSENT_AT_END.isIn(layout) ? 0b100 : 0);
+    }
+
     private static int detachFlags(int layout) {
         return (FormatFeature.SUSPECT_TRIALS.isIn(layout) ? 0b11 : 0)
                 | (FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b100 : 0)
-                | (FormatFeature.MERGED_TRIALS.isIn(layout) ? 0b1000 : 0);
+                | (FormatFeature.MERGED_TRIALS.isIn(layout) ? 0b1000 : 0)
+                | (FormatFeature.UNSENT_AT_END.isIn(layout) ? 0b10000 : 0);
     }
 
     /** Whether it may make something that {@link TenantCounts} counts. */

@@ -101,7 +101,7 @@ final class UnfinishedWorkLogs {
                 new AttachConsumerCommand(
                         ORIGIN, 2, 20, AttachConsumerCommand.Kind.PART, List.of(new ClientTags(4, 1, 20))));
         assertThat(Harness.only(sent, ShardEvent.Failed.class)).isEmpty();
-        apply(h, 3, new DetachConsumerCommand(0, 4, true, false, 0, standing));
+        apply(h, 3, new DetachConsumerCommand(0, 4, true, false, 0, standing, 0));
         h.apply(h.subscribe(4, QUEUE, 10));
         h.tick(60_000);
     }

@@ -18,18 +18,27 @@ import io.sluice.queuegroups.api.CommandType;
  *     queue counts returns
  * @param orderly flag 2, only with flag 1: the client did not crash, so in any other queue nothing fails
  * @param returnMs a {@code u32} with flag 4, in layout 5: see {@link UnsubscribeCommand}
- * @param standing a last {@code u8} with flag 8, in layout 5, unless it is {@link Standing#WHOLE}
+ * @param standing a {@code u8} with flag 8, in layout 5, unless it is {@link Standing#WHOLE}
+ * @param firstUnsentTag a last {@code u64} with flag 16, in layout 6: see {@link UnsubscribeCommand}. These messages
+ *     do not wait for the grace
  */
 public record DetachConsumerCommand(
-        long graceMs, long suspectTag, boolean failsAll, boolean orderly, int returnMs, Standing standing)
+        long graceMs,
+        long suspectTag,
+        boolean failsAll,
+        boolean orderly,
+        int returnMs,
+        Standing standing,
+        long firstUnsentTag)
         implements Payload {
     private static final int FAILS_ALL = 1;
     private static final int ORDERLY = 2;
     private static final int AWAITED = 4;
     private static final int HAS_STANDING = 8;
+    private static final int HAS_UNSENT = 16;
 
     public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly, int returnMs) {
-        this(graceMs, suspectTag, failsAll, orderly, returnMs, Standing.WHOLE);
+        this(graceMs, suspectTag, failsAll, orderly, returnMs, Standing.WHOLE, 0);
     }
 
     public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly) {
@@ -46,6 +55,9 @@ public record DetachConsumerCommand(
 
     @Override
     public int layout() {
+        if (firstUnsentTag > 0) {
+            return FormatFeature.UNSENT_AT_END.since();
+        }
         if (returnMs > 0) {
             return FormatFeature.AWAITED_CLIENTS.since();
         }
@@ -60,7 +72,8 @@ public record DetachConsumerCommand(
         return (failsAll ? FAILS_ALL : 0)
                 | (orderly ? ORDERLY : 0)
                 | (returnMs > 0 ? AWAITED : 0)
-                | (standing == Standing.WHOLE ? 0 : HAS_STANDING);
+                | (standing == Standing.WHOLE ? 0 : HAS_STANDING)
+                | (firstUnsentTag > 0 ? HAS_UNSENT : 0);
     }
 
     @Override
@@ -77,6 +90,9 @@ public record DetachConsumerCommand(
         if (standing != Standing.WHOLE) {
             out.u8(standing.ordinal());
         }
+        if (firstUnsentTag > 0) {
+            out.i64(firstUnsentTag);
+        }
     }
 
     public static DetachConsumerCommand read(PayloadReader in) {
@@ -86,7 +102,8 @@ public record DetachConsumerCommand(
                 (in.flags() & FAILS_ALL) != 0,
                 (in.flags() & ORDERLY) != 0,
                 (in.flags() & AWAITED) == 0 ? 0 : in.i32(),
-                readStanding(in)));
+                readStanding(in),
+                (in.flags() & HAS_UNSENT) == 0 ? 0 : in.i64()));
     }
 
     private static Standing readStanding(PayloadReader in) {

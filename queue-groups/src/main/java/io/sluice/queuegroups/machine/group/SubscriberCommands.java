@@ -116,12 +116,23 @@ final class SubscriberCommands {
         } else {
             Subscription subscription = consumers.subscription(subscriber);
             awaitClient(subscriber, unsubscribe.returnMs());
+            returnUnsent(subscriber, unsubscribe.firstUnsentTag());
             String kept = unsubscribe.delete() ? abandon(subscriber) : null;
             consumers.remove(subscriber);
             subscription.announceClosed(
                     subscriber,
                     kept == null ? ErrorCode.NOT_FOUND : ErrorCode.FORBIDDEN,
                     kept == null ? "unsubscribed" : "unsubscribed, but " + kept);
+        }
+    }
+
+    /** Before a consumer leaves: returns the messages from that tag on, and does not count their delivery. */
+    private void returnUnsent(Subscriber subscriber, long firstTag) {
+        long lastTag = subscriber.state().lastTag();
+        if (firstTag > 0 && firstTag <= lastTag) {
+            consumers
+                    .subscription(subscriber)
+                    .settle(subscriber, Outcome.RELEASE, SettleCommand.UNSENT, firstTag, lastTag);
         }
     }
 
@@ -230,6 +241,7 @@ final class SubscriberCommands {
             return;
         }
         awaitClient(subscriber, detach.returnMs());
+        returnUnsent(subscriber, detach.firstUnsentTag());
         boolean failsAll =
                 detach.failsAll() && consumers.queue(subscriber).definition().countsReturns();
         long suspectTag = detach.orderly() && !failsAll ? 0 : Math.max(0, detach.suspectTag());

@@ -292,7 +292,10 @@ class CommandLayoutsTest {
 
     static Stream<Payload> ofHeldMessages() {
         return Stream.of(
-                new GrantUnackedCommand(1, 2), new DetachConsumerCommand(0, 2, true, false, 0, Standing.BEHIND));
+                new GrantUnackedCommand(1, 2),
+                new DetachConsumerCommand(0, 2, true, false, 0, Standing.BEHIND, 0),
+                new DetachConsumerCommand(1, 2, false, false, 3, Standing.BEHIND, 4),
+                new UnsubscribeCommand(true, 3, 4));
     }
 
     @ParameterizedTest
