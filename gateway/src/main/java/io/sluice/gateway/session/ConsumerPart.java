@@ -24,6 +24,8 @@ final class ConsumerPart {
     long doubtfulTag;
     /** Whether the shard was told that it is a part. */
     boolean declared;
+    /** Whether the shard has still to respond to its takeover. */
+    boolean resuming;
 
     private final ArrayDeque<Unapplied> unapplied = new ArrayDeque<>(1);
 

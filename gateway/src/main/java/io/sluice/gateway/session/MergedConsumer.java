@@ -50,6 +50,7 @@ final class MergedConsumer implements ClientConsumer {
     private final Set<ConsumerPart> parts = new LinkedHashSet<>();
     private final ReturnBarrier barrier;
     private final MergedAckTimeout ackTimeout;
+    private final MergedUnsubscribe leaving;
     private final List<PartitionStarts> starts = new ArrayList<>(1);
     private final OwnTimers timers;
     private final Promise<Grant> opened = Promise.promise();
@@ -72,7 +73,6 @@ final class MergedConsumer implements ClientConsumer {
     private boolean logsSoon;
     private boolean resumed;
     private QueueBounds bounds = QueueBounds.NONE;
-    private Refusal leaveAnswer = Refusal.of(ErrorCode.NOT_FOUND, "unsubscribed");
     private @Nullable LongSupplier lastFailingTag;
     private @Nullable ConsumerSession adopted;
     private @Nullable PartitionResume resume;
@@ -96,6 +96,7 @@ final class MergedConsumer implements ClientConsumer {
         this.frames = settlements.frames;
         this.barrier = new ReturnBarrier(frames, timers, this::barredForLong);
         this.ackTimeout = new MergedAckTimeout(scope.loop.timers(), timers, tags, this::timedOut);
+        this.leaving = new MergedUnsubscribe(parts, settlements, why -> fail(why.code, why.reason));
         this.resumable = scope.has(Trait.RESUMABLE) && scope.allows(FormatFeature.MERGED_CONSUMERS);
         this.firstNumber = PartNumbers.first(scope.loop.node.tokens().randomNumber(), queue.size());
     }
@@ -120,6 +121,7 @@ final class MergedConsumer implements ClientConsumer {
             int partition = i;
             ConsumerPart part = newPart(partition);
             part.doubtfulTag = Long.MAX_VALUE;
+            part.resuming = true;
             part.session
                     .takeOver(earlier.attach(partition), 0)
                     .onComplete(
@@ -134,15 +136,22 @@ final class MergedConsumer implements ClientConsumer {
             spec = part.session.spec();
             heap.set(heapBytes());
         }
+        part.resuming = false;
         tags.restore(part, part.session.takeHeld(), granted.ordersByKey());
         settlements.catchUp();
-        timers.after(ShardSilence.PATIENCE_MS, part::limitDoubt);
-        opened(part, granted);
+        if (state == State.LEAVING) {
+            part.session.unsubscribe(false);
+        } else {
+            timers.after(ShardSilence.PATIENCE_MS, part::limitDoubt);
+            opened(part, granted);
+        }
         answered(earlier);
     }
 
     private void notResumed(PartitionResume earlier, ConsumerPart part, int partition, Refusal refusal) {
-        if (refusal.code == ErrorCode.NOT_FOUND && !earlier.began(partition)) {
+        if (state == State.LEAVING) {
+            leaving.closed(part, refusal);
+        } else if (refusal.code == ErrorCode.NOT_FOUND && !earlier.began(partition)) {
             parts.remove(part);
             earlier.unentered.set(partition);
             // Its number is free when its session has finished.
@@ -429,39 +438,9 @@ final class MergedConsumer implements ClientConsumer {
         if (state != State.ACTIVE) {
             return;
         }
-        boolean deletes = delete && openCount == queue.size();
-        if (delete && !deletes) {
-            leaveAnswer = Refusal.of(
-                    ErrorCode.UNAVAILABLE, "unsubscribed, but a partition is away: delete the subscription later");
-        }
         stop();
         state = State.LEAVING;
-        for (ConsumerPart part : List.copyOf(parts)) {
-            if (part.session.isActive()) {
-                part.session.unsubscribe(deletes);
-            } else {
-                abandon(part);
-            }
-        }
-        if (!deletes) {
-            timers.after(
-                    ShardSilence.PATIENCE_MS,
-                    () -> List.copyOf(parts).stream()
-                            .filter(part -> !part.hasUnapplied())
-                            .forEach(this::abandon));
-        }
-    }
-
-    /** The partition learns of the end when its shard is back. */
-    private void abandon(ConsumerPart part) {
-        part.session.end(0, false);
-        left(part);
-    }
-
-    private void left(ConsumerPart part) {
-        if (parts.remove(part) && parts.isEmpty()) {
-            fail(leaveAnswer.code, leaveAnswer.reason);
-        }
+        leaving.start(delete, openCount == queue.size(), timers);
     }
 
     private void stop() {
@@ -564,8 +543,7 @@ final class MergedConsumer implements ClientConsumer {
         @Override
         public void consumerClosed(int ownHandle, Refusal why) {
             if (state == State.LEAVING) {
-                leaveAnswer = why.code == ErrorCode.NOT_FOUND ? leaveAnswer : why;
-                left(part);
+                leaving.closed(part, why);
             } else {
                 failFor(part, why.code, why.reason);
             }

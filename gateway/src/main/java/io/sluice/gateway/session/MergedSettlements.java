@@ -85,6 +85,11 @@ final class MergedSettlements {
         lateTag = lastTag;
     }
 
+    /** Whether settlements wait for a late partition. */
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     /** A late partition has told what the client holds of it. */
     void catchUp() {
         for (Waiting each : waiting) {

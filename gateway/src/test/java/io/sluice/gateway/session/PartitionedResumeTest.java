@@ -8,6 +8,7 @@ import io.sluice.gateway.session.PartitionClient.Got;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
+import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Deliver;
@@ -17,7 +18,9 @@ import io.sluice.protocol.frame.PartitionTags;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.Settled;
+import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
+import io.sluice.protocol.frame.Unsubscribe;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import java.util.ArrayDeque;
@@ -269,6 +272,45 @@ final class PartitionedResumeTest {
         back.connection.closed();
         rig.passEverywhere(PAST_GRACE_MS);
         assertThat(client().subscribe(9, NONE).read()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void anUnsubscribeWaitsForTheAcksOfAPartitionThatResumesLate(int late) {
+        PartitionClient back = resumeWithout(late);
+        back.send(new Ack(back.handle, Ranges.of(1, 8)));
+        producer.publish(3, "k3:2");
+        back.send(new Unsubscribe(back.handle));
+        rig.passEverywhere(3_000);
+        assertThat(back.link.all(ConsumerClosed.class)).isEmpty();
+
+        PartitionClient other = client().send(new Subscribe(1, 9, 0, QUEUE, NONE));
+        rig.passEverywhere(2_001);
+        assertThat(other.subscribed().drain()).containsExactly("k3:2");
+        away(late, false);
+        rig.passEverywhere(2 * PAST_GRACE_MS);
+
+        assertThat(back.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
+        assertThat(other.read()).isEmpty();
+    }
+
+    @Test
+    void anUnsubscribeWithoutAcksDoesNotWaitForAPartitionThatResumesLate() {
+        PartitionClient back = resumeWithout(2);
+        back.send(new Unsubscribe(back.handle));
+        assertThat(back.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
+    }
+
+    /** Returns a client that has resumed with the tags 1 to 8, while that partition is unavailable. */
+    private PartitionClient resumeWithout(int partition) {
+        define("work", 4, 0);
+        fill(4, 0, 2);
+        PartitionClient lost = client().subscribe(prefetch, NONE);
+        rig.passEverywhere(20);
+        away(partition, true);
+        PartitionClient back = reconnect(lost, Break.CUT, 8, 0);
+        rig.passEverywhere(2_001);
+        return back.subscribed();
     }
 
     /** @param when 0: before the break; 1: during it; 2: after it */
