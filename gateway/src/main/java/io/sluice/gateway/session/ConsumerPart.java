@@ -79,9 +79,9 @@ final class ConsumerPart {
      * change of the prefetch is lost or throttled.
      */
     void returnUnsentAtEnd() {
-        long sentTag = session.deliveries().sentTag();
-        if (sentTag >= doubtfulTag) {
-            session.commands().unsentFrom(sentTag + 1);
+        long deliveredTag = session.deliveries().deliveredTag();
+        if (deliveredTag >= doubtfulTag) {
+            session.commands().unsentFrom(deliveredTag + 1);
         }
     }
 

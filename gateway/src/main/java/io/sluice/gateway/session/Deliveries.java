@@ -53,6 +53,7 @@ final class Deliveries {
     private int handle;
     private long receivedTag;
     private long sentTag;
+    private long deliveredTag;
     private long reservedBytes;
     private boolean overQuota;
 
@@ -77,6 +78,7 @@ final class Deliveries {
     void startAfter(long tag) {
         receivedTag = tag;
         sentTag = tag;
+        deliveredTag = tag;
     }
 
     /** @param afterEach told when the client was sent a delivery */
@@ -117,6 +119,11 @@ final class Deliveries {
     /** Highest tag that the client was sent, or that was recalled. */
     long sentTag() {
         return sentTag;
+    }
+
+    /** Highest tag that the client was sent. Unlike {@link #sentTag}, it leaves out recalled tags. */
+    long deliveredTag() {
+        return deliveredTag;
     }
 
     int heldCount() {
@@ -278,6 +285,7 @@ final class Deliveries {
             scope.tellDeliverThrottled();
         }
         sentTag = next.firstTag() + next.count() - 1;
+        deliveredTag = sentTag;
         scope.delivered.add(next.count());
         trace.delivered(next);
         // From here on the link answers for it.

@@ -158,6 +158,17 @@ final class PartitionedConsumingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    void unsentMessagesAreNotCountedIfAnEarlierRecallIsLost(boolean crashes) {
+        define("work", 6);
+        fill(6);
+        PartitionClient worker = client().subscribe(2, NONE);
+        rig.shards.drop(CommandType.SETTLE, 1_000);
+        rig.time.pass(400);
+        assertOnlySentMessagesCount(worker, crashes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     void unsentMessagesAreNotCountedIfTheTenantIsThrottledAtTheEnd(boolean crashes) {
         define("work", 6);
         fill(6);
@@ -190,6 +201,7 @@ final class PartitionedConsumingTest {
             worker.send(new Unsubscribe(worker.handle));
         }
         rig.passEverywhere(6_000);
+        rig.shards.drop(CommandType.SETTLE, 0);
         PartitionClient next = client().subscribe(9, NONE);
         List<Integer> counts = new ArrayList<>();
         for (List<Got> got = next.read(); !got.isEmpty(); got = next.read()) {
