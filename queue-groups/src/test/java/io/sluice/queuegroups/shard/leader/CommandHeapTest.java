@@ -196,7 +196,7 @@ final class CommandHeapTest {
     }
 
     @Test
-    void withoutOverdraftRetainedAndDelayedMessagesHoldUpOnlyTheirOwnKind() {
+    void withoutOverdraftAQueueWithOnlyRetainedOrDelayedMessagesTakesAnOrdinaryOne() {
         GuardedShard shard = new GuardedShard(FormatVersion.NEWEST);
         shard.define(20, Map.of("form", "topic", "keySyntax", "mqtt"));
         shard.define(21, Map.of("dedupeHeader", "id"));
@@ -211,6 +211,29 @@ final class CommandHeapTest {
         LargestCommands.forward(shard, 21, 2, LargestCommands.message("k"));
         assertThat(shard.refusal).isNull();
         LargestCommands.forward(shard, 20, 3, retained("b"));
+        assertThat(shard.refusal).isEqualTo(HeapUse.BACKLOG.refusal());
+    }
+
+    @Test
+    void withoutOverdraftAMessageThatWasReturnedWithADelayHoldsUpForwardedOnes() {
+        GuardedShard shard = new GuardedShard(FormatVersion.NEWEST);
+        shard.define(21, Map.of("dedupeHeader", "id"));
+        LargestCommands.forward(shard, 21, 1, LargestCommands.message("k"));
+        shard.send(7, new SubscribeCommand(21, 1, 1_000));
+        int epoch = shard.effects.stream()
+                .filter(Effect.Deliver.class::isInstance)
+                .map(effect -> ((Effect.Deliver) effect).epoch())
+                .findFirst()
+                .orElseThrow();
+        var requeue = new SettleCommand.Settlement(SettleCommand.Outcome.REQUEUE, 3_600_000, 1, 1);
+        shard.send(7, new SettleCommand(epoch, 1, 1, List.of(requeue)));
+        shard.takeRoomOf(HeapUse.BACKLOG);
+        repeatUntilRefused(
+                shard,
+                (same, i) -> LargestCommands.forward(shard, GuardedShard.STATE, i, LargestCommands.message("k" + i)));
+
+        shard.refusal = null;
+        LargestCommands.forward(shard, 21, 2, LargestCommands.message("k"));
         assertThat(shard.refusal).isEqualTo(HeapUse.BACKLOG.refusal());
     }
 
