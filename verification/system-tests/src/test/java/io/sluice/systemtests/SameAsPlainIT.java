@@ -30,13 +30,18 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Seeded scripts give each key the same deliveries, failure counts and dead letters in a queue with partitions as in a
  * plain one. The scripts of a seed run side by side, on both queues and with the clients of all languages.
+ *
+ * <p>It runs alone. On overloaded cores, elections delay resumes until the next cut hits them, and the scripts assume
+ * that no cut does.
  */
+@Tag("alone")
 @VertxTest
 class SameAsPlainIT {
     private static final int PARTITION_COUNT = 4;
