@@ -104,7 +104,24 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
 
     /** The name of the offset that a staged entry stands for. Other names stay as they are. */
     public static String unstagedName(String name) {
-        return isStaged(name) ? name.substring(name.indexOf(':', STAGED_PREFIX.length()) + 1) : name;
+        return isStaged(name) ? name.substring(offsetNameIndex(name)) : name;
+    }
+
+    /** Compares the names of two staged entries by their {@link #unstagedName}, and allocates nothing. */
+    public static int compareByOffset(String first, String second) {
+        int firstIndex = offsetNameIndex(first);
+        int secondIndex = offsetNameIndex(second);
+        while (firstIndex < first.length() && secondIndex < second.length()) {
+            int difference = first.charAt(firstIndex++) - second.charAt(secondIndex++);
+            if (difference != 0) {
+                return difference;
+            }
+        }
+        return (first.length() - firstIndex) - (second.length() - secondIndex);
+    }
+
+    private static int offsetNameIndex(String stagedName) {
+        return stagedName.indexOf(':', STAGED_PREFIX.length()) + 1;
     }
 
     /** The names of the offsets that an open transaction may change. */

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 final class StagedOffsetIndex {
     private static final int HEAP_BYTES = 96;
     private static final int NAME_HEAP_BYTES = 40;
-    private static final Comparator<String> BY_OFFSET = Comparator.comparing(StoredConsumerGroup::unstagedName)
+    private static final Comparator<String> BY_OFFSET = ((Comparator<String>) StoredConsumerGroup::compareByOffset)
             .thenComparingInt(String::length)
             .thenComparing(Comparator.naturalOrder());
 
