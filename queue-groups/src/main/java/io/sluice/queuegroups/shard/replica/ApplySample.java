@@ -11,6 +11,12 @@ public final class ApplySample {
     /** An ordinary command may take this long when the CPU's caches are cold. A longer one is <em>slow</em>. */
     public static final long ORDINARY_NS = 100_000;
 
+    /** Only the first commands of a sample can meet cold caches. */
+    private static final int COLD_COUNT = 5;
+
+    /** An ordinary command takes less than this when the caches are warm. */
+    private static final long WARM_NS = 25_000;
+
     private final long tenantId;
     private final CommandType type;
     private int count;
@@ -28,10 +34,8 @@ public final class ApplySample {
         count++;
         totalNs += durationNs;
         maxNs = Math.max(maxNs, durationNs);
-        if (durationNs > ORDINARY_NS) {
-            slowCount++;
-            excessNs += durationNs - ORDINARY_NS;
-        }
+        slowCount += durationNs > ORDINARY_NS ? 1 : 0;
+        excessNs += Math.max(0, durationNs - (count <= COLD_COUNT ? ORDINARY_NS : WARM_NS));
     }
 
     public long tenantId() {
@@ -54,7 +58,7 @@ public final class ApplySample {
         return totalNs;
     }
 
-    /** The time that the slow commands took beyond {@link #ORDINARY_NS} each. */
+    /** The time beyond {@link #ORDINARY_NS} for each of the first commands, and beyond a warm one's for the others. */
     public long excessNs() {
         return excessNs;
     }

@@ -156,6 +156,15 @@ class ApplyCostsTest {
         assertThat(shard.heavy.contention().isLight(NEIGHBOUR)).isTrue();
     }
 
+    @Test
+    void manyCommandsThatAreAlmostSlowMakeTheirTenantsHeavy() {
+        for (int i = 0; i < 4; i++) {
+            bursts(NOISY + i, TRANSACT, 50, 90_000);
+        }
+        assertThat(maxLatencyMs(10)).isLessThanOrEqualTo(10);
+        assertThat(shard.heavy.contention().isLight(NOISY)).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource({"10,20000", "1,90000", "4,60000"})
     void manyLightTenantsDoNotStarveATenantThatNeedsSeveralTurns(int burstCount, long applyNs) {
