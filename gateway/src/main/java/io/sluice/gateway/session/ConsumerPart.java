@@ -79,9 +79,8 @@ final class ConsumerPart {
      * change of the prefetch is lost or throttled.
      */
     void returnUnsentAtEnd() {
-        long deliveredTag = session.deliveries().deliveredTag();
-        if (deliveredTag >= doubtfulTag) {
-            session.commands().unsentFrom(deliveredTag + 1);
+        if (session.deliveries().sentTag() >= doubtfulTag) {
+            session.commands().unsentFrom(session.deliveries().deliveredTag() + 1);
         }
     }
 

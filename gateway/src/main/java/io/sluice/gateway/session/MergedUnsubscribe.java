@@ -6,6 +6,7 @@ import io.sluice.protocol.ErrorCode;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Unsubscribes a {@link MergedConsumer} from all its partitions. The response waits for an unavailable partition only
@@ -14,6 +15,9 @@ import java.util.function.Consumer;
  * <p><em>Confined to:</em> one event loop.
  */
 final class MergedUnsubscribe {
+    /** Longer than an election. A client that wants to subscribe again must not wait for one shard without a limit. */
+    private static final int RESUME_TIMEOUT_MS = 5_000;
+
     private final Set<ConsumerPart> parts;
     private final MergedSettlements settlements;
     private final Consumer<Refusal> respond;
@@ -41,16 +45,17 @@ final class MergedUnsubscribe {
             }
         }
         if (!deletes) {
-            timers.after(
-                    ShardSilence.PATIENCE_MS,
-                    () -> List.copyOf(parts).stream()
-                            .filter(part -> !mayLackAcks(part))
-                            .forEach(this::abandon));
+            timers.after(ShardSilence.PATIENCE_MS, () -> abandonIf(part -> !mayLackAcks(part)));
+            timers.after(RESUME_TIMEOUT_MS, () -> abandonIf(part -> !part.hasUnapplied()));
         }
     }
 
     private boolean mayLackAcks(ConsumerPart part) {
         return part.hasUnapplied() || part.resuming && settlements.hasWaiting();
+    }
+
+    private void abandonIf(Predicate<ConsumerPart> wanted) {
+        List.copyOf(parts).stream().filter(wanted).forEach(this::abandon);
     }
 
     /** The partition learns of the consumer's end when its shard is available again. */

@@ -281,12 +281,11 @@ final class PartitionedResumeTest {
         back.send(new Ack(back.handle, Ranges.of(1, 8)));
         producer.publish(3, "k3:2");
         back.send(new Unsubscribe(back.handle));
+        PartitionClient other = client().send(new Subscribe(1, 9, 0, QUEUE, NONE));
         rig.passEverywhere(3_000);
         assertThat(back.link.all(ConsumerClosed.class)).isEmpty();
-
-        PartitionClient other = client().send(new Subscribe(1, 9, 0, QUEUE, NONE));
-        rig.passEverywhere(2_001);
         assertThat(other.subscribed().drain()).containsExactly("k3:2");
+
         away(late, false);
         rig.passEverywhere(2 * PAST_GRACE_MS);
 
@@ -299,6 +298,18 @@ final class PartitionedResumeTest {
         PartitionClient back = resumeWithout(2);
         back.send(new Unsubscribe(back.handle));
         assertThat(back.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
+    }
+
+    @Test
+    void anUnsubscribeGivesUpOnAPartitionThatDoesNotResume() {
+        PartitionClient back = resumeWithout(2);
+        back.send(new Ack(back.handle, Ranges.of(1, 8))).send(new Unsubscribe(back.handle));
+        rig.passEverywhere(5_001);
+        assertThat(back.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
+
+        away(2, false);
+        rig.passEverywhere(2 * PAST_GRACE_MS);
+        assertThat(back.subscribe(9, NONE).drain()).containsExactly("k2:0", "k2:1");
     }
 
     /** Returns a client that has resumed with the tags 1 to 8, while that partition is unavailable. */
