@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The Java, Node.js and Python clients of the newest release and of the formats 1, 3 and 4, against a node of this build.
+ * The Java, Node.js and Python clients of the newest release and of formats 1, 3 and 4, against a node of this build.
  */
 @Timeout(180)
 class OldClientsIT {

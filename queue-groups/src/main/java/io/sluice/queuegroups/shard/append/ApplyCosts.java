@@ -130,8 +130,8 @@ final class ApplyCosts {
     }
 
     /**
-     * Updates the estimate, and returns the bytes to charge to the tenant's allowance. A command's size has paid for an
-     * ordinary time already. The longest command of each second may have met a stall, and counts as an ordinary
+     * Updates the estimate, and returns the bytes to charge to the tenant's allowance. That covers only the sample's
+     * excess time. The longest command of each second may have met a stall, and counts as an ordinary
      * one, unless the previous entry had a similar one.
      */
     long measured(ApplySample sample, long nowMs) {

@@ -11,7 +11,7 @@ public final class ApplySample {
     /** An ordinary command may take this long when the CPU's caches are cold. A longer one is <em>slow</em>. */
     public static final long ORDINARY_NS = 100_000;
 
-    /** Only the first commands of a sample can meet cold caches. */
+    /** Later commands of a sample find their code in the caches, and mostly their data too. */
     private static final int COLD_COUNT = 5;
 
     /** An ordinary command takes less than this when the caches are warm. */

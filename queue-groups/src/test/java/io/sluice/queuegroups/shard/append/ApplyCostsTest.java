@@ -157,6 +157,15 @@ class ApplyCostsTest {
     }
 
     @Test
+    void burstsOfOrdinaryCommandsLeaveATenantLight() {
+        for (int i = 0; i < 100; i++) {
+            shard.send(NEIGHBOUR, PUBLISH, 100, 20_000, () -> {});
+            shard.run(50);
+        }
+        assertThat(shard.heavy.contention().isLight(NEIGHBOUR)).isTrue();
+    }
+
+    @Test
     void manyCommandsThatAreAlmostSlowMakeTheirTenantsHeavy() {
         for (int i = 0; i < 4; i++) {
             bursts(NOISY + i, TRANSACT, 50, 90_000);

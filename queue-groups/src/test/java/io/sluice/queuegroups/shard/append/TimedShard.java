@@ -19,7 +19,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The real fair queue and proposer on a fake clock, before a log in which each command takes the time that it names. */
+/** The real fair queue and proposer on a fake clock, before a log in which each command names its apply time. */
 final class TimedShard implements Proposer.Listener {
     static final long MILLI_NS = 1_000_000;
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Repeats each type of command with its largest fields until it is refused, and measures the heap that it has taken. */
+/** Repeats each type of command with its largest fields until it is refused, and measures the heap that it took. */
 final class CommandHeapTest {
     private static final int MAX_REPEATS = 20_000;
     /** What the rest of the JVM may allocate or free between two measurements. */
