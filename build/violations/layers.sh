@@ -5,8 +5,8 @@ OFF="$(only_check enforcer)"
 must_pass "the tree's layers" validate $OFF
 
 for arrow in config:protocol metrics:config protocol:metrics log:protocol queue-groups:archive \
-  tenant-manager:client gateway:log client:config internal/local:client cli:app app:client \
-  verification/benchmark:gateway verification/system-tests:cli; do
+  tenant-manager:client gateway:log client:config internal/local:protocol cli:app app:client \
+  verification/benchmark:gateway verification/system-tests:jet; do
   from=${arrow%:*}
   to=${arrow#*:}
   dependency "$from" "io.sluice:sluice-$to"
