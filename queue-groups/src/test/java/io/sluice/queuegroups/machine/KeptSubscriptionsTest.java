@@ -367,7 +367,7 @@ class KeptSubscriptionsTest {
         }
     }
 
-    private final Set<Long> delayed = new TreeSet<>();
+    private final TreeMap<Long, Long> dueMsOfDelayed = new TreeMap<>();
     private final TreeMap<String, Expected> byName = new TreeMap<>();
     private final TreeMap<Long, Expected> byDeletion = new TreeMap<>();
 
@@ -382,8 +382,7 @@ class KeptSubscriptionsTest {
             switch (random.nextInt(10)) {
                 case 0, 1, 2 -> publishSome(random, stream);
                 case 3, 4, 5 -> consumeSome(random, name);
-                case 6 ->
-                    Optional.ofNullable(byName.remove(name)).ifPresent(each -> byDeletion.put(delete(name), each));
+                case 6 -> Optional.ofNullable(byName.remove(name)).ifPresent(each -> deleteAndKeep(name, each));
                 case 7 -> endDeletion(random, name);
                 default -> disturb(random);
             }
@@ -411,7 +410,7 @@ class KeptSubscriptionsTest {
         for (int left = 1 + random.nextInt(4); left > 0; left--) {
             long id = ++published;
             if (delayMs > 0) {
-                delayed.add(id);
+                dueMsOfDelayed.put(id, h.nowMs + delayMs);
             }
             batch.add(new Spec(id, id % 2 == 0 ? "even" : "odd", 0, delayMs, 8 + random.nextInt(9)));
             byName.values().stream().filter(each -> each.wants(id)).forEach(each -> each.owed.add(id));
@@ -437,6 +436,16 @@ class KeptSubscriptionsTest {
         }
     }
 
+    /** It also has the delayed messages that were published during an earlier deletion, and are not due yet. */
+    private void deleteAndKeep(String name, Expected each) {
+        dueMsOfDelayed.forEach((id, dueMs) -> {
+            if (dueMs > h.nowMs) {
+                each.repeatable.add(id);
+            }
+        });
+        byDeletion.put(delete(name), each);
+    }
+
     private void endDeletion(Random random, String name) {
         if (byDeletion.isEmpty() || byName.containsKey(name)) {
             return;
@@ -453,7 +462,7 @@ class KeptSubscriptionsTest {
     private void bringBack(long id, String name) {
         Expected each = Objects.requireNonNull(byDeletion.remove(id));
         each.taker = null;
-        each.owed.stream().filter(delayed::contains).forEach(each.repeatable::add);
+        each.owed.stream().filter(dueMsOfDelayed::containsKey).forEach(each.repeatable::add);
         byName.put(name, each);
         undelete(id, name);
     }
