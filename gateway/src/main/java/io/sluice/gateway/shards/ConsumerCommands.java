@@ -98,7 +98,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         returnMs = ms;
     }
 
-    /** For the command by which it leaves; see {@link UnsubscribeCommand#firstUnsentTag}. */
+    /** Sets the {@link UnsubscribeCommand#firstUnsentTag} of the command that ends this consumer. */
     public void unsentFrom(long tag) {
         firstUnsentTag = tag;
     }

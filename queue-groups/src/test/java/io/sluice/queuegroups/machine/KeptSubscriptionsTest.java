@@ -436,7 +436,7 @@ class KeptSubscriptionsTest {
         }
     }
 
-    /** It also has the delayed messages that were published during an earlier deletion, and are not due yet. */
+    /** Any delayed message that is not due yet may come twice, also one published during an earlier deletion. */
     private void deleteAndKeep(String name, Expected each) {
         dueMsOfDelayed.forEach((id, dueMs) -> {
             if (dueMs > h.nowMs) {

@@ -130,9 +130,9 @@ final class ApplyCosts {
     }
 
     /**
-     * Updates the estimate, and returns the bytes to charge to the tenant's allowance. That covers only the sample's
-     * excess time. The longest command of each second may have met a stall, and counts as an ordinary
-     * one, unless the previous entry had a similar one.
+     * Updates the estimate, and returns the bytes to charge to the tenant's allowance. Only
+     * {@link ApplySample#excessNs} is charged. The longest command of each second may have met a stall, and counts as
+     * an ordinary one, unless the previous entry had a similar one.
      */
     long measured(ApplySample sample, long nowMs) {
         if (nowMs - sweptMs >= FORGET_AFTER_MS) {

@@ -58,7 +58,7 @@ public final class ApplySample {
         return totalNs;
     }
 
-    /** The time beyond {@link #ORDINARY_NS} for each of the first commands, and beyond a warm one's for the others. */
+    /** Sums the time beyond {@link #ORDINARY_NS} of each early command, and beyond {@link #WARM_NS} of later ones. */
     public long excessNs() {
         return excessNs;
     }
