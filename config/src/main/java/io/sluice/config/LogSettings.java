@@ -81,10 +81,30 @@ public record LogSettings(
                 min = "1",
                 max = "7",
                 doc = "nodes that store each data shard, decided when the cluster is formed; all of a smaller cluster")
-        int replicas) {
+        int replicas,
+
+        @Setting(
+                value = "16MB",
+                min = "0",
+                max = "1GB",
+                doc = "upper bound of the bytes that consolidation appends, per shard; 0 for no consolidation")
+        long consolidateBytesPerSecond,
+
+        @Setting(value = "30s", min = "0", max = "1d", doc = "age from which on kept messages are consolidated")
+        long consolidateAfterMs,
+
+        @Setting(
+                value = "512",
+                min = "2",
+                max = "512",
+                doc = "single messages or small batches that a queue must keep before they are consolidated")
+        int consolidateRuns) {
 
     private static final int USUAL_REPLICAS = 3;
     private static final long USUAL_SNAPSHOT_BYTES_PER_SECOND = 64L << 20;
+    private static final long USUAL_CONSOLIDATE_BYTES_PER_SECOND = 16L << 20;
+    private static final long USUAL_CONSOLIDATE_AFTER_MS = 30_000;
+    private static final int USUAL_CONSOLIDATE_RUNS = 512;
 
     /** With the usual number of replicas, and what catching up takes as usual. */
     public LogSettings(
@@ -114,6 +134,64 @@ public record LogSettings(
                 relocateBytesPerSecond,
                 reserveBytes,
                 USUAL_REPLICAS);
+    }
+
+    /** With the usual settings for consolidation. */
+    public LogSettings(
+            int shards,
+            int segmentBytes,
+            int spareSegments,
+            int maxEntryBytes,
+            int batchBytes,
+            int inFlightEntries,
+            long tailCacheBytes,
+            long snapshotLogBytes,
+            long catchUpLogBytes,
+            long snapshotBytesPerSecond,
+            int relocateBelowPercent,
+            long relocateBytesPerSecond,
+            long reserveBytes,
+            int replicas) {
+        this(
+                shards,
+                segmentBytes,
+                spareSegments,
+                maxEntryBytes,
+                batchBytes,
+                inFlightEntries,
+                tailCacheBytes,
+                snapshotLogBytes,
+                catchUpLogBytes,
+                snapshotBytesPerSecond,
+                relocateBelowPercent,
+                relocateBytesPerSecond,
+                reserveBytes,
+                replicas,
+                USUAL_CONSOLIDATE_BYTES_PER_SECOND,
+                USUAL_CONSOLIDATE_AFTER_MS,
+                USUAL_CONSOLIDATE_RUNS);
+    }
+
+    /** The same settings with other thresholds of consolidation. */
+    public LogSettings consolidating(long afterMs, int runs) {
+        return new LogSettings(
+                shards,
+                segmentBytes,
+                spareSegments,
+                maxEntryBytes,
+                batchBytes,
+                inFlightEntries,
+                tailCacheBytes,
+                snapshotLogBytes,
+                catchUpLogBytes,
+                snapshotBytesPerSecond,
+                relocateBelowPercent,
+                relocateBytesPerSecond,
+                reserveBytes,
+                replicas,
+                consolidateBytesPerSecond,
+                afterMs,
+                runs);
     }
 
     /** Most data shards of a cluster. */

@@ -181,7 +181,9 @@ public enum FormatFeature {
     /** A merge moves all bindings, also if twice their number exceeds the tenant's limit. */
     MOVED_BINDINGS(6),
     /** The command that ends a consumer names the messages that its client was not sent. */
-    UNSENT_AT_END(6);
+    UNSENT_AT_END(6),
+    /** The leader consolidates messages that came one by one, and their runs leave the heap for the log. */
+    INDEX_PAGES(6);
 
     private final int since;
 

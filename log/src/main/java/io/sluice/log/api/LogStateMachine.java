@@ -20,6 +20,12 @@ import java.nio.file.Path;
  * </ol>
  */
 public interface LogStateMachine {
+    /**
+     * Called once, before any other method and on any thread. The reader has each entry that was applied or that a
+     * restored state refers to, as long as {@link #livePins} reports it.
+     */
+    default void readFrom(LogReader reader) {}
+
     /** Applies one committed entry; {@code entry} is read-only and stays valid as long as it is referenced. */
     void apply(long index, ByteBuffer entry);
 

@@ -264,6 +264,7 @@ public final class RaftLogNode implements LogNode {
                 new RaftLog.Parts(name, store, repairs, adapter, snapshots, this::freeBytes, settings.maxEntryBytes()),
                 node,
                 storage::writingNs);
+        machine.readFrom(log.reader());
         snapshots.start(node::snapshot);
         if (!node.init(RaftSettings.of(raft, folder, initial, adapter, services, sending))) {
             log.close();

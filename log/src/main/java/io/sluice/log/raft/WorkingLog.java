@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.sluice.log.api.LogMembers;
+import io.sluice.log.api.LogReader;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.OfflineLog;
 import io.sluice.log.segment.LinkedSegment;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.commons.io.FileUtils;
+import org.jspecify.annotations.Nullable;
 
 /** {@link OfflineLog} over a segment store in a scratch folder. */
 public final class WorkingLog implements OfflineLog {
@@ -135,6 +137,18 @@ public final class WorkingLog implements OfflineLog {
 
     @Override
     public void replay(LogStateMachine machine) throws IOException {
+        machine.readFrom(new LogReader() {
+            @Override
+            public @Nullable ByteBuffer cached(long index) {
+                return null;
+            }
+
+            @Override
+            public @Nullable ByteBuffer read(long index) throws IOException {
+                LogRecord record = store.read(index);
+                return record == null ? null : record.body().slice();
+            }
+        });
         if (snapshotIndex > 0) {
             machine.restore(state);
         }

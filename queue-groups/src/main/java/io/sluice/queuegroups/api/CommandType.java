@@ -56,7 +56,8 @@ public enum CommandType {
     TRANSACT(80, 5, 6),
     /** From the shard's leader. */
     TICK(32),
-    RELOCATE(33, 1, 3),
+    RELOCATE(33, 1, 3, 6),
+    INDEX_PAGE(83, 6),
     RAISE_VERSION(34),
     STATE_HASH(35),
     SET_LIMITS(36),
@@ -131,7 +132,7 @@ public enum CommandType {
             case SCREEN ->
                 (FormatFeature.LARGE_SELECTORS.isIn(layout) ? 0b1 : 0)
                         | (FormatFeature.OMITTED_KEYS.isIn(layout) ? 0b10 : 0);
-            case RELOCATE -> FormatFeature.SHARED_RELOCATION.isIn(layout) ? 0b1 : 0;
+            case RELOCATE -> relocateFlags(layout);
             case SUBSCRIBE ->
                 (FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0)
                         | (FormatFeature.UNRESUMABLE_CONSUMERS.isIn(layout) ? 0b10 : 0)
@@ -180,6 +181,11 @@ public enum CommandType {
             case OPEN_PRODUCER, PUBLISH, SKIP_SEQUENCES, SUBSCRIBE, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT -> true;
             default -> false;
         };
+    }
+
+    private static int relocateFlags(int layout) {
+        return (FormatFeature.SHARED_RELOCATION.isIn(layout) ? 0b1 : 0)
+                | (FormatFeature.INDEX_PAGES.isIn(layout) ? 0b10 : 0);
     }
 
     private static int unsubscribeFlags(int layout) {

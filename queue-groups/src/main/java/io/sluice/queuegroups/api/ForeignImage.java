@@ -3,6 +3,8 @@ package io.sluice.queuegroups.api;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The image of an exported group, with the ids that it gets in this cluster.
@@ -12,6 +14,7 @@ import java.util.Map;
  * @param latestMs an image of a later time is refused, since it would put the clock of its shard forward
  * @param nowMs by which messages count as overdue
  * @param holdExpiry raises an older image to the format that has holds
+ * @param pages gives the message of an index page by its place in the source's log, or null
  */
 public record ForeignImage(
         int version,
@@ -20,7 +23,20 @@ public record ForeignImage(
         Map<Long, Long> newIds,
         long latestMs,
         long nowMs,
-        boolean holdExpiry) {
+        boolean holdExpiry,
+        LongFunction<@Nullable ByteBuffer> pages) {
+    /** An image without index pages. */
+    public ForeignImage(
+            int version,
+            ByteBuffer bytes,
+            long groupId,
+            Map<Long, Long> newIds,
+            long latestMs,
+            long nowMs,
+            boolean holdExpiry) {
+        this(version, bytes, groupId, newIds, latestMs, nowMs, holdExpiry, place -> null);
+    }
+
     /**
      * The image for this cluster, and its queues that are overdue or held.
      *

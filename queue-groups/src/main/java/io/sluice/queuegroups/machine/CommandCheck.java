@@ -30,6 +30,7 @@ import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
+import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.KeepSubscriptionCommand;
 import io.sluice.queuegroups.api.command.LeaveGroupCommand;
@@ -154,6 +155,7 @@ public final class CommandCheck {
             case DECLARE -> DeclareCommand.read(in);
             case TICK, FAN_OUT -> checkEmpty(in);
             case SORT_LANES -> SortLanesCommand.read(in);
+            case INDEX_PAGE -> checkPage(IndexPageCommand.read(in));
             case RELOCATE -> checkRelocate(RelocateCommand.read(in));
             case OUTAGE -> OutageCommand.read(in);
             case SUSPEND_GROUP -> SuspendGroupCommand.read(in);
@@ -249,6 +251,10 @@ public final class CommandCheck {
 
     private static Payload checkSkip(SkipSequencesCommand skip) {
         return checkSequences(skip, skip.firstSequence(), skip.lastSequence());
+    }
+
+    private static Payload checkPage(IndexPageCommand page) {
+        return checkMessages(page, page.message(), 1);
     }
 
     private static Payload checkRelocate(RelocateCommand relocate) {

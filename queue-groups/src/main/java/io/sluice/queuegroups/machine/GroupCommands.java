@@ -23,6 +23,7 @@ import io.sluice.queuegroups.machine.group.PulledAcks;
 import io.sluice.queuegroups.machine.group.ShardTransaction;
 import io.sluice.queuegroups.machine.move.Moves;
 import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.UnreadablePageException;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -179,7 +180,7 @@ final class GroupCommands {
     private void guarded(Collection<GroupMachine> changing, Runnable change, Runnable otherwise) {
         try {
             change.run();
-        } catch (MalformedCommandException e) {
+        } catch (MalformedCommandException | UnreadablePageException e) {
             throw e;
         } catch (RuntimeException e) {
             scope.discardEffects();

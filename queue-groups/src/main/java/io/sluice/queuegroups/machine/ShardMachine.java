@@ -21,12 +21,14 @@ import io.sluice.queuegroups.machine.group.GroupQueries;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.group.Ledgers;
 import io.sluice.queuegroups.machine.group.Screens;
+import io.sluice.queuegroups.machine.history.HistoryQueries;
 import io.sluice.queuegroups.machine.move.MoveQueries;
 import io.sluice.queuegroups.machine.move.Moves;
 import io.sluice.queuegroups.machine.state.Snapshot;
 import io.sluice.queuegroups.machine.state.StateCapture;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import it.unimi.dsi.fastutil.longs.Long2IntLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2IntMap;
 import java.nio.ByteBuffer;
@@ -37,6 +39,7 @@ import java.util.List;
  *
  * <p><em>Invariants:</em> the same entries give the same state and effects on every replica. Machine time never goes
  * back. {@link #apply} never throws for its input: it refuses malformed commands, and a bug quarantines its group.
+ * It throws if this replica cannot read an index page.
  * <em>Confined to:</em> the shard's apply thread; a complete {@link Snapshot} may leave it. The same holds for the
  * parts that answer questions, such as {@link #queues()}.
  */
@@ -50,10 +53,18 @@ public final class ShardMachine {
     private final Long2IntLinkedOpenHashMap consumerWork = new Long2IntLinkedOpenHashMap();
     private long malformedCount;
 
-    /** @param limits in force until SET_LIMITS sets others */
+    /** A machine that never gets an index page. */
     public ShardMachine(MachineLimits limits) {
+        this(limits, IndexPages.Source.NONE);
+    }
+
+    /**
+     * @param limits in force until SET_LIMITS sets others
+     * @param log has the entries that the machine has applied, as long as it pins them
+     */
+    public ShardMachine(MachineLimits limits, IndexPages.Source log) {
         this.scope = new ShardScope(limits);
-        this.groups = new Groups(scope);
+        this.groups = new Groups(scope, log);
         this.moves = new Moves(scope, groups);
         this.commands = new GroupCommands(scope, groups, moves);
         this.sweeps = new Sweeps(groups, commands);
@@ -66,10 +77,15 @@ public final class ShardMachine {
      * @param snapshot the concatenated {@link Snapshot#parts()}
      * @throws IllegalArgumentException when it is damaged or of an unknown format
      */
-    public static ShardMachine restore(ByteBuffer snapshot) {
-        ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
+    public static ShardMachine restore(ByteBuffer snapshot, IndexPages.Source log) {
+        ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT, log);
         machine.read(Snapshot.open(snapshot));
         return machine;
+    }
+
+    /** For a snapshot without index pages. */
+    public static ShardMachine restore(ByteBuffer snapshot) {
+        return restore(snapshot, IndexPages.Source.NONE);
     }
 
     ShardScope scope() {
@@ -203,6 +219,10 @@ public final class ShardMachine {
 
     public ConsumerQueries consumers() {
         return new ConsumerQueries(groups, moves);
+    }
+
+    public HistoryQueries history() {
+        return new HistoryQueries(scope, groups);
     }
 
     public OutboxQueries outboxes() {

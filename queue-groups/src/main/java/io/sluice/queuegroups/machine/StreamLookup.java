@@ -30,6 +30,9 @@ public final class StreamLookup {
     private static final int SEEK_WORK = 128;
 
     private static final int STREAM_WORK = 4;
+    /** The read of an index page. */
+    private static final int PAGE_WORK = 2_048;
+
     private static final int SEARCH_BYTES = 4 * TimeIndex.BLOCK_BYTES;
 
     private final StreamRead request;
@@ -79,11 +82,13 @@ public final class StreamLookup {
                 machine.scope().changes().watch(cursor.queueId(), watcher);
             }
             work += STREAM_WORK;
+            long pageReads = machine.ledgers().pages().readCount();
             parts.add(
                     stream == null
                             ? Part.AWAY
                             : look(stream, cursor)
                                     .stableUpTo(stream.ready.stable().end()));
+            work += PAGE_WORK * (int) (machine.ledgers().pages().readCount() - pageReads);
         }
     }
 

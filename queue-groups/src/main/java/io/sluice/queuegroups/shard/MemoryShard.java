@@ -77,6 +77,7 @@ final class MemoryShard {
                 env.fatal(),
                 (term % INDEX_RANGES) << INDEX_RANGE_BITS,
                 capacityBytes);
+        machine.readFrom(log.reader());
         this.room = new MemoryRoom(log, machine);
         this.parts = new ShardParts(new ShardReplica(shard, log, machine, clock), node, context, deployer);
         this.definitions = new MemoryShardDefinitions(

@@ -50,6 +50,7 @@ import io.sluice.queuegroups.shard.leader.Recovery;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.leader.ShardMeters;
 import io.sluice.queuegroups.shard.leader.VersionRaiser;
+import io.sluice.queuegroups.shard.relocation.Consolidator;
 import io.sluice.queuegroups.shard.relocation.HeaderReader;
 import io.sluice.queuegroups.shard.relocation.Relocator;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
@@ -58,6 +59,7 @@ import io.vertx.core.Context;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts a shard together around its open replica: the group verticles behind the machine, the leader before the log.
@@ -83,6 +85,9 @@ final class ShardParts {
     private final GroupDispatch dispatch;
     private final ShardLeader leader;
     private final Relocator relocator;
+    /** Null in a memory shard, whose log is in the heap too. */
+    private final @Nullable Consolidator consolidator;
+
     private final SelectorScanner selectorScanner;
     private final Forwarder forwarder;
     private final Compactor compactor;
@@ -127,6 +132,7 @@ final class ShardParts {
         this.dispatch =
                 new GroupDispatch(verticles, internalAnswers, dropped, departures, forwarder::opened, headers::ask);
         this.relocator = newRelocator();
+        this.consolidator = ShardNumbers.isMemoryShard(shard) ? null : newConsolidator();
         this.selectorScanner = newSelectorScanner(name);
         this.compactor = new Compactor(context, machine, reads(name), figures, leader::propose, clock);
         this.shedder = new AbortedShedder(env.tenants(), figures.heap(), leader::propose);
@@ -165,6 +171,9 @@ final class ShardParts {
         requests.housekeeping();
         if (leader.leads()) {
             relocate();
+            if (consolidator != null) {
+                consolidator.step();
+            }
             compactor.step(shardFigures.compactable());
             shedder.step(shardFigures.withAborted());
         }
@@ -250,6 +259,17 @@ final class ShardParts {
                 env.log().batchBytes(),
                 env.log().segmentBytes());
         return new Relocator(context, log, machine, leader, limits, new Relocator.Reads(messages, env.fatal()));
+    }
+
+    private Consolidator newConsolidator() {
+        Consolidator.Node parts = new Consolidator.Node(
+                env.log(),
+                node.figures().heap(),
+                env.meters(),
+                shard,
+                clock,
+                env.clocks().steadyMs());
+        return new Consolidator(context, log, machine, leader, new Relocator.Reads(messages, env.fatal()), parts);
     }
 
     private VersionRaiser newVersionRaiser() {

@@ -194,6 +194,7 @@ final class Clients {
         h.index = to.index;
         h.log.clear();
         h.log.putAll(to.log);
+        to.owner = h;
         take(sent);
     }
 

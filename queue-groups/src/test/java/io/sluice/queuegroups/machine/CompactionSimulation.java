@@ -4,12 +4,14 @@ import static io.sluice.queuegroups.machine.CompactedStream.QUEUE;
 import static io.sluice.queuegroups.machine.CompactedStream.TOMBSTONE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
@@ -42,6 +44,9 @@ final class CompactionSimulation {
 
     private CompactionSimulation(long seed) {
         random = new Random(seed);
+        if (seed % 4 < 2) {
+            s.h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        }
         keyCount = seed % 3 == 0 ? 2_000 : 12;
         s.tableBytes = seed % 2 == 0 ? 10L * keyCount : 1 << 20;
         takers.add(s.clients.subscribe(QUEUE, 5, new SubscriptionSpec("a", "", true)));
@@ -85,7 +90,7 @@ final class CompactionSimulation {
             }
             case 4 -> {
                 if (keyCount < 100) {
-                    s.clients.move(++moveId, 4);
+                    s.clients.move(++moveId, s.h.machine.machineVersion());
                 }
                 restartReplica();
             }
@@ -104,7 +109,7 @@ final class CompactionSimulation {
     }
 
     private void restartReplica() {
-        replica = ShardMachine.restore(Harness.join(s.h.machine.capture()));
+        replica = s.h.restored();
     }
 
     private void publish() {
@@ -123,6 +128,7 @@ final class CompactionSimulation {
     }
 
     private void relocate() {
+        TestConsolidator.of(s.h).run(keyCount < 100 ? 2 : 16);
         List<MessageRange> moves = Harness.found(s.h.machine.groups().liveRuns(0, s.h.index, Long.MAX_VALUE)).stream()
                 .filter(run -> random.nextBoolean())
                 .limit(30)

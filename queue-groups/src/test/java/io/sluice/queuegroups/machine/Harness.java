@@ -26,10 +26,12 @@ import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.state.Snapshot;
 import io.sluice.queuegroups.machine.state.StateCapture;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /** One machine with its own log and clock, and group 1 of tenant 7. Verifies the machine after every entry. */
@@ -44,6 +46,10 @@ final class Harness {
     final MachineLimits limits;
     ShardMachine machine;
     long index;
+    /** Has the log of this machine, once it has taken the machine over. */
+    Harness owner = this;
+
+    Consumer<Effect> listener = effect -> {};
     long nowMs = 1_000_000;
     private long controlIndex = 1;
     private final ByteBuffer scratch = ByteBuffer.allocate(1 << 20);
@@ -63,7 +69,7 @@ final class Harness {
 
     private Harness(MachineLimits limits, boolean withGroup) {
         this.limits = limits;
-        this.machine = new ShardMachine(limits);
+        this.machine = new ShardMachine(limits, source());
         if (withGroup) {
             defineGroup();
         }
@@ -117,6 +123,7 @@ final class Harness {
         List<Sent> effects = new ArrayList<>();
         log.put(++index, entry);
         machine.apply(index, entry, (group, origin, effect) -> effects.add(new Sent(origin, effect)));
+        effects.forEach(sent -> listener.accept(sent.effect()));
         return effects;
     }
 
@@ -228,8 +235,16 @@ final class Harness {
 
     /** Replaces the machine by one restored from its snapshot. */
     void restart() {
-        machine = ShardMachine.restore(join(machine.capture()));
+        machine = restored();
         machine.verify();
+    }
+
+    ShardMachine restored() {
+        return ShardMachine.restore(join(machine.capture()), source());
+    }
+
+    IndexPages.Source source() {
+        return TestConsolidator.source(at -> owner.log.get(at));
     }
 
     static ByteBuffer join(Snapshot snapshot) {

@@ -128,6 +128,7 @@ class KeptSubscriptionsTest {
     }
 
     private void relocate() {
+        TestConsolidator.of(h).run(2);
         long lastIndex = h.index;
         for (LiveRun run : Harness.found(h.machine.groups().liveRuns(0, lastIndex, Long.MAX_VALUE))) {
             List<MessageRange> ranges = List.of(new MessageRange(run.index(), run.firstOrdinal(), run.count()));

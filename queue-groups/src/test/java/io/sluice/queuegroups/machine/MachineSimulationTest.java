@@ -25,8 +25,18 @@ class MachineSimulationTest {
         Seeds.from(1, 20).forEach(MachineSimulationTest::run);
     }
 
+    @Test
+    void theSameHoldsWhileTheLeaderConsolidates() {
+        Seeds.from(21, 8).forEach(seed -> run(seed, true));
+    }
+
     static void run(long seed) {
+        run(seed, false);
+    }
+
+    private static void run(long seed, boolean consolidates) {
         Simulation simulation = new Simulation(seed);
+        simulation.consolidates = consolidates;
         try {
             simulate(simulation, Integer.getInteger("sluice.simulation.steps", 300));
         } catch (RuntimeException | AssertionError e) {
@@ -76,6 +86,9 @@ class MachineSimulationTest {
             }
             s.step(actions);
             disturb(s);
+            if (s.consolidates && step % 5 == 0) {
+                s.consolidate();
+            }
             if (move == null && s.random.nextInt(60) == 0) {
                 move = new SimulatedMove(s, step + 1);
             }

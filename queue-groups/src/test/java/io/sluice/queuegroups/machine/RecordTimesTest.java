@@ -73,7 +73,11 @@ class RecordTimesTest {
         Line empty = new Line(new Ledger(1, new PinTable()), 1);
         TimeIndex index = new TimeIndex(1);
         for (long i = 1; i <= 10_000; i++) {
-            index.add(new Run(i, i, 0, 1, TimeIndex.BLOCK_BYTES, Run.NEVER, 0, 0, 0, 0, 0, 0, null, 0), i, empty);
+            index.add(
+                    new Run(i, i, 0, 1, TimeIndex.BLOCK_BYTES, Run.NEVER, 0, 0, 0, 0, 0, 0, null, 0),
+                    i,
+                    empty,
+                    TimeIndex.RUN_BYTES);
         }
         assertThat(index.heapBytes()).isLessThan(2_000);
         assertThat(LongStream.rangeClosed(1, 10_000)).allMatch(ms -> index.candidate(1, ms) <= ms);

@@ -19,6 +19,7 @@ import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import io.sluice.queuegroups.machine.state.Snapshot;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -55,6 +56,7 @@ final class Simulation {
     ShardMachine machine;
     long index;
     long nextId = 1;
+    boolean consolidates;
     List<ByteBuffer> history = new ArrayList<>();
     private List<Snapshot> snapshots = new ArrayList<>();
     private ShardMachine replica;
@@ -92,14 +94,15 @@ final class Simulation {
                 10_000,
                 random.nextInt(4) == 0 ? 15 : 10_000);
         this.model = new Model(exactBytes, limits);
-        this.machine = new ShardMachine(limits);
-        this.replica = new ShardMachine(limits);
+        this.machine = new ShardMachine(limits, source(history));
+        this.replica = new ShardMachine(limits, source(history));
+        List<ByteBuffer> otherHistory = new ArrayList<>();
         this.other = new Shard(
-                new ShardMachine(limits),
-                new ShardMachine(limits),
+                new ShardMachine(limits, source(otherHistory)),
+                new ShardMachine(limits, source(otherHistory)),
                 0,
                 new TreeMap<>(),
-                new ArrayList<>(),
+                otherHistory,
                 new ArrayList<>());
         model.nowMs = 1_000_000;
         for (int shard = 0; shard < 2; shard++) {
@@ -108,6 +111,14 @@ final class Simulation {
         }
         ShardCommand define = new DefineGroupCommand(1, GroupForm.WORK, "acme", "orders").forGroup(TENANT, GROUP);
         step(List.of(new Action(define)));
+    }
+
+    private static IndexPages.Source source(List<ByteBuffer> entries) {
+        return TestConsolidator.source(at -> entries.get((int) at - 1));
+    }
+
+    void consolidate() {
+        new TestConsolidator(machine, bodies, command -> step(List.of(new Action(command)))).run(2);
     }
 
     /** Both shards go to the newest format version. */
@@ -350,10 +361,10 @@ final class Simulation {
     }
 
     private ShardMachine recovered() {
-        ShardMachine fresh = new ShardMachine(limits);
+        ShardMachine fresh = new ShardMachine(limits, source(history));
         if (!snapshots.isEmpty() && random.nextInt(10) > 0) {
             Snapshot snapshot = snapshots.get(random.nextInt(snapshots.size()));
-            fresh = ShardMachine.restore(Harness.join(snapshot));
+            fresh = ShardMachine.restore(Harness.join(snapshot), source(history));
         }
         for (long i = fresh.appliedIndex() + 1; i <= index; i++) {
             fresh.apply(i, history.get((int) i - 1), Effects.DROP);

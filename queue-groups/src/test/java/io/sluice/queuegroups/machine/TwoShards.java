@@ -123,8 +123,9 @@ final class TwoShards {
                         apply(send(of(id.toGroupId()), id, read(id, maxCount)).forGroup(TENANT, id.groupId())));
     }
 
-    /** Logs all live messages again, and forgets the earlier entries. */
+    /** Consolidates where the version allows it, logs all live messages again, and forgets the earlier entries. */
     void relocate(Harness shard) {
+        new TestConsolidator(shard.machine, shard.log, command -> apply(shard, command)).run(2);
         long lastIndex = shard.index;
         for (LiveRun run : Harness.found(shard.machine.groups().liveRuns(0, lastIndex, Long.MAX_VALUE))) {
             List<MessageRange> ranges = List.of(new MessageRange(run.index(), run.firstOrdinal(), run.count()));

@@ -74,32 +74,26 @@ final class ArchivedGroups {
         for (TenantManifest.GroupContent content : manifest.contents()) {
             GroupRecord group = TenantManifest.group(copy, content.group());
             long moveId = ControlState.indexOf(group.id());
-            long from = 0;
-            Item item = archive.next();
-            for (; item instanceof Item.Bodies bodies; item = archive.next()) {
-                List<MessageRange> ranges = checked(bodies);
-                destination.send(
+            GroupState state;
+            try (PageSpool pages = new PageSpool()) {
+                Item item = sendMessages(copy, group, pages, destination);
+                // No variable keeps an image while the shard decodes its own copy.
+                state = sendState(
+                        copy,
                         group,
-                        new ImportMessagesCommand(moveId, from, ranges, bodies.bytes())
-                                .forGroup(copy.id(), group.id()));
-                MessageRange last = ranges.get(ranges.size() - 1);
-                from = last.place() + last.count();
+                        localized(
+                                group,
+                                new ForeignImage(
+                                        content.format(),
+                                        image(item, manifest),
+                                        group.id(),
+                                        ids,
+                                        nowMs + CLOCK_SKEW_MS,
+                                        nowMs,
+                                        holdExpiry,
+                                        pages::read)),
+                        destination);
             }
-            // No variable keeps an image while the shard decodes its own copy.
-            GroupState state = sendState(
-                    copy,
-                    group,
-                    localized(
-                            group,
-                            new ForeignImage(
-                                    content.format(),
-                                    image(item, manifest),
-                                    group.id(),
-                                    ids,
-                                    nowMs + CLOCK_SKEW_MS,
-                                    nowMs,
-                                    holdExpiry)),
-                    destination);
             destination.send(group, new AdoptGroupCommand(moveId, state).forGroup(copy.id(), group.id()));
             room.partEnded();
         }
@@ -108,6 +102,24 @@ final class ArchivedGroups {
         }
         // The tenant's definitions may need that room in the account.
         room.close();
+    }
+
+    /** Returns the item that follows the group's messages. */
+    private @Nullable Item sendMessages(TenantRecord copy, GroupRecord group, PageSpool pages, Destination destination)
+            throws IOException {
+        long moveId = ControlState.indexOf(group.id());
+        long from = 0;
+        Item item = archive.next();
+        for (; item instanceof Item.Bodies bodies; item = archive.next()) {
+            List<MessageRange> ranges = checked(bodies);
+            pages.add(ranges, bodies.bytes());
+            destination.send(
+                    group,
+                    new ImportMessagesCommand(moveId, from, ranges, bodies.bytes()).forGroup(copy.id(), group.id()));
+            MessageRange last = ranges.get(ranges.size() - 1);
+            from = last.place() + last.count();
+        }
+        return item;
     }
 
     private GroupState sendState(

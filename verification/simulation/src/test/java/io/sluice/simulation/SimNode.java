@@ -33,9 +33,10 @@ import java.util.Random;
 final class SimNode {
     static final List<String> IDS = List.of("n1", "n2", "n3");
     static final int SHARDS = 2;
-    /** With small batches, so that a group moves in several pieces. */
-    private static final LogSettings LOG =
-            new LogSettings(1, 8 << 20, 2, 2 << 20, 1 << 10, 2, 8 << 20, 16L << 20, 30, 32 << 20, 1 << 20);
+    /** With small batches, so that a group moves in several pieces. It consolidates at once. */
+    private static final LogSettings LOG = new LogSettings(
+                    1, 8 << 20, 2, 2 << 20, 1 << 10, 2, 8 << 20, 16L << 20, 30, 32 << 20, 1 << 20)
+            .consolidating(0, 4);
 
     final String id;
     private final Cluster cluster;

@@ -166,6 +166,7 @@ final class SimReplica {
         applying = false;
         waiting.clear();
         heardNs = raft.world.nowNs();
+        machine.readFrom(new Log(newProcess).reader());
         if (!snapshots.isEmpty()) {
             restore(snapshots.get(raft.world.random.nextInt(snapshots.size())));
         }

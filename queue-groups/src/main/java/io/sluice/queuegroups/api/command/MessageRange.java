@@ -1,10 +1,13 @@
 package io.sluice.queuegroups.api.command;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Messages next to each other in the log entry {@code index}. */
 public record MessageRange(long index, int firstOrdinal, int count) {
+    public static final Comparator<MessageRange> ORDER = Comparator.comparingLong(MessageRange::place);
+
     /** No entry has more messages, however large entries may be. What is left for indexes no log gets to. */
     private static final int ORDINAL_BITS = 25;
 
@@ -14,6 +17,14 @@ public record MessageRange(long index, int firstOrdinal, int count) {
      */
     public static long place(long index, int ordinal) {
         return index << ORDINAL_BITS | ordinal;
+    }
+
+    public static long indexOf(long place) {
+        return place >>> ORDINAL_BITS;
+    }
+
+    public static int ordinalOf(long place) {
+        return (int) (place & (1 << ORDINAL_BITS) - 1);
     }
 
     /** Of the first message. */
@@ -35,15 +46,21 @@ public record MessageRange(long index, int firstOrdinal, int count) {
 
     /** Refuses ranges that overlap or are not sorted. */
     static List<MessageRange> read(PayloadReader in) {
+        return read(in, false);
+    }
+
+    /** Refuses ranges that overlap. */
+    static List<MessageRange> read(PayloadReader in, boolean inAnyOrder) {
         int count = in.i32();
         List<MessageRange> ranges = new ArrayList<>(Math.max(0, Math.min(count, 16)));
-        long end = 0;
         for (int i = 0; i < count; i++) {
-            MessageRange range = new MessageRange(in.i64(), in.i32(), in.i32());
+            ranges.add(new MessageRange(in.i64(), in.i32(), in.i32()));
+        }
+        long end = 0;
+        for (MessageRange range : inAnyOrder ? ranges.stream().sorted(ORDER).toList() : ranges) {
             if (!range.isSound() || range.place() < end) {
                 throw in.malformed("ranges of messages are not sorted");
             }
-            ranges.add(range);
             end = range.place() + range.count();
         }
         return ranges;

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -9,15 +10,22 @@ import java.util.List;
  * Live messages of one queue, logged again: what is still alive of them is referred to in this entry from now on.
  *
  * <p>Layout 1: {@code u64 queueId}, where they were as in {@link MessageRange#write}, then the messages, in the same
- * order. Layout 3 has flag 1: {@code u16 count} and the ids of the other queues follow the ranges.
+ * order. Layout 3 has flag 1: {@code u16 count} and the ids of the other queues follow the ranges. Layout 6
+ * has flag 2: the ranges are in any order.
  *
- * @param moves sorted by index and ordinal, none twice
+ * @param moves none twice; sorted by index and ordinal unless {@code inAnyOrder}
  * @param messages those messages in wire form
  * @param otherQueueIds queues of the group that share some of these messages, and go on sharing them
  */
-public record RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages, List<Long> otherQueueIds)
+public record RelocateCommand(
+        long queueId, List<MessageRange> moves, ByteBuffer messages, List<Long> otherQueueIds, boolean inAnyOrder)
         implements Payload {
     private static final int SHARED = 1;
+    private static final int ANY_ORDER = 2;
+
+    public RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages, List<Long> otherQueueIds) {
+        this(queueId, moves, messages, otherQueueIds, false);
+    }
 
     public RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages) {
         this(queueId, moves, messages, List.of());
@@ -25,12 +33,12 @@ public record RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer
 
     @Override
     public int layout() {
-        return otherQueueIds.isEmpty() ? 1 : 3;
+        return inAnyOrder ? FormatFeature.INDEX_PAGES.since() : otherQueueIds.isEmpty() ? 1 : 3;
     }
 
     @Override
     public int flags() {
-        return otherQueueIds.isEmpty() ? 0 : SHARED;
+        return (otherQueueIds.isEmpty() ? 0 : SHARED) | (inAnyOrder ? ANY_ORDER : 0);
     }
 
     @Override
@@ -55,11 +63,12 @@ public record RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer
 
     public static RelocateCommand read(PayloadReader in) {
         long queueId = in.i64();
-        List<MessageRange> moves = MessageRange.read(in);
+        boolean inAnyOrder = (in.flags() & ANY_ORDER) != 0;
+        List<MessageRange> moves = MessageRange.read(in, inAnyOrder);
         List<Long> others = new ArrayList<>();
         for (int left = (in.flags() & SHARED) == 0 ? 0 : in.u16(); left > 0; left--) {
             others.add(in.i64());
         }
-        return new RelocateCommand(queueId, moves, in.rest(), others);
+        return new RelocateCommand(queueId, moves, in.rest(), others, inAnyOrder);
     }
 }

@@ -38,6 +38,11 @@ public final class EntryMessages {
         return of(entry, (start, end) -> {});
     }
 
+    /** Of any entry, for a reader of keys and headers. Bodies stay encrypted. */
+    public static EntryMessages withoutBodies(ByteBuffer entry) {
+        return of(entry, (start, end) -> {});
+    }
+
     /** Scans the entry once. */
     public static EntryMessages of(ByteBuffer entry, Opener opener) {
         IntArrayList positions = new IntArrayList();

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
+import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.PublishCommand;
@@ -23,7 +24,7 @@ public record MessageArea(int position, int count) {
     /** Whether commands of this type can have messages. */
     public static boolean isIn(CommandType type) {
         return switch (type) {
-            case PUBLISH, CLAIM, FORWARD, RELOCATE, IMPORT_MESSAGES, RESTORE_MESSAGES -> true;
+            case PUBLISH, CLAIM, FORWARD, RELOCATE, INDEX_PAGE, IMPORT_MESSAGES, RESTORE_MESSAGES -> true;
             default -> false;
         };
     }
@@ -37,6 +38,8 @@ public record MessageArea(int position, int count) {
                 case PUBLISH -> of(reader, PublishCommand.read(reader.payload()));
                 case CLAIM -> of(reader, ClaimCommand.read(reader.payload()));
                 case FORWARD -> of(reader, ForwardCommand.read(reader.payload()));
+                case INDEX_PAGE ->
+                    scan(reader, IndexPageCommand.read(reader.payload()).message(), 1);
                 case RELOCATE -> of(reader, RelocateCommand.read(reader.payload()));
                 case IMPORT_MESSAGES -> of(reader, ImportMessagesCommand.read(reader.payload()));
                 case RESTORE_MESSAGES -> of(reader, RestoreMessagesCommand.read(reader.payload()));

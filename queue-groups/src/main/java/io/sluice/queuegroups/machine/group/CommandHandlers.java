@@ -95,6 +95,7 @@ final class CommandHandlers {
             case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
             case FORWARDED -> release(ForwardedCommand.read(command.payload()));
             case SORT_LANES -> queueCommands.sortLanes(command);
+            case INDEX_PAGE -> queueCommands.page(command, area, firstOrdinal);
             case RELOCATE -> queueCommands.relocate(command, firstOrdinal, presences);
             default -> throw new MalformedCommandException(command.type() + " is not for a group");
         }

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.Places;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.transaction.GroupTransactions;
@@ -96,8 +97,11 @@ public final class GroupHoldings {
         }
     }
 
-    void forEachPendingRelease(Consumer<Run> visitor) {
-        releases.forEach(visitor);
+    /** Sees the places of all messages and index pages, also of those that wait for their release. */
+    void forEachPinned(Consumer<Run> messages, Consumer<Run> pages) {
+        Places places = new Places(chunk -> true, pages);
+        forEachRun(places, (queueId, run) -> messages.accept(run));
+        releases.forEach(places, messages);
     }
 
     /** Every run that is alive. */

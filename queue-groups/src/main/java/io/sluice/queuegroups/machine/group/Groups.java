@@ -14,6 +14,7 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.Run;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** The groups of one shard, the ids of deleted ones, and which group is due when. */
 public final class Groups {
     private final ShardScope scope;
-    private final Ledgers ledgers = new Ledgers();
+    private final Ledgers ledgers;
     private final StateMap<GroupMachine> groups = new StateMap<>();
     private final LongLinkedOpenHashSet deleted = new LongLinkedOpenHashSet();
     private final DueTimes due = new DueTimes();
@@ -42,7 +43,13 @@ public final class Groups {
 
     private long addedCount;
 
+    /** For groups without index pages. */
     public Groups(ShardScope scope) {
+        this(scope, IndexPages.Source.NONE);
+    }
+
+    public Groups(ShardScope scope, IndexPages.Source log) {
+        this.ledgers = new Ledgers(log);
         this.scope = scope;
     }
 
@@ -141,8 +148,7 @@ public final class Groups {
      */
     public void discard(GroupMachine group) {
         Ledger ledger = context(group.tenantId(), group.groupId()).ledger();
-        group.holdings().forEachRun(chunk -> true, (queueId, run) -> ledger.release(run));
-        group.holdings().forEachPendingRelease(ledger::release);
+        group.holdings().forEachPinned(ledger::release, ledger.pages()::unpin);
         group.queues().kept().loads().forEach(load -> ledger.keep(-load.storageBytes(), -load.heapBytes()));
         for (Queue queue : group.queues().all()) {
             queue.subscriptions().forEach(subscription -> ledger.checkIn(subscription.unacked()));
@@ -212,8 +218,7 @@ public final class Groups {
                 group.verify();
             }
             Ledger ledger = expected.context(group.tenantId(), group.groupId()).ledger();
-            group.holdings().forEachRun(chunk -> true, (queueId, run) -> ledger.hold(run));
-            group.holdings().forEachPendingRelease(ledger::hold);
+            group.holdings().forEachPinned(ledger::hold, ledger.pages()::pin);
             group.holdings().countQueues(ledger);
             group.queues().kept().loads().forEach(load -> ledger.keep(load.storageBytes(), load.heapBytes()));
             for (Queue queue : group.queues().all()) {

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.GrantUnackedCommand;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PinTable;
@@ -24,11 +25,19 @@ public final class Ledgers {
     private final ShardTotals totals = new ShardTotals();
     private final Long2ObjectLinkedOpenHashMap<Ledger> tenants = new Long2ObjectLinkedOpenHashMap<>();
 
-    Ledgers() {}
+    private final IndexPages pages;
+
+    Ledgers(IndexPages.Source log) {
+        this.pages = new IndexPages(pins, log);
+    }
+
+    public IndexPages pages() {
+        return pages;
+    }
 
     /** Makes the ledger if it is missing. */
     Ledger of(long tenantId) {
-        return tenants.computeIfAbsent(tenantId, id -> new Ledger(id, pins, totals));
+        return tenants.computeIfAbsent(tenantId, id -> new Ledger(id, pins, totals, pages));
     }
 
     @Nullable

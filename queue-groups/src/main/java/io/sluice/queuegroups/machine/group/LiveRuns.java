@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import io.sluice.queuegroups.machine.store.Places;
 import io.sluice.queuegroups.machine.store.Run;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,14 +42,18 @@ public final class LiveRuns implements QueueSearch<List<LiveRun>>, QueueWalk.Vis
     public int group(GroupMachine group) {
         seenRuns = 0;
         group.presences().forEachWill(run -> see(group, OutboxId.WILLS, run));
-        group.queues().outboxes().forEachRun(this::concerns, (run, queueId) -> see(group, queueId, run));
+        group.queues()
+                .outboxes()
+                .forEachRun(Places.withPages(this::concerns), (run, queueId) -> see(group, queueId, run));
         return seenRuns / RUNS_A_UNIT;
     }
 
     @Override
     public int queue(GroupMachine group, Queue queue) {
         seenRuns = 0;
-        queue.forEachRun(this::concerns, run -> see(group, queue.definition().queueId(), run));
+        queue.forEachRun(
+                Places.withPages(this::concerns),
+                run -> see(group, queue.definition().queueId(), run));
         return seenRuns / RUNS_A_UNIT;
     }
 

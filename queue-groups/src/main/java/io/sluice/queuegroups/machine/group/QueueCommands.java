@@ -14,8 +14,8 @@ import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
+import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
-import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
@@ -35,13 +35,13 @@ import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
 import io.sluice.queuegroups.machine.queue.routing.DeadLetterForward;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.Paging;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The node's own commands that concern one queue of a group. */
@@ -265,12 +265,11 @@ final class QueueCommands {
     void relocate(CommandReader command, int firstOrdinal, Presences presences) {
         RelocateCommand relocate = RelocateCommand.read(command.payload());
 
-        List<MessageRange> moves = relocate.moves();
-        if (!moves.isEmpty()
-                && moves.get(moves.size() - 1).index() >= context.shard().index()) {
+        if (relocate.moves().stream()
+                .anyMatch(move -> move.index() >= context.shard().index())) {
             throw new MalformedCommandException("a message moves from a later entry");
         }
-        Relocation relocation = new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger());
+        Relocation relocation = new Relocation(context.shard().index(), firstOrdinal, relocate, context.ledger());
         if (relocate.queueId() == OutboxId.WILLS || relocate.otherQueueIds().contains(OutboxId.WILLS)) {
             presences.rewriteWills(relocation::concerns, relocation);
         }
@@ -284,6 +283,24 @@ final class QueueCommands {
         Queue queue = queues.findStored(queueId);
         if (queue != null) {
             queue.rewrite(relocation::concerns, relocation::concerns, relocation);
+            queues.turns().noteDue(queue);
+        }
+    }
+
+    void page(CommandReader command, MessageArea area, int firstOrdinal) {
+        IndexPageCommand page = IndexPageCommand.read(command.payload());
+        if (area.count() == 0) {
+            throw new MalformedCommandException("an INDEX_PAGE does not hold one message");
+        }
+        Queue queue = queues.find(page.queueId());
+        if (queue != null) {
+            queue.page(
+                    page.lineId(),
+                    new Paging(
+                            page,
+                            context.shard().index(),
+                            firstOrdinal,
+                            context.ledger().pages()));
             queues.turns().noteDue(queue);
         }
     }

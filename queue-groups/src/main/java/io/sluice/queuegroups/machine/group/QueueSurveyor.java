@@ -265,7 +265,8 @@ public final class QueueSurveyor {
         queue.forEachDeliverable(
                 chunk -> {
                     boolean concerned = mayExpire.test(chunk);
-                    if (concerned && --chunksLeft < 0) {
+                    chunksLeft -= concerned ? chunk.weight() : 0;
+                    if (concerned && chunksLeft < 0) {
                         count[0] += chunk.messages();
                     }
                     return concerned && chunksLeft >= 0;

@@ -2,12 +2,13 @@ package io.sluice.queuegroups.machine.move;
 
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.LineCursor;
+import io.sluice.queuegroups.machine.store.Mover;
 import io.sluice.queuegroups.machine.store.Run;
-import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Lets the runs of a group that arrived refer to the copies of its messages in this shard's log. */
-final class CopiedRunRewriter implements RunDeque.Rewriter {
+final class CopiedRunRewriter implements Mover {
     private final LineCursor copies;
     private final Ledger ledger;
     private boolean complete = true;
@@ -37,6 +38,20 @@ final class CopiedRunRewriter implements RunDeque.Rewriter {
             rest = count < rest.count() ? rest.after(count) : null;
         }
         ledger.release(run);
+    }
+
+    @Override
+    public @Nullable Run movedWhole(Run run) {
+        Run copy = copies.at(run.place());
+        return copy == null || copy.position() > run.place() || copy.endPosition() < run.place() + run.count()
+                ? null
+                : run.storedAt(copy.index(), copy.ordinal() + (int) (run.place() - copy.position()));
+    }
+
+    /** A page got its new place when the state was read, since reading the state can already need it. */
+    @Override
+    public Run movedPage(Run page) {
+        return page;
     }
 
     /** Whether it found all copies. What has none stays as it was. */

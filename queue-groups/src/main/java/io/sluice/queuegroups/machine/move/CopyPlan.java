@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.move;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.Places;
 import io.sluice.queuegroups.machine.store.Run;
 import it.unimi.dsi.fastutil.longs.Long2ObjectAVLTreeMap;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ public record CopyPlan(List<Piece> pieces, long leftBytes) {
     /** @param from place in the log from which on messages are missing @param pieceBytes of a piece, about */
     static CopyPlan of(GroupMachine group, long from, int pieceBytes) {
         Search search = new Search(from, (long) PIECES * pieceBytes);
-        group.holdings().forEachRun(search::concerns, (queueId, run) -> search.see(run));
+        group.holdings().forEachRun(Places.withPages(search::concerns), (queueId, run) -> search.see(run));
         Cutter cutter = new Cutter(from, pieceBytes);
         search.found.values().forEach(cutter::add);
         cutter.finishPiece();
@@ -96,6 +97,10 @@ public record CopyPlan(List<Piece> pieces, long leftBytes) {
         void add(Run run) {
             int known = (int) Math.max(0, Math.min(run.count(), end - run.place()));
             Run rest = run.after(known);
+            if (rest.bytes() <= pieceBytes && bytes + rest.bytes() > pieceBytes) {
+                // An extent that stays whole is adopted without reading its index page.
+                finishPiece();
+            }
             while (rest.count() > 0) {
                 long room = (pieceBytes - bytes) * rest.count() / Math.max(1, rest.bytes());
                 if (room < 1 && bytes > 0) {

@@ -4,6 +4,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.group.GroupMachine;
@@ -14,6 +15,7 @@ import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.Renumbering;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.store.ExpiryPause;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import io.sluice.queuegroups.machine.transaction.GroupTransactions;
@@ -24,10 +26,11 @@ import java.util.Optional;
 /** A group that is read from its image, outside of any shard. <em>Confined to:</em> one thread at a time. */
 public final class DetachedGroup {
     private final ShardScope scope = new ShardScope(MachineLimits.DEFAULT);
-    private final Groups groups = new Groups(scope);
+    private final Groups groups;
     private final GroupMachine group;
 
-    DetachedGroup(StateReader in, int version, long groupId) {
+    DetachedGroup(StateReader in, int version, long groupId, IndexPages.Source log) {
+        groups = new Groups(scope, log);
         scope.raise(version);
         group = GroupImage.read(in, version, groups.context(0, groupId));
         group.eraseKeptQueues();
@@ -55,7 +58,8 @@ public final class DetachedGroup {
     private static Rewritten rewrite(ForeignImage image, int version, List<ExpiryPage.Row> expiry) {
         Renumbering ids = new Renumbering(image.newIds());
         StateReader in = new StateReader(image.bytes().duplicate(), ids);
-        DetachedGroup copy = new DetachedGroup(in, image.version(), image.groupId());
+        IndexPages.Source pages = (index, ordinal) -> image.pages().apply(MessageRange.place(index, ordinal));
+        DetachedGroup copy = new DetachedGroup(in, image.version(), image.groupId(), pages);
         Check.that(copy.scope.nowMs() <= image.latestMs(), "its time is ahead of this cluster's clock");
         if (image.holdExpiry()) {
             copy.scope.raise(version);

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -63,7 +64,9 @@ public final class GroupImage {
      * @throws RuntimeException where the two do not belong together
      */
     static GroupMachine adopt(IncomingGroup arrival, GroupState state, GroupContext context) {
-        GroupMachine group = read(new StateReader(arrival.read(state)), state.version(), context);
+        StateReader in = new StateReader(arrival.read(state));
+        in.pagesAt(arrival::placeOfCopy);
+        GroupMachine group = read(in, state.version(), context);
         CopiedRunRewriter rewriter = new CopiedRunRewriter(arrival.copies(), context.ledger());
         group.holdings().rewriteAll(rewriter);
         if (!rewriter.isComplete()) {
@@ -85,7 +88,7 @@ public final class GroupImage {
         return group;
     }
 
-    public DetachedGroup detach(long groupId) {
-        return new DetachedGroup(new StateReader(ByteBuffer.wrap(bytes)), state.version(), groupId);
+    public DetachedGroup detach(long groupId, IndexPages.Source log) {
+        return new DetachedGroup(new StateReader(ByteBuffer.wrap(bytes)), state.version(), groupId, log);
     }
 }

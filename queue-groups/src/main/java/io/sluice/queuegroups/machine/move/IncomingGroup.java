@@ -58,6 +58,15 @@ final class IncomingGroup {
         return new LineCursor(copies);
     }
 
+    /** @throws IllegalStateException if the message did not arrive */
+    long placeOfCopy(long place) {
+        Run copy = copies().at(place);
+        if (copy == null || copy.position() > place) {
+            throw new IllegalStateException("an index page of the group did not arrive");
+        }
+        return copy.place() + place - copy.position();
+    }
+
     MoveStatus status() {
         return new MoveStatus(MoveStatus.Stage.ARRIVING, stateBytes, copies.end());
     }

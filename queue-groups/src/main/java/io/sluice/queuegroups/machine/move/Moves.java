@@ -24,6 +24,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.UnreadablePageException;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import java.util.List;
@@ -337,6 +338,8 @@ public final class Moves implements MoveQueries {
         GroupMachine group;
         try {
             group = GroupImage.adopt(arrival, state, groups.context(arrival.tenantId(), groupId));
+        } catch (UnreadablePageException e) {
+            throw e;
         } catch (RuntimeException e) {
             // A bug, on every replica alike. The group is whole where it came from.
             groups.recount(arrival.tenantId());

@@ -85,6 +85,7 @@ final class FormConversion {
                 Run run = line.take(Integer.MAX_VALUE);
                 all.add(run);
                 end = run.endPosition();
+                line.movePaged(lines.isEmpty() ? 0 : firstPosition(lines.element()), all);
             }
             if (!line.isEmpty()) {
                 lines.add(line);

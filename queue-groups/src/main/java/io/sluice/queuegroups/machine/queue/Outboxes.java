@@ -18,6 +18,7 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.Places;
 import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -425,10 +426,10 @@ public final class Outboxes {
                     in.varint(),
                     in.varint(),
                     in.varint(),
-                    RunDeque.read(in),
+                    RunDeque.read(in, context.ledger().pages()),
                     in.bool() ? new DeadLetterRoute(in.string(), in.string(), in.string()) : null);
             box = in.isImport() ? renumbered(box) : box;
-            box.runs.forEach(context.ledger()::hold);
+            box.runs.forEach(Places.OF_MESSAGES, context.ledger()::hold);
             boxes.put(box.id.toQueueId(), box);
         }
     }

@@ -50,7 +50,7 @@ public final class OverdueCount {
             return false;
         }
         if (chunkCount < mostChunks) {
-            chunkCount++;
+            chunkCount += chunk.weight();
             return true;
         }
         exact = false;

@@ -172,7 +172,9 @@ final class PeekList {
 
         /** @return whether a later run could still be among the first */
         boolean add(Run run, Attempts attempts) {
-            if (run.endPosition() - 1 > after) {
+            Seen known = first.get(run.position());
+            // A subscription may have only the start of a run that a line still has whole.
+            if (run.endPosition() - 1 > after && (known == null || known.run.count() <= run.count())) {
                 first.put(run.position(), new Seen(run, attempts));
             }
             if (first.size() > most) {

@@ -16,6 +16,8 @@ import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.Pageable;
+import io.sluice.queuegroups.machine.store.Paging;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -23,6 +25,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -139,6 +142,14 @@ public interface Queue {
     default void forEachDeliverable(Predicate<Chunk> wanted, Consumer<Run> visitor) {
         forEachRun(wanted, visitor);
     }
+
+    /** The lines whose runs can be paged, by id, to look at. */
+    default Map<Long, Pageable> pageable() {
+        return Map.of();
+    }
+
+    /** Ignores a line that is not {@link #pageable}. */
+    default void page(long lineId, Paging paging) {}
 
     long heldMessages();
 

@@ -41,6 +41,8 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.Pageable;
+import io.sluice.queuegroups.machine.store.Paging;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -50,6 +52,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -458,6 +461,16 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
         lines.forEachRun(wanted, visitor);
         deleted.forEachRun(wanted, visitor);
+    }
+
+    @Override
+    public Map<Long, Pageable> pageable() {
+        return lines.pageable();
+    }
+
+    @Override
+    public void page(long lineId, Paging paging) {
+        lines.page(lineId, paging);
     }
 
     @Override

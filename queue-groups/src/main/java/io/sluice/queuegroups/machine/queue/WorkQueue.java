@@ -34,6 +34,8 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.LaneSource;
+import io.sluice.queuegroups.machine.store.Pageable;
+import io.sluice.queuegroups.machine.store.Paging;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -44,6 +46,7 @@ import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -451,6 +454,16 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
             bucket.rewrite(wanted, wantedRun, rewriter, unlimited);
         }
         subscription.relocate(wantedRun, rewriter);
+    }
+
+    @Override
+    public Map<Long, Pageable> pageable() {
+        return log.pageable();
+    }
+
+    @Override
+    public void page(long lineId, Paging paging) {
+        pageable().values().forEach(line -> line.page(paging));
     }
 
     @Override

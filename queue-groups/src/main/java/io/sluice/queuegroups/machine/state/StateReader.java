@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.state;
 import io.sluice.protocol.FormatFeature;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ public final class StateReader {
     private final ByteBuffer in;
     private final @Nullable Renumbering renumbering;
     private int version = 1;
+    private LongUnaryOperator pagePlaces = place -> place;
 
     public StateReader(ByteBuffer in) {
         this(in, null);
@@ -47,6 +49,16 @@ public final class StateReader {
     /** The reverse of {@link #queueId}. */
     public long storedId(long queueId) {
         return renumbering == null ? queueId : renumbering.storedId(queueId);
+    }
+
+    /** For a group whose index pages were copied to other places of the log. */
+    public void pagesAt(LongUnaryOperator newPlaces) {
+        pagePlaces = newPlaces;
+    }
+
+    /** The place of every index page must pass through here. */
+    public long pagePlace(long stored) {
+        return pagePlaces.applyAsLong(stored);
     }
 
     /** An imported definition is older than all of this cluster. */

@@ -53,6 +53,8 @@ public final class LaneSource implements ReadyRuns {
 
     private static final int SHARED_LANES = 64;
 
+    private static final int MAX_SORTED_AHEAD = 1_000_000;
+
     /** There are many lines, so each keeps fewer runs decoded. */
     private static final int CHUNK_RUNS = 16;
 
@@ -189,7 +191,12 @@ public final class LaneSource implements ReadyRuns {
     }
 
     public boolean canSort() {
-        return !unsorted.isEmpty() && !awaitsLanes;
+        return !unsorted.isEmpty() && !awaitsLanes && !isSortedFarEnough();
+    }
+
+    /** Whether sorting must wait for consumers: it brings paged runs into the heap, where lanes keep them. */
+    public boolean isSortedFarEnough() {
+        return messages - unsortedMessages() >= MAX_SORTED_AHEAD && unsorted.hasPaged();
     }
 
     public List<RunDeque> unsortedLines() {
@@ -545,10 +552,10 @@ public final class LaneSource implements ReadyRuns {
         long minExpiryMs = in.i64();
         if (in.has(FormatFeature.LIVE_OPTIONS)) {
             source.minTtlFromMs = in.i64();
-            source.unsorted.read(in, LaneSource::line);
+            source.unsorted.read(in, ledger.pages(), LaneSource::line);
         }
         for (int left = in.count(); left > 0; left--) {
-            Lane lane = source.put(new Lane(in.i32(), in.varint(), line(RunDeque.read(in))));
+            Lane lane = source.put(new Lane(in.i32(), in.varint(), line(RunDeque.read(in, ledger.pages()))));
             if (!lane.ready.isEmpty()) {
                 source.settle(lane);
             }

@@ -12,6 +12,7 @@ public final class Ledger implements Storage {
     private final long tenantId;
     private final PinTable pins;
     private final ShardTotals totals;
+    private final IndexPages pages;
     /** Of each group that has any, by its id: where one must go, it may be another group's. */
     private final TreeMap<Long, IdleProducers> producers = new TreeMap<>();
 
@@ -38,10 +39,11 @@ public final class Ledger implements Storage {
 
     /** A ledger that counts against no bounds of a shard. */
     public Ledger(long tenantId, PinTable pins) {
-        this(tenantId, pins, new ShardTotals());
+        this(tenantId, pins, new ShardTotals(), new IndexPages(pins, IndexPages.Source.NONE));
     }
 
-    public Ledger(long tenantId, PinTable pins, ShardTotals totals) {
+    public Ledger(long tenantId, PinTable pins, ShardTotals totals, IndexPages pages) {
+        this.pages = pages;
         this.totals = totals;
         this.tenantId = tenantId;
         this.pins = pins;
@@ -49,6 +51,11 @@ public final class Ledger implements Storage {
 
     public long tenantId() {
         return tenantId;
+    }
+
+    /** Those of its shard. */
+    public IndexPages pages() {
+        return pages;
     }
 
     @Override

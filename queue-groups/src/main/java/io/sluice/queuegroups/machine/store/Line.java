@@ -8,14 +8,12 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import it.unimi.dsi.fastutil.longs.Long2IntAVLTreeMap;
 import it.unimi.dsi.fastutil.longs.Long2IntSortedMap;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +24,14 @@ import org.jspecify.annotations.Nullable;
  * released in steps, see {@link #trim}.
  *
  * <p><em>Invariants:</em> exactly the messages from {@code front} on are held. No place lies before it: readers from
- * which messages were dropped stand at the front, even if they do not know it yet.
+ * which messages were dropped stand at the front, even if they do not know it yet. Only the first chunk may begin before
+ * the front, and only if it is not paged.
  */
-public final class Line {
+public final class Line implements Pageable {
     private static final RunDeque.Rewriter UNCHANGED = (run, kept) -> kept.accept(run);
 
     private final Storage storage;
-    /** By end position. The first one may begin before the front. */
-    private final TreeMap<Long, Chunk> sealed = new TreeMap<>();
-
-    private final ArrayList<Run> tail = new ArrayList<>(2);
+    private final LineRuns stored = new LineRuns();
     /** Position to number of readers. */
     private final Long2IntAVLTreeMap places = new Long2IntAVLTreeMap();
 
@@ -50,8 +46,6 @@ public final class Line {
     /** At most the earliest fixed expiry in a chunk or the tail. It only saves searches, so it is not stored. */
     private long minExpiryMs;
 
-    private int chunkRuns = RunDeque.CHUNK_RUNS;
-
     /** Readers get nothing from here on. It follows from the open transactions, so it is not stored. */
     long unstableFrom = Long.MAX_VALUE;
 
@@ -64,7 +58,7 @@ public final class Line {
 
     /** For one in which runs are looked up in any order: fewer of them are decoded to find one. */
     public void sealEvery(int runs) {
-        chunkRuns = runs;
+        stored.chunkRuns = runs;
     }
 
     /** Messages held. */
@@ -87,7 +81,7 @@ public final class Line {
         return released;
     }
 
-    /** No message before this position is held. */
+    @Override
     public long front() {
         return front;
     }
@@ -99,6 +93,30 @@ public final class Line {
 
     public StableView stable() {
         return new StableView(this);
+    }
+
+    @Override
+    public long stableEnd() {
+        return stable().end();
+    }
+
+    @Override
+    public Collection<Chunk> chunks() {
+        return stored.sealed.values();
+    }
+
+    @Override
+    public Collection<Run> tail() {
+        return stored.tail;
+    }
+
+    @Override
+    public void page(Paging paging) {
+        if (paging.start() >= front) {
+            edits++;
+            stored.page(paging);
+            stored.removeUpTo(front);
+        }
     }
 
     /** Changes when runs were replaced by others. */
@@ -114,11 +132,7 @@ public final class Line {
     public void add(Run run) {
         hold(run);
         end = run.endPosition();
-        tail.add(run);
-        if (tail.size() >= chunkRuns) {
-            sealed.put(end, Chunk.seal(tail));
-            tail.clear();
-        }
+        stored.add(run);
     }
 
     private void hold(Run run) {
@@ -132,16 +146,15 @@ public final class Line {
     void prepend(List<Run> runs) {
         edits++;
         // The front moves back, so what was released must go from the first part.
-        if (sealed.isEmpty()) {
-            tail.replaceAll(this::live);
-        } else {
-            sealed.put(
-                    sealed.firstKey(),
-                    Chunk.seal(rewritten(sealed.firstEntry().getValue().runList(), UNCHANGED)));
+        Chunk oldest = stored.chunk(0);
+        if (oldest == null) {
+            stored.replaceTail(stored.tail.stream().map(this::live).toList());
+        } else if (!oldest.isPaged()) {
+            stored.put(Chunk.seal(rewritten(oldest.runList(), UNCHANGED)));
         }
         runs.forEach(this::hold);
         Chunk chunk = Chunk.seal(runs);
-        sealed.put(chunk.endPosition(), chunk);
+        stored.put(chunk);
         front = chunk.startPosition();
         end = Math.max(end, chunk.endPosition());
     }
@@ -181,8 +194,8 @@ public final class Line {
 
     /** The oldest messages, null where there are none. */
     public @Nullable Run first() {
-        Run stored = first.at(front);
-        return stored == null ? null : live(stored);
+        Run oldest = first.at(front);
+        return oldest == null ? null : live(oldest);
     }
 
     /** Releases some of the oldest messages whether or not they were read. @return how many a reader had not read */
@@ -203,7 +216,7 @@ public final class Line {
     public void inherit(RunDeque runs) {
         runs.forEachChunk(chunk -> {
             front = Math.min(front, chunk.startPosition());
-            sealed.put(chunk.endPosition(), chunk);
+            stored.put(chunk);
         });
         added += runs.messages();
         bytes += runs.bytes();
@@ -211,6 +224,7 @@ public final class Line {
 
     /** Removes the messages before the position, which its storage goes on holding. Decodes two chunks at most. */
     public RunDeque takeBefore(long position) {
+        stored.loadBetween(position, position);
         RunDeque taken = new RunDeque();
         Consumer<Run> cut = run -> {
             long from = Math.max(front, run.position());
@@ -219,19 +233,18 @@ public final class Line {
                 taken.add(run.part((int) (from - run.position()), (int) count));
             }
         };
-        for (Chunk chunk : sealed.values()) {
+        for (Chunk chunk : chunks()) {
             if (chunk.startPosition() >= front && chunk.endPosition() <= position) {
                 taken.add(chunk);
             } else if (chunk.startPosition() < position) {
                 chunk.forEach(cut);
             }
         }
-        tail.forEach(cut);
+        tail().forEach(cut);
         front = Math.max(front, position);
         released += taken.messages();
         bytes -= taken.bytes();
-        sealed.headMap(front, true).clear();
-        tail.removeIf(run -> run.endPosition() <= front);
+        stored.removeUpTo(front);
         raisePlaces();
         return taken;
     }
@@ -284,31 +297,12 @@ public final class Line {
 
     /** Messages from a position on that is not before the front. */
     public long countFrom(long position) {
-        if (end - front == messages()) {
-            return end - position;
-        }
-        ToLongFunction<Run> counted = run -> Math.max(0, run.endPosition() - Math.max(position, run.position()));
-        long count = tail.stream().mapToLong(counted).sum();
-        for (Chunk chunk : sealed.tailMap(position, false).values()) {
-            count += chunk.startPosition() >= position
-                    ? chunk.messages()
-                    : chunk.runList().stream().mapToLong(counted).sum();
-        }
-        return count;
+        return end - front == messages() ? end - position : stored.countFrom(position);
     }
 
     /** About the bytes of the messages from a position on. Decodes nothing. */
     public long bytesFrom(long position) {
-        long sum = 0;
-        for (Chunk chunk : sealed.tailMap(position, false).values()) {
-            double part = (double) (chunk.endPosition() - position) / (chunk.endPosition() - chunk.startPosition());
-            sum += (long) (chunk.bytes() * Math.min(1, part));
-        }
-        return sum
-                + tail.stream()
-                        .filter(run -> run.endPosition() > position)
-                        .mapToLong(Run::bytes)
-                        .sum();
+        return stored.bytesFrom(position);
     }
 
     /** Messages that some reader has yet to read. */
@@ -318,8 +312,9 @@ public final class Line {
 
     /** Position of the first message that entered at that time or later, else the end. */
     public long positionAt(long timeMs) {
-        long low = front;
-        long high = end;
+        long[] bounds = stored.around(timeMs, front, end);
+        long low = bounds[0];
+        long high = bounds[1];
         LineCursor cursor = new LineCursor(this);
         while (low < high) {
             long middle = (low + high) >>> 1;
@@ -340,24 +335,20 @@ public final class Line {
 
     /** Releases messages of the first run, those before {@code limit} only. */
     private int release(long limit, int most) {
-        Run stored = first.at(front);
-        if (stored == null || stored.position() >= limit) {
+        Run oldest = first.at(front);
+        if (oldest == null || oldest.position() >= limit) {
             front = limit;
             return 0;
         }
-        Run rest = live(stored);
+        stored.loadAt(front);
+        Run rest = live(oldest);
         int count = (int) Math.min(Math.min(most, rest.count()), limit - rest.position());
-        Run part = stored.part(rest.ordinal() - stored.ordinal(), count);
+        Run part = oldest.part(rest.ordinal() - oldest.ordinal(), count);
         storage.release(part);
         released += count;
         bytes -= part.bytes();
         front = part.endPosition();
-        while (!sealed.isEmpty() && sealed.firstKey() <= front) {
-            sealed.pollFirstEntry();
-        }
-        while (!tail.isEmpty() && tail.get(0).endPosition() <= front) {
-            tail.remove(0);
-        }
+        stored.removeUpTo(front);
         return count;
     }
 
@@ -373,34 +364,41 @@ public final class Line {
             return -1;
         }
         long before = added;
-        Chunk chunk = sealed.values().stream()
+        Chunk chunk = chunks().stream()
                 .filter(each -> ttl.ownEndMs(each.minExpiryMs()) <= nowMs)
                 .findFirst()
                 .orElse(null);
+        if (chunk != null && chunk.isPaged()) {
+            long partEnd = PagedRuns.of(chunk).parts().stream()
+                    .map(PagedRuns::sums)
+                    .filter(part -> ttl.ownEndMs(part.minExpiryMs()) <= nowMs)
+                    .findFirst()
+                    .orElseThrow()
+                    .endPosition();
+            stored.loadAt(partEnd - 1);
+            chunk = stored.chunk(partEnd - 1);
+        }
         if (chunk != null) {
-            sealed.remove(chunk.endPosition());
+            stored.sealed.remove(chunk.endPosition());
             List<Run> kept = withoutExpired(chunk.runList(), ttl, nowMs, readers);
             if (!kept.isEmpty()) {
-                Chunk rest = Chunk.seal(kept);
-                sealed.put(rest.endPosition(), rest);
+                stored.put(Chunk.seal(kept));
             }
             return before - added;
         }
         minExpiryMs = LongStream.concat(
-                        sealed.values().stream().mapToLong(Chunk::minExpiryMs),
-                        tail.stream().mapToLong(Run::expiryMs))
+                        chunks().stream().mapToLong(Chunk::minExpiryMs),
+                        tail().stream().mapToLong(Run::expiryMs))
                 .min()
                 .orElse(Run.NEVER);
         if (ttl.ownEndMs(minExpiryMs) > nowMs) {
             return -1;
         }
-        List<Run> kept = withoutExpired(tail, ttl, nowMs, readers);
-        tail.clear();
-        tail.addAll(kept);
+        stored.replaceTail(withoutExpired(tail(), ttl, nowMs, readers));
         return before - added;
     }
 
-    private List<Run> withoutExpired(List<Run> runs, Ttl ttl, long nowMs, Supplier<List<LineReader>> readers) {
+    private List<Run> withoutExpired(Collection<Run> runs, Ttl ttl, long nowMs, Supplier<List<LineReader>> readers) {
         edits++;
         RemovedRuns removed = new RemovedRuns();
         List<Run> kept = rewritten(runs, (run, stays) -> {
@@ -421,7 +419,7 @@ public final class Line {
     public void remove(DropCommand drop, List<LineReader> readers) {
         edits++;
         RunThinning thinning = new RunThinning(drop, storage);
-        seal(rewritten(takeAround(drop.start(), drop.end()), thinning));
+        stored.seal(rewritten(stored.takeAround(drop.start(), drop.end()), thinning));
         added -= thinning.removed.count();
         bytes -= thinning.removedBytes();
         thinning.removed.tell(readers, drop.start() < unstableFrom);
@@ -436,34 +434,10 @@ public final class Line {
         edits++;
         all.forEach(this::hold);
         long to = all.get(all.size() - 1).endPosition();
-        all.addAll(rewritten(takeAround(all.get(0).position(), to), UNCHANGED));
+        all.addAll(rewritten(stored.takeAround(all.get(0).position(), to), UNCHANGED));
         all.sort(Comparator.comparingLong(Run::position));
         end = Math.max(end, to);
-        seal(all);
-    }
-
-    private void seal(List<Run> runs) {
-        int chunkCount = (runs.size() + chunkRuns - 1) / chunkRuns;
-        for (int i = 0; i < chunkCount; i++) {
-            Chunk chunk = Chunk.seal(runs.subList(runs.size() * i / chunkCount, runs.size() * (i + 1) / chunkCount));
-            sealed.put(chunk.endPosition(), chunk);
-        }
-    }
-
-    /** Takes out the parts that have these positions, and a small chunk before them, so that small ones merge. */
-    private List<Run> takeAround(long from, long to) {
-        Map.Entry<Long, Chunk> before = sealed.floorEntry(from);
-        Chunk next = before != null && before.getValue().runs() < chunkRuns / 2 ? before.getValue() : chunk(from);
-        List<Run> runs = new ArrayList<>();
-        for (; next != null && next.startPosition() < to; next = chunk(from)) {
-            sealed.remove(next.endPosition());
-            next.forEach(runs::add);
-        }
-        if (next == null) {
-            runs.addAll(tail);
-            tail.clear();
-        }
-        return runs;
+        stored.seal(all);
     }
 
     /** The part of the run that is held. */
@@ -475,23 +449,12 @@ public final class Line {
     /** The chunk that has the first message from the position on; null where that is in the tail. */
     @Nullable
     Chunk chunk(long position) {
-        Map.Entry<Long, Chunk> entry = sealed.higherEntry(position);
-        return entry == null ? null : entry.getValue();
+        return stored.chunk(position);
     }
 
     @Nullable
     Run inTail(long position) {
-        int low = 0;
-        int high = tail.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (tail.get(middle).endPosition() <= position) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low == tail.size() ? null : tail.get(low);
+        return stored.tail.find(position);
     }
 
     /**
@@ -509,12 +472,11 @@ public final class Line {
 
     /** Sees the runs held, those of unwanted chunks excepted. */
     public void forEach(Predicate<Chunk> wanted, Consumer<Run> visitor) {
-        for (Chunk chunk : sealed.values()) {
-            if (wanted.test(chunk)) {
-                chunk.iterator().forEachRemaining(run -> visit(run, visitor));
-            }
+        Consumer<Run> held = run -> visit(run, visitor);
+        for (Chunk chunk : chunks()) {
+            chunk.forEach(wanted, chunk.isPaged() ? visitor : held);
         }
-        tail.forEach(run -> visit(run, visitor));
+        tail().forEach(held);
     }
 
     private void visit(Run run, Consumer<Run> visitor) {
@@ -526,19 +488,19 @@ public final class Line {
     /** Rewrites the parts that hold a run wanted; the replacements have the same positions. */
     public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
         edits++;
-        for (Map.Entry<Long, Chunk> entry : sealed.entrySet()) {
-            if (wanted.test(entry.getValue())) {
-                entry.setValue(Chunk.seal(rewritten(entry.getValue().runList(), rewriter)));
+        for (Chunk chunk : chunks().stream().filter(wanted).toList()) {
+            if (chunk.isPaged()) {
+                PagedRuns.of(chunk).rewrite(wanted, rewriter, new WorkBudget(Integer.MAX_VALUE), stored::put);
+            } else {
+                stored.put(Chunk.seal(rewritten(chunk.runList(), rewriter)));
             }
         }
-        if (tail.stream().anyMatch(wantedRun)) {
-            List<Run> runs = rewritten(tail, rewriter);
-            tail.clear();
-            tail.addAll(runs);
+        if (tail().stream().anyMatch(wantedRun)) {
+            stored.replaceTail(rewritten(tail(), rewriter));
         }
     }
 
-    private List<Run> rewritten(List<Run> runs, RunDeque.Rewriter rewriter) {
+    private List<Run> rewritten(Collection<Run> runs, RunDeque.Rewriter rewriter) {
         List<Run> result = new ArrayList<>(runs.size() + 1);
         runs.forEach(run -> visit(run, live -> rewriter.rewrite(live, result::add)));
         return result;
@@ -558,6 +520,9 @@ public final class Line {
             sums[0] += run.count();
             sums[1] += run.bytes();
         });
+        Check.that(
+                chunks().stream().noneMatch(chunk -> chunk.isPaged() && chunk.startPosition() < front),
+                "a paged chunk begins before the front");
         Check.same(sums[0], messages(), "messages of a line");
         Check.same(sums[1], bytes, "bytes of a line");
         Long2IntAVLTreeMap expected = new Long2IntAVLTreeMap();
@@ -567,7 +532,7 @@ public final class Line {
 
     /** About what its runs take in memory. */
     public long heapBytes() {
-        return RunDeque.heapBytes(sealed.values(), tail.size());
+        return stored.heapBytes();
     }
 
     public void write(StateWriter out) {
@@ -575,23 +540,22 @@ public final class Line {
         out.varint(end);
         out.varint(added);
         out.varint(released);
-        out.varint(sealed.size());
-        sealed.values().forEach(chunk -> chunk.write(out));
-        RunCodec.writeAll(tail, tail.size(), out);
+        stored.write(out);
+    }
+
+    /** For a line that is never paged. */
+    public static Line read(StateReader in, Storage storage) {
+        return read(in, storage, null);
     }
 
     /** Without its readers: each enters again. */
-    public static Line read(StateReader in, Storage storage) {
+    public static Line read(StateReader in, Storage storage, @Nullable IndexPages pages) {
         Line line = new Line(storage, in.varint());
         line.end = in.varint();
         line.added = in.varint();
         line.released = in.varint();
-        for (int left = in.count(); left > 0; left--) {
-            Chunk chunk = Chunk.read(in);
-            line.sealed.put(chunk.endPosition(), chunk);
-        }
-        RunCodec.readAll(in, line.tail::add);
-        line.forEach(chunk -> true, run -> {
+        line.stored.read(in, pages);
+        line.forEach(Places.OF_MESSAGES, run -> {
             line.bytes += run.bytes();
             storage.hold(run);
         });

@@ -39,7 +39,11 @@ public final class LineCursor {
             return next;
         }
         Chunk found = line.chunk(position);
-        chunk = found == null ? null : found.iterator();
+        if (found != null && found.isPaged() && position <= found.startPosition()) {
+            chunk = null;
+            return found.first();
+        }
+        chunk = found == null ? null : found.iterator(position);
         return found == null ? line.inTail(position) : next(position);
     }
 

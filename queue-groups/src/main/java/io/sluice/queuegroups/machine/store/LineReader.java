@@ -156,7 +156,7 @@ public final class LineReader implements UnreadMessages {
     /** When its next message was published; {@link Run#NEVER} without one. Leaves no trace in the state. */
     @Override
     public long oldestMs() {
-        Run next = new LineCursor(line).at(Math.max(position, line.front()));
+        Run next = cursor.at(Math.max(position, line.front()));
         return next == null ? Run.NEVER : next.publishedMs();
     }
 

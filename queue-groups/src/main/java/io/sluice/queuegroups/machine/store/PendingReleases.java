@@ -50,8 +50,8 @@ public final class PendingReleases {
         }
     }
 
-    public void forEach(Consumer<Run> visitor) {
-        pending.forEach(runs -> runs.forEach(visitor));
+    public void forEach(Places places, Consumer<Run> visitor) {
+        pending.forEach(runs -> runs.forEach(places, visitor));
         tables.forEach(table -> table.forEach(block -> true, row -> visitor.accept(row.run())));
     }
 
@@ -66,8 +66,8 @@ public final class PendingReleases {
 
     public void read(StateReader in) {
         for (int left = in.count(); left > 0; left--) {
-            RunDeque runs = RunDeque.read(in);
-            runs.forEach(ledger::hold);
+            RunDeque runs = RunDeque.read(in, ledger.pages());
+            runs.forEach(Places.OF_MESSAGES, ledger::hold);
             pending.addLast(runs);
         }
         for (int left = in.has(FormatFeature.STATE_QUEUES) ? in.count() : 0; left > 0; left--) {

@@ -1,33 +1,41 @@
 package io.sluice.queuegroups.machine.store;
 
 import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.queuegroups.api.command.RelocateCommand;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The new place of messages that were appended again: says for each run what refers to the same messages now. */
-public final class Relocation implements RunDeque.Rewriter {
+public final class Relocation implements Mover {
     private final long newIndex;
     private final Ledger ledger;
     private final List<MessageRange> moves;
     private final int[] newOrdinals;
 
-    /**
-     * @param moves sorted by index and ordinal, none overlapping
-     * @param firstOrdinal of the first moved message in its new entry
-     */
-    public Relocation(long newIndex, int firstOrdinal, List<MessageRange> moves, Ledger ledger) {
+    private final boolean inAnyOrder;
+
+    /** @param firstOrdinal of the first moved message in its new entry */
+    public Relocation(long newIndex, int firstOrdinal, RelocateCommand command, Ledger ledger) {
         this.newIndex = newIndex;
         this.ledger = ledger;
-        this.moves = moves;
+        this.inAnyOrder = command.inAnyOrder();
+        this.moves = command.moves().stream().sorted(MessageRange.ORDER).toList();
         this.newOrdinals = new int[moves.size()];
         int ordinal = firstOrdinal;
-        for (int i = 0; i < newOrdinals.length; i++) {
-            newOrdinals[i] = ordinal;
-            ordinal += moves.get(i).count();
+        for (MessageRange move : command.moves()) {
+            newOrdinals[firstMoveAtOrAfter(move.index(), move.firstOrdinal())] = ordinal;
+            ordinal += move.count();
         }
     }
 
+    /** A chunk that is rewritten loses its released runs, so older layouts keep their coarser choice. */
     public boolean concerns(Chunk chunk) {
+        if (inAnyOrder || chunk.isPaged()) {
+            int next = firstMoveAtOrAfter(chunk.minIndex(), 0);
+            return next < moves.size() && moves.get(next).index() <= chunk.maxIndex();
+        }
         return !moves.isEmpty()
                 && chunk.maxIndex() >= moves.get(0).index()
                 && chunk.minIndex() <= moves.get(moves.size() - 1).index();
@@ -42,7 +50,7 @@ public final class Relocation implements RunDeque.Rewriter {
     @Override
     public void rewrite(Run run, Consumer<Run> replacement) {
         Run rest = run;
-        for (int i = firstMoveAtOrAfter(run); i < moves.size() && rest != null; i++) {
+        for (int i = firstMoveAtOrAfter(run.index(), run.ordinal()); i < moves.size() && rest != null; i++) {
             MessageRange move = moves.get(i);
             if (move.index() != run.index() || move.firstOrdinal() >= rest.ordinal() + rest.count()) {
                 break;
@@ -64,6 +72,24 @@ public final class Relocation implements RunDeque.Rewriter {
         }
     }
 
+    @Override
+    public @Nullable Run movedWhole(Run run) {
+        int i = firstMoveAtOrAfter(run.index(), run.ordinal());
+        long end = run.place() + run.count();
+        if (i == moves.size() || moves.get(i).place() >= end) {
+            return run;
+        }
+        MessageRange move = moves.get(i);
+        return move.place() <= run.place() && end <= move.place() + move.count()
+                ? run.storedAt(newIndex, newOrdinals[i] + run.ordinal() - move.firstOrdinal())
+                : null;
+    }
+
+    @Override
+    public Run movedPage(Run page) {
+        return Objects.requireNonNull(movedWhole(page));
+    }
+
     private Run moved(Run run, int ordinal) {
         Run stored = run.storedAt(newIndex, ordinal);
         ledger.hold(stored);
@@ -71,15 +97,15 @@ public final class Relocation implements RunDeque.Rewriter {
         return stored;
     }
 
-    /** Index of the first move that ends behind the run's first message. */
-    private int firstMoveAtOrAfter(Run run) {
+    /** Index of the first move that ends behind that message. */
+    private int firstMoveAtOrAfter(long index, int ordinal) {
         int low = 0;
         int high = moves.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
             MessageRange move = moves.get(middle);
-            boolean behind = move.index() < run.index()
-                    || move.index() == run.index() && move.firstOrdinal() + move.count() <= run.ordinal();
+            boolean behind =
+                    move.index() < index || move.index() == index && move.firstOrdinal() + move.count() <= ordinal;
             if (behind) {
                 low = middle + 1;
             } else {

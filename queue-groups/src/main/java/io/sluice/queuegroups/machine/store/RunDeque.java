@@ -6,6 +6,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -15,21 +16,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A first-in first-out line of runs whose heap does not grow much with its length: decoded runs at both ends, sealed
- * chunks between.
+ * A first-in first-out line of runs whose heap does not grow much with its length: lists of runs at both ends,
+ * sealed chunks between.
  *
  * <p><em>Invariants:</em> {@code messages} and {@code bytes} are the sums over all runs; {@code minExpiryMs} is at most
  * the earliest expiry, and {@code minTtlFromMs} at most the earliest start of the queue's TTL.
  */
-public final class RunDeque implements ReadyRuns {
+public final class RunDeque implements ReadyRuns, Pageable {
     /** Large enough that the object around a chunk costs little, small enough that rewriting one does too. */
     public static final int CHUNK_RUNS = 512;
     /** About what a decoded run takes in memory. */
     static final int RUN_HEAP_BYTES = 100;
 
-    private ArrayDeque<Run> head = new ArrayDeque<>(2);
+    /** A chunk that is opened takes about as much more memory as so many decoded runs. */
+    private static final int OPENING_RUNS = 40;
+
+    private RunList head = new RunList();
     private ArrayDeque<Chunk> sealed = new ArrayDeque<>(2);
-    private ArrayDeque<Run> tail = new ArrayDeque<>(2);
+    private RunList tail = new RunList();
     private long messages;
     private long bytes;
     private long overheadBytes;
@@ -77,13 +81,12 @@ public final class RunDeque implements ReadyRuns {
         overheadBytes += run.overheadBytes();
         minExpiryMs = Math.min(minExpiryMs, run.expiryMs());
         minTtlFromMs = Math.min(minTtlFromMs, run.ttlFromMs());
-        Run last = tail.peekLast();
+        Run last = tail.last();
         if (last != null && last.joins(run)) {
-            tail.pollLast();
-            tail.addLast(last.join(run));
+            tail.replaceLast(last.join(run));
             return;
         }
-        tail.addLast(run);
+        tail.add(run);
         if (tail.size() >= chunkRuns) {
             sealed.addLast(Chunk.seal(tail));
             tail.clear();
@@ -96,7 +99,7 @@ public final class RunDeque implements ReadyRuns {
         if (head.isEmpty()) {
             refill();
         }
-        return head.peekFirst();
+        return head.first();
     }
 
     /**
@@ -107,7 +110,7 @@ public final class RunDeque implements ReadyRuns {
     public Run first() {
         Chunk chunk = sealed.peekFirst();
         if (!head.isEmpty() || chunk == null) {
-            return head.isEmpty() ? tail.peekFirst() : head.peekFirst();
+            return head.isEmpty() ? tail.first() : head.first();
         }
         return chunk.first();
     }
@@ -118,10 +121,11 @@ public final class RunDeque implements ReadyRuns {
         if (first == null) {
             throw new IllegalStateException("nothing to take");
         }
-        head.pollFirst();
         if (n < first.count()) {
-            head.addFirst(first.after(n));
+            head.replaceFirst(first.after(n));
             first = first.first(n);
+        } else {
+            head.removeFirst();
         }
         messages -= first.count();
         bytes -= first.bytes();
@@ -192,10 +196,22 @@ public final class RunDeque implements ReadyRuns {
         while (lines.size() > 1) {
             RunDeque first = lines.remove();
             all.add(first.take(Integer.MAX_VALUE));
+            first.movePaged(Objects.requireNonNull(lines.element().peek()).position(), all);
             enter.accept(first);
         }
         lines.forEach(last -> last.forEachChunk(all::add));
         return all;
+    }
+
+    /** Moves its first chunks to another one as long as they are paged and end by the position. Reads no page. */
+    public void movePaged(long endPosition, RunDeque to) {
+        Chunk chunk = head.isEmpty() ? sealed.peekFirst() : null;
+        for (; chunk != null && chunk.isPaged() && chunk.endPosition() <= endPosition; chunk = sealed.peekFirst()) {
+            to.add(sealed.removeFirst());
+            messages -= chunk.messages();
+            bytes -= chunk.bytes();
+            overheadBytes -= chunk.overheadBytes();
+        }
     }
 
     /**
@@ -212,8 +228,10 @@ public final class RunDeque implements ReadyRuns {
                 all.append(first);
             } else if (a.position() < b.position()) {
                 all.add(first.take((int) Math.min(a.count(), b.position() - a.position())));
+                first.movePaged(b.position(), all);
             } else if (b.position() < a.position()) {
                 all.add(second.take((int) Math.min(b.count(), a.position() - b.position())));
+                second.movePaged(a.position(), all);
             } else {
                 repeated.accept(second.take(a.count()));
             }
@@ -254,9 +272,9 @@ public final class RunDeque implements ReadyRuns {
         all.overheadBytes = overheadBytes;
         all.minExpiryMs = minExpiryMs;
         all.minTtlFromMs = minTtlFromMs;
-        head = new ArrayDeque<>(2);
+        head = new RunList();
         sealed = new ArrayDeque<>(2);
-        tail = new ArrayDeque<>(2);
+        tail = new RunList();
         messages = 0;
         bytes = 0;
         overheadBytes = 0;
@@ -269,33 +287,76 @@ public final class RunDeque implements ReadyRuns {
     public static long heapBytes(Iterable<RunDeque> deques) {
         long sum = 0;
         for (RunDeque deque : deques) {
-            sum += heapBytes(deque.sealed, deque.head.size() + deque.tail.size());
+            sum += Chunk.heapBytes(deque.sealed) + deque.head.heapBytes() + deque.tail.heapBytes();
         }
         return sum;
     }
 
-    /** What it takes beyond that once a consumer makes it decode its first chunk. */
+    /** An upper estimate of {@link #heapBytes} that is the same on all replicas, so the state may hold it. */
+    public long replicatedHeapBytes() {
+        return Chunk.heapBytes(sealed) + (long) RUN_HEAP_BYTES * (head.size() + tail.size());
+    }
+
+    /** What it takes beyond that once a consumer makes it open its first chunk. */
     public long decodingBytes() {
-        return sealed.isEmpty() ? 0 : (long) Math.max(0, chunkRuns - head.size()) * RUN_HEAP_BYTES;
-    }
-
-    static long heapBytes(Iterable<Chunk> chunks, long decodedRuns) {
-        long sum = decodedRuns * RUN_HEAP_BYTES;
-        for (Chunk chunk : chunks) {
-            sum += chunk.heapBytes();
-        }
-        return sum;
+        int runs = Math.min(chunkRuns, OPENING_RUNS);
+        return sealed.isEmpty() ? 0 : (long) Math.max(0, runs - head.size()) * RUN_HEAP_BYTES;
     }
 
     private void refill() {
         Chunk chunk = sealed.pollFirst();
+        if (chunk != null && chunk.isPaged()) {
+            List<Chunk> parts = new ArrayList<>(2);
+            long start = chunk.startPosition();
+            PagedRuns.of(chunk).load(part -> part.startPosition() == start, 0, parts::add);
+            parts.subList(1, parts.size()).forEach(sealed::addFirst);
+            chunk = parts.get(0);
+        }
         if (chunk != null) {
-            chunk.forEach(head::addLast);
+            chunk.forEach(head::add);
         } else if (!tail.isEmpty()) {
-            ArrayDeque<Run> empty = head;
+            RunList empty = head;
             head = tail;
             tail = empty;
         }
+    }
+
+    @Override
+    public long front() {
+        return 0;
+    }
+
+    @Override
+    public long stableEnd() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public Collection<Chunk> chunks() {
+        return sealed;
+    }
+
+    @Override
+    public Collection<Run> tail() {
+        return tail;
+    }
+
+    @Override
+    public void page(Paging paging) {
+        List<Run> oldest = tail.takeUpTo(paging.end());
+        if (!oldest.isEmpty()) {
+            sealed.addLast(Chunk.seal(oldest));
+        }
+        ArrayDeque<Chunk> later = new ArrayDeque<>();
+        while (!sealed.isEmpty() && sealed.getLast().endPosition() > paging.start()) {
+            later.addFirst(sealed.removeLast());
+        }
+        List<Chunk> concerned = new ArrayList<>();
+        while (!later.isEmpty() && paging.concerns(later.getFirst())) {
+            concerned.add(later.removeFirst());
+        }
+        sealed.addAll(paging.replace(concerned));
+        sealed.addAll(later);
     }
 
     /** Sees every run once, in order. */
@@ -307,9 +368,7 @@ public final class RunDeque implements ReadyRuns {
     public void forEach(Predicate<Chunk> wanted, Consumer<Run> visitor) {
         head.forEach(visitor);
         for (Chunk chunk : sealed) {
-            if (wanted.test(chunk)) {
-                chunk.forEach(visitor);
-            }
+            chunk.forEach(wanted, visitor);
         }
         tail.forEach(visitor);
     }
@@ -325,7 +384,7 @@ public final class RunDeque implements ReadyRuns {
             return false;
         }
         for (Chunk chunk : sealed) {
-            if (wanted.test(chunk) && !chunk.runList().stream().allMatch(visitor)) {
+            if (wanted.test(chunk) && !chunk.visit(visitor)) {
                 return false;
             }
         }
@@ -352,7 +411,10 @@ public final class RunDeque implements ReadyRuns {
         }
         ArrayDeque<Chunk> chunks = new ArrayDeque<>(sealed.size() + 1);
         for (Chunk chunk : sealed) {
-            if (wanted.test(chunk) && budget.take(chunk.runs())) {
+            boolean isWanted = wanted.test(chunk);
+            if (isWanted && chunk.isPaged() && !budget.exhausted()) {
+                PagedRuns.of(chunk).rewrite(wanted, rewriter, budget, chunks::addLast);
+            } else if (isWanted && budget.take(chunk.runs())) {
                 List<Run> runs = new ArrayList<>(chunk.runs());
                 chunk.forEach(run -> rewriter.rewrite(run, runs::add));
                 if (!runs.isEmpty()) {
@@ -384,21 +446,22 @@ public final class RunDeque implements ReadyRuns {
         if (tail.isEmpty() && !sealed.isEmpty()) {
             return sealed.getLast().endPosition();
         }
-        Run last = tail.isEmpty() ? head.peekLast() : tail.peekLast();
+        Run last = tail.isEmpty() ? head.last() : tail.last();
         return last == null ? 0 : last.endPosition();
     }
 
     /** After a rewrite that divided runs: keeps each part small enough for the next one. */
     public void splitLargeParts() {
         int most = 2 * chunkRuns;
-        if (head.size() <= most && tail.size() <= most && sealed.stream().allMatch(chunk -> chunk.runs() <= most)) {
+        Predicate<Chunk> isLarge = chunk -> chunk.runs() > most && !chunk.isPaged();
+        if (head.size() <= most && tail.size() <= most && sealed.stream().noneMatch(isLarge)) {
             return;
         }
         ArrayDeque<Chunk> before = sealed;
         sealed = new ArrayDeque<>(before.size() + 2);
         sealAll(List.copyOf(head));
         for (Chunk chunk : before) {
-            if (chunk.runs() > most) {
+            if (isLarge.test(chunk)) {
                 sealAll(chunk.runList());
             } else {
                 sealed.addLast(chunk);
@@ -415,9 +478,9 @@ public final class RunDeque implements ReadyRuns {
         }
     }
 
-    private static ArrayDeque<Run> rewritten(ArrayDeque<Run> runs, Rewriter rewriter) {
-        ArrayDeque<Run> result = new ArrayDeque<>(runs.size() + 1);
-        runs.forEach(run -> rewriter.rewrite(run, result::addLast));
+    private static RunList rewritten(RunList runs, Rewriter rewriter) {
+        RunList result = new RunList();
+        runs.forEach(run -> rewriter.rewrite(run, result::add));
         return result;
     }
 
@@ -460,13 +523,18 @@ public final class RunDeque implements ReadyRuns {
         }
     }
 
+    /** For one that is never paged. */
     public static RunDeque read(StateReader in) {
+        return read(in, null);
+    }
+
+    public static RunDeque read(StateReader in, @Nullable IndexPages pages) {
         RunDeque deque = new RunDeque();
-        RunCodec.readAll(in, deque.head::addLast);
+        RunCodec.readAll(in, deque.head::add);
         for (int left = in.count(); left > 0; left--) {
-            deque.sealed.addLast(Chunk.read(in));
+            deque.sealed.addLast(Chunk.read(in, pages));
         }
-        RunCodec.readAll(in, deque.tail::addLast);
+        RunCodec.readAll(in, deque.tail::add);
         deque.recount();
         deque.minExpiryMs = in.i64();
         if (in.has(FormatFeature.LIVE_OPTIONS)) {

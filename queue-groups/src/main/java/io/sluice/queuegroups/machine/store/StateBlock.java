@@ -60,7 +60,8 @@ final class StateBlock {
                     Math.min(minIndex, maxIndex),
                     maxIndex,
                     0,
-                    0);
+                    0,
+                    null);
         }
         return summary;
     }

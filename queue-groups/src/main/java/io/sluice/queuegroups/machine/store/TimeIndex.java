@@ -17,6 +17,10 @@ public final class TimeIndex {
     public static final int BLOCK_BYTES = 1 << 20;
 
     public static final int RUN_BYTES = 4_096;
+
+    /** In its place where small runs are consolidated, so that many share the read of an entry. */
+    public static final int CONSOLIDATED_RUN_BYTES = 128;
+
     private static final int SPARE_BLOCKS = 64;
 
     private final LongArrayList ends = new LongArrayList();
@@ -37,12 +41,12 @@ public final class TimeIndex {
         return ends.isEmpty() ? start : ends.getLong(ends.size() - 1);
     }
 
-    /** @param greatestMs of the run's messages */
-    public void add(Run run, long greatestMs, Line line) {
+    /** @param greatestMs of the run's messages @param runBytes what the run weighs beside its bytes */
+    public void add(Run run, long greatestMs, Line line, int runBytes) {
         // Messages that reached the line in another way may have any time.
         long timeMs = run.position() == end() ? greatestMs : Long.MAX_VALUE;
         if (lastWeight >= BLOCK_BYTES) {
-            shrink(line);
+            shrink(line, runBytes);
             ends.add(run.endPosition());
             latestMs.add(timeMs);
             lastWeight = 0;
@@ -50,16 +54,16 @@ public final class TimeIndex {
         int last = ends.size() - 1;
         ends.set(last, run.endPosition());
         latestMs.set(last, Math.max(timeMs, latestMs.getLong(last)));
-        lastWeight += RUN_BYTES + run.bytes();
+        lastWeight += runBytes + run.bytes();
     }
 
     /** Forgets blocks before the front, and joins neighbours once compaction has left too many for the messages. */
-    private void shrink(Line line) {
+    private void shrink(Line line, int runBytes) {
         int gone = blockOf(line.front());
         if (gone > ends.size() / 8) {
             remove(0, gone);
         }
-        if (ends.size() > SPARE_BLOCKS + 2 * (line.bytes() + RUN_BYTES * line.messages()) / BLOCK_BYTES) {
+        if (ends.size() > SPARE_BLOCKS + 2 * (line.bytes() + runBytes * line.messages()) / BLOCK_BYTES) {
             int kept = (ends.size() + 1) / 2;
             for (int i = 0; i < kept; i++) {
                 int second = Math.min(2 * i + 1, ends.size() - 1);

@@ -33,6 +33,10 @@ final class UnsortedRuns {
         lines.get(lines.size() - 1).add(run);
     }
 
+    boolean hasPaged() {
+        return lines.stream().anyMatch(line -> line.chunks().stream().anyMatch(Chunk::isPaged));
+    }
+
     void removeEmpty() {
         lines.removeIf(RunDeque::isEmpty);
     }
@@ -66,9 +70,9 @@ final class UnsortedRuns {
     }
 
     /** @param prepare sets up each line as it was when it was written */
-    void read(StateReader in, UnaryOperator<RunDeque> prepare) {
+    void read(StateReader in, IndexPages pages, UnaryOperator<RunDeque> prepare) {
         for (int left = in.count(); left > 0; left--) {
-            lines.add(prepare.apply(RunDeque.read(in)));
+            lines.add(prepare.apply(RunDeque.read(in, pages)));
         }
     }
 }

@@ -34,7 +34,7 @@ final class TenantCommands {
     /** What producers send keeps its order, and so do the steps of a group's move. */
     private static boolean isUrgent(CommandType type) {
         return switch (type) {
-            case OPEN_PRODUCER, CLOSE_PRODUCER, PUBLISH, SKIP_SEQUENCES, RELOCATE, FORWARD -> false;
+            case OPEN_PRODUCER, CLOSE_PRODUCER, PUBLISH, SKIP_SEQUENCES, RELOCATE, INDEX_PAGE, FORWARD -> false;
             default -> !type.movesGroup();
         };
     }

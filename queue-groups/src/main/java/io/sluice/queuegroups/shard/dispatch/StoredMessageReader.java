@@ -33,7 +33,13 @@ public final class StoredMessageReader {
         /** The same, but the caller's thread takes the first entries if they are in memory. */
         MEMORY_FIRST,
         /** For work that has a rate of its own, and must not make a quiet tenant heavy. */
-        UNCOUNTED
+        UNCOUNTED,
+        /** The same, but a turn goes on with the messages of other tenants, so that a shared entry is read once. */
+        ACROSS_TENANTS;
+
+        private boolean counts() {
+            return this == COUNTED || this == MEMORY_FIRST;
+        }
     }
 
     /** Called in the order of the wanted list, by one thread at a time; {@code at} is the position in that list. */
@@ -115,7 +121,7 @@ public final class StoredMessageReader {
         if (next == request.wanted.size()) {
             request.done.complete();
         } else {
-            long bytes = request.mode == Mode.UNCOUNTED ? BodyReaders.UNCOUNTED : 0;
+            long bytes = request.mode.counts() ? 0 : BodyReaders.UNCOUNTED;
             BodyReaders.Job job =
                     new BodyReaders.Job(request.wanted.get(next).tenantId, bytes, () -> proceed(request, next, true));
             if (hasTurn) {
@@ -142,7 +148,8 @@ public final class StoredMessageReader {
         long readBytes = 0;
         long countedBytes = -BodyReaders.READ_BYTES; // The turn has counted one read.
         int at = from;
-        while (at < all.size() && all.get(at).tenantId == all.get(from).tenantId) {
+        while (at < all.size()
+                && (request.mode == Mode.ACROSS_TENANTS || all.get(at).tenantId == all.get(from).tenantId)) {
             Wanted next = all.get(at);
             if (request.receiver.skips(at)) {
                 at++;
@@ -164,7 +171,7 @@ public final class StoredMessageReader {
             countedBytes += messages == null ? 0 : messages.remaining();
             at = request.receiver.take(at, messages) ? at + 1 : all.size();
         }
-        if (hasTurn && request.mode != Mode.UNCOUNTED && countedBytes > 0) {
+        if (hasTurn && request.mode.counts() && countedBytes > 0) {
             readers.charge(all.get(from).tenantId, countedBytes, countedBytes * BodyReaders.WORK_NS_PER_BYTE);
         }
         return at;

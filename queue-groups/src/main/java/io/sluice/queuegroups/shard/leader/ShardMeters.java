@@ -47,6 +47,12 @@ public final class ShardMeters {
                 () -> machine.diverged() ? 1 : 0,
                 "shard",
                 number);
+        machine.countPageReads(
+                meters.counter(
+                        "sluice_shard_index_page_reads_total",
+                        "Index pages that were read from the log",
+                        "shard",
+                        number)::add);
         meters.gauge(
                 "sluice_shard_moves_groups",
                 "1 while a queue group arrives, or is held to leave",

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.DetachedGroup;
 import io.sluice.queuegroups.machine.move.GroupCapture;
 import io.sluice.queuegroups.machine.move.GroupImage;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -19,13 +20,15 @@ final class CapturedGroups {
     private final Map<Long, GroupCapture> captures = new LinkedHashMap<>();
     private final ArrayDeque<CopyPlan.Piece> planned = new ArrayDeque<>();
     private final MovingBodies bodies;
+    private final IndexPages.Source log;
     private final int pieceBytes;
     private @Nullable Opened opened;
     private long plannedFrom;
 
     private record Opened(long groupId, GroupImage image, DetachedGroup group) {}
 
-    CapturedGroups(List<GroupCapture> complete, MovingBodies bodies, int pieceBytes) {
+    CapturedGroups(List<GroupCapture> complete, MovingBodies bodies, IndexPages.Source log, int pieceBytes) {
+        this.log = log;
         complete.forEach(capture -> captures.put(capture.summary().id(), capture));
         this.bodies = bodies;
         this.pieceBytes = pieceBytes;
@@ -61,7 +64,7 @@ final class CapturedGroups {
         if (opened == null || opened.groupId != groupId) {
             planned.clear();
             GroupImage image = Objects.requireNonNull(captures.get(groupId)).image();
-            opened = new Opened(groupId, image, image.detach(groupId));
+            opened = new Opened(groupId, image, image.detach(groupId, log));
         }
         return opened;
     }

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 /**
  * Spreads over time what is copied of all groups that leave a shard. <em>Confined to:</em> the shard's context.
  */
-final class CopyPace {
+public final class CopyPace {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final long bytesPerSecond;
@@ -15,13 +15,13 @@ final class CopyPace {
     private long paidNs;
 
     /** @param steadyMs a clock that never jumps */
-    CopyPace(long bytesPerSecond, LongSupplier steadyMs) {
+    public CopyPace(long bytesPerSecond, LongSupplier steadyMs) {
         this.bytesPerSecond = bytesPerSecond;
         this.steadyMs = steadyMs;
     }
 
     /** Counts so many bytes. @return ms to wait before they are sent */
-    long count(long bytes) {
+    public long count(long bytes) {
         long nowNs = TimeUnit.MILLISECONDS.toNanos(steadyMs.getAsLong());
         long waitNs = Math.max(0, paidNs - nowNs);
         paidNs = nowNs + waitNs + bytes * SECOND_NS / bytesPerSecond;

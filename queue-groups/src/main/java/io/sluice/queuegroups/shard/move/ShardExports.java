@@ -141,7 +141,8 @@ public final class ShardExports {
             return groupIds.stream().map(now.moves()::capture).toList();
         });
         captures.forEach(capture -> machine.inSteps(capture::step));
-        return new CapturedGroups(captures, new MovingBodies(here.reader().get(), ask.tenantId()), here.pieceBytes());
+        MovingBodies bodies = new MovingBodies(here.reader().get(), ask.tenantId());
+        return new CapturedGroups(captures, bodies, machine::loggedMessage, here.pieceBytes());
     }
 
     private void requireExportable(ShardMachine now, long tenantId, List<Long> groupIds) {

@@ -9,9 +9,10 @@ import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader.Mode;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader.Wanted;
 import io.vertx.core.Future;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,29 +21,55 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads live messages from the log and makes RELOCATE commands of them, each for one queue and of bounded size.
- * From format version 3 on, a run that lies within one of an earlier queue shares its copy.
+ * Reads live messages from the log, each entry once, and makes RELOCATE commands of them, each for one queue and of
+ * bounded size. From format version 3 on, a run that lies within one of an earlier queue shares its copy.
  *
  * <p>Use once.
  */
-final class RelocationReader implements StoredMessageReader.Receiver {
+final class RelocationReader {
 
     /** Bounds the work of one command. */
     private static final int MAX_OTHER_QUEUES = 256;
 
+    private static final int RANGE_BYTES = 16;
+
     private final List<LiveRun> runs;
     private final int maxCommandBytes;
     private final int version;
+    private final boolean inAnyOrder;
     private final List<Draft> drafts = new ArrayList<>();
     private final TreeMap<Long, Copy> copiesByPlace = new TreeMap<>();
 
-    /** One command. @param first names its queue */
-    private record Draft(
-            LiveRun first, List<MessageRange> moves, ByteArrayOutputStream bodies, Set<Long> otherQueueIds) {
+    /** One command. */
+    private final class Draft {
+        /** Names its queue. */
+        final LiveRun first;
+
+        final List<MessageRange> moves = new ArrayList<>();
+        final List<byte[]> bodies = new ArrayList<>();
+        final Set<Long> otherQueueIds = new TreeSet<>();
+        /** The end of each move, by its place. */
+        final TreeMap<Long, Long> ends = new TreeMap<>();
+
+        int bodyBytes;
+
+        Draft(LiveRun first) {
+            this.first = first;
+        }
+
+        /** A line may have a message twice, but a command must not. */
+        boolean takes(LiveRun run, int moreBytes) {
+            Map.Entry<Long, Long> before = ends.lowerEntry(place(run) + run.count());
+            return first.queueId() == run.queueId()
+                    && first.groupId() == run.groupId()
+                    && bodyBytes + moreBytes + (long) RANGE_BYTES * moves.size() <= maxCommandBytes
+                    && (before == null || before.getValue() <= place(run));
+        }
 
         ShardCommand command() {
-            return new RelocateCommand(
-                            first.queueId(), moves, ByteBuffer.wrap(bodies.toByteArray()), List.copyOf(otherQueueIds))
+            ByteBuffer messages = ByteBuffer.allocate(bodyBytes);
+            bodies.forEach(messages::put);
+            return new RelocateCommand(first.queueId(), moves, messages.flip(), List.copyOf(otherQueueIds), inAnyOrder)
                     .forGroup(first.tenantId(), first.groupId());
         }
     }
@@ -54,38 +81,64 @@ final class RelocationReader implements StoredMessageReader.Receiver {
      * @param version the format version in force in the shard
      */
     RelocationReader(List<LiveRun> runs, int maxCommandBytes, int version) {
+        this(runs, maxCommandBytes, version, false);
+    }
+
+    private RelocationReader(List<LiveRun> runs, int maxCommandBytes, int version, boolean inAnyOrder) {
         this.runs = runs;
         this.maxCommandBytes = maxCommandBytes;
         this.version = version;
+        this.inAnyOrder = inAnyOrder;
+    }
+
+    /** The copies keep the order of these runs, wherever the originals are. */
+    static RelocationReader inOrder(List<LiveRun> runs, int maxCommandBytes) {
+        return new RelocationReader(runs, maxCommandBytes, FormatFeature.INDEX_PAGES.since(), true);
     }
 
     /** Completes on any thread. */
     Future<List<ShardCommand>> read(StoredMessageReader reader) {
         List<Wanted> wanted = runs.stream()
-                .map(run -> new Wanted(run.tenantId(), run.index(), run.firstOrdinal(), run.count()))
+                .map(RelocationReader::wanted)
+                .distinct()
+                .sorted(Comparator.comparingLong(Wanted::index))
                 .toList();
-        return reader.read(wanted, Mode.UNCOUNTED, this)
-                .map(done -> drafts.stream().map(Draft::command).toList());
+        Map<Wanted, byte[]> read = new HashMap<>();
+        return reader.read(wanted, Mode.ACROSS_TENANTS, (at, messages) -> keep(wanted.get(at), messages, read))
+                .map(done -> commands(read));
     }
 
-    @Override
-    public boolean skips(int at) {
-        return FormatFeature.SHARED_RELOCATION.isIn(version) && share(runs.get(at));
+    private static Wanted wanted(LiveRun run) {
+        return new Wanted(run.tenantId(), run.index(), run.firstOrdinal(), run.count());
     }
 
-    @Override
-    public boolean take(int at, @Nullable ByteBuffer messages) {
+    private static long place(LiveRun run) {
+        return MessageRange.place(run.index(), run.firstOrdinal());
+    }
+
+    private static boolean keep(Wanted wanted, @Nullable ByteBuffer messages, Map<Wanted, byte[]> read) {
         if (messages != null) {
-            add(runs.get(at), messages);
+            byte[] bytes = new byte[messages.remaining()];
+            messages.get(bytes);
+            read.put(wanted, bytes);
         }
         return true;
     }
 
+    private List<ShardCommand> commands(Map<Wanted, byte[]> read) {
+        for (LiveRun run : runs) {
+            byte[] messages = read.get(wanted(run));
+            if (messages != null && !(FormatFeature.SHARED_RELOCATION.isIn(version) && share(run))) {
+                add(run, messages);
+            }
+        }
+        return drafts.stream().map(Draft::command).toList();
+    }
+
     /** Adds the run's queue to a command that has all its messages. Returns false if there is none. */
     private boolean share(LiveRun run) {
-        long place = MessageRange.place(run.index(), run.firstOrdinal());
-        Map.Entry<Long, Copy> copy = copiesByPlace.floorEntry(place);
-        if (copy == null || copy.getValue().endPlace < place + run.count()) {
+        Map.Entry<Long, Copy> copy = copiesByPlace.floorEntry(place(run));
+        if (copy == null || copy.getValue().endPlace < place(run) + run.count()) {
             return false;
         }
         Draft draft = copy.getValue().draft;
@@ -96,20 +149,16 @@ final class RelocationReader implements StoredMessageReader.Receiver {
         return false;
     }
 
-    private void add(LiveRun run, ByteBuffer messages) {
+    private void add(LiveRun run, byte[] messages) {
         Draft draft = drafts.isEmpty() ? null : drafts.get(drafts.size() - 1);
-        if (draft == null
-                || draft.first.queueId() != run.queueId()
-                || draft.first.groupId() != run.groupId()
-                || draft.bodies.size() + messages.remaining() > maxCommandBytes) {
-            draft = new Draft(run, new ArrayList<>(), new ByteArrayOutputStream(), new TreeSet<>());
+        if (draft == null || !draft.takes(run, messages.length)) {
+            draft = new Draft(run);
             drafts.add(draft);
         }
-        MessageRange range = new MessageRange(run.index(), run.firstOrdinal(), run.count());
-        byte[] bytes = new byte[messages.remaining()];
-        messages.get(bytes);
-        draft.moves.add(range);
-        draft.bodies.writeBytes(bytes);
-        copiesByPlace.put(range.place(), new Copy(range.place() + range.count(), draft));
+        draft.moves.add(new MessageRange(run.index(), run.firstOrdinal(), run.count()));
+        draft.bodies.add(messages);
+        draft.bodyBytes += messages.length;
+        draft.ends.put(place(run), place(run) + run.count());
+        copiesByPlace.put(place(run), new Copy(place(run) + run.count(), draft));
     }
 }

@@ -5,19 +5,14 @@ import io.sluice.log.api.FatalLogError;
 import io.sluice.log.api.LogStatus;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.log.api.SparseSegment;
-import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.machine.store.LiveRun;
-import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -183,25 +178,7 @@ public final class Relocator {
     private Future<?> move(List<LiveRun> runs) {
         RelocationReader reader = new RelocationReader(runs, limits.maxCommandBytes(), machine.machineVersion());
         return Future.fromCompletionStage(reader.read(reads.messages).toCompletionStage(), context)
-                .compose(this::append);
-    }
-
-    private Future<?> append(List<ShardCommand> commands) {
-        List<Future<Void>> appended = new ArrayList<>(commands.size());
-        for (ShardCommand command : commands) {
-            Promise<Void> applied = Promise.promise();
-            appended.add(applied.future());
-            leader.propose(new Pending(command, failure -> tell(applied, failure)));
-        }
-        return Future.join(appended);
-    }
-
-    private static void tell(Promise<Void> promise, @Nullable Throwable failure) {
-        if (failure == null) {
-            promise.complete();
-        } else {
-            promise.fail(failure);
-        }
+                .compose(new CopyAppender(context, leader::propose, bytes -> 0)::append);
     }
 
     private void failed(Throwable failure) {

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.shard.replica;
 
 import io.sluice.log.api.LogClock;
+import io.sluice.log.api.LogReader;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.StateDivergedException;
@@ -12,8 +13,10 @@ import io.sluice.queuegroups.machine.context.Effects;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.SelectorWork;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.state.Snapshot;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -27,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +64,8 @@ public final class ShardStateMachine implements LogStateMachine {
 
     private final ConcurrentHashMap<Long, TenantCounts> counts = new ConcurrentHashMap<>();
     private ShardMachine machine;
+    private volatile @Nullable LogReader log;
+    private volatile LongConsumer pageReads = count -> {};
     private @Nullable EffectSink sink;
     private @Nullable Leadership leadership;
     private volatile boolean onBus;
@@ -111,7 +117,7 @@ public final class ShardStateMachine implements LogStateMachine {
         this.limits = limits;
 
         this.clock = clock;
-        this.machine = new ShardMachine(MachineLimits.DEFAULT);
+        this.machine = new ShardMachine(MachineLimits.DEFAULT, this::loggedMessage);
         this.wantsLimits = wantsLimits(machine);
     }
 
@@ -127,6 +133,24 @@ public final class ShardStateMachine implements LogStateMachine {
                 onLeading(term);
             }
         });
+    }
+
+    @Override
+    public void readFrom(LogReader reader) {
+        log = reader;
+    }
+
+    /** See {@link IndexPages.Source}. Any thread that may wait. */
+    public @Nullable ByteBuffer loggedMessage(long index, int ordinal) throws IOException {
+        pageReads.accept(1);
+        LogReader reader = log;
+        ByteBuffer entry = reader == null ? null : reader.read(index);
+        return entry == null ? null : EntryMessages.withoutBodies(entry).slice(ordinal, 1);
+    }
+
+    /** The counter is told of each index page that is read from now on. Any thread. */
+    public void countPageReads(LongConsumer counter) {
+        pageReads = counter;
     }
 
     /** The shard takes requests from the event bus now. As a leader before that, it would keep all nodes waiting. */
@@ -214,7 +238,7 @@ public final class ShardStateMachine implements LogStateMachine {
     public void restore(Path directory) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(SNAPSHOT_FILE)));
         try {
-            ShardMachine restored = ShardMachine.restore(bytes);
+            ShardMachine restored = ShardMachine.restore(bytes, this::loggedMessage);
             alone(() -> {
                 machine = restored;
                 counts.clear();

@@ -212,7 +212,8 @@ class CommandLayoutsTest {
         "ofConsumers",
         "ofDeletions",
         "ofLockouts",
-        "ofKafkasTransactions"
+        "ofKafkasTransactions",
+        "ofConsolidation"
     })
     void eachPayloadReadsWhatItWrites(Payload payload) throws ReflectiveOperationException {
         ShardCommand command = payload.from(1, 2, 3, 4);
@@ -290,6 +291,13 @@ class CommandLayoutsTest {
                 new Stamp(5, 6, 7, true)));
     }
 
+    static Stream<Payload> ofConsolidation() {
+        List<MessageRange> moves = List.of(new MessageRange(7, 0, 1), new MessageRange(2, 3, 4));
+        return Stream.of(
+                new RelocateCommand(1, moves, bytes(5), List.of(6L), true),
+                new IndexPageCommand(1, 2, 3, 4, 5, IndexPageCommand.messageOf(new byte[] {6, 7})));
+    }
+
     static Stream<Payload> ofHeldMessages() {
         return Stream.of(
                 new GrantUnackedCommand(1, 2),
@@ -352,6 +360,7 @@ class CommandLayoutsTest {
                         ofLockouts(),
                         ofKafkasTransactions(),
                         ofHeldMessages(),
+                        ofConsolidation(),
                         ofAddedPartitions(),
                         Stream.<Payload>of(keepingASubscription()))
                 .flatMap(samples -> samples)

@@ -75,6 +75,7 @@ final class CommandHeapTest {
                 "It delivers or returns stored messages, within UnackedRunLimit. StateHeapTest measures those.";
             case REDRIVE, PICK_MESSAGES, RELOCATE, SORT_LANES, DROP ->
                 "It moves or drops messages that a PUBLISH was charged for.";
+            case INDEX_PAGE -> "It replaces runs by a smaller reference. PagedHistoryTest measures what is left.";
             case KEEP_DELETED, KEEP_SUBSCRIPTION -> "It moves a charge to HeapAccount.KEPT, which ItemEraser limits.";
             case SCREEN -> "SelectorScanner sizes it by the tenant's room. StateHeapTest measures its matches.";
             case RESTORE_MESSAGES, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP ->

@@ -8,6 +8,7 @@ import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.Places;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunCodec;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -82,7 +83,8 @@ final class KeptSubscription {
             }
         });
         long heapBytes = fixedHeapBytes(from)
-                + RunDeque.heapBytes(List.of(messages.unread, messages.delayed))
+                + messages.unread.replicatedHeapBytes()
+                + messages.delayed.replicatedHeapBytes()
                 + (long) RETURNED_HEAP_BYTES * messages.returned.size();
         return new KeptSubscription(
                 deletionId, new Settings(id, from.settings(), from.owner(), line), place, messages, heapBytes);
@@ -156,13 +158,13 @@ final class KeptSubscription {
                 in.string(),
                 LineMatch.read(in));
         Place place = new Place(in.varint(), in.i64(), in.varint(), in.varint());
-        Messages messages = new Messages(RunDeque.read(in), RunDeque.read(in), new ArrayList<>());
+        Messages messages = new Messages(RunDeque.read(in, ledger.pages()), RunDeque.read(in), new ArrayList<>());
         RunCodec codec = new RunCodec();
         for (int left = in.count(); left > 0; left--) {
             messages.returned.add(Waiting.read(codec, in));
         }
         KeptSubscription kept = new KeptSubscription(deletionId, settings, place, messages, in.varint());
-        kept.forEachRun(chunk -> true, ledger::hold);
+        kept.forEachRun(Places.OF_MESSAGES, ledger::hold);
         return kept;
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.machine.store.Line;
@@ -20,7 +21,8 @@ final class RecordTimes {
      *
      * @param position of the run's first message in the entry
      */
-    static @Nullable TimeIndex add(@Nullable TimeIndex index, Line line, Run run, ByteBuffer entry, int position) {
+    static @Nullable TimeIndex add(
+            @Nullable TimeIndex index, Line line, Run run, ByteBuffer entry, int position, int version) {
         boolean needed = index != null;
         long greatestMs = Long.MIN_VALUE;
         int at = position;
@@ -34,7 +36,8 @@ final class RecordTimes {
             return null;
         }
         TimeIndex extended = index == null ? new TimeIndex(run.position()) : index;
-        extended.add(run, greatestMs, line);
+        boolean consolidates = FormatFeature.INDEX_PAGES.isIn(version);
+        extended.add(run, greatestMs, line, consolidates ? TimeIndex.CONSOLIDATED_RUN_BYTES : TimeIndex.RUN_BYTES);
         return extended;
     }
 

@@ -38,7 +38,8 @@ public final class StreamAnnex {
     /** After {@link TopicLine#publish}. @param position of the run's first message in the entry */
     public void noteTimes(Run run, ByteBuffer entry, int position) {
         if (owner.retains() && owner.context.shard().has(FormatFeature.KAFKA)) {
-            times = RecordTimes.add(times, ready, run, entry, position);
+            times = RecordTimes.add(
+                    times, ready, run, entry, position, owner.context.shard().version());
         }
     }
 

@@ -37,7 +37,8 @@ final class SubscriptionLoss {
         kept.forEachRun(
                 chunk -> {
                     boolean concerned = chunk.firstExpiryMs(topic.ttl()) <= nowMs;
-                    expiredCount += concerned && --chunksLeft < 0 ? chunk.messages() : 0;
+                    chunksLeft -= concerned ? chunk.weight() : 0;
+                    expiredCount += concerned && chunksLeft < 0 ? chunk.messages() : 0;
                     return concerned && chunksLeft >= 0;
                 },
                 run -> expiredCount += topic.ttl().expired(run, nowMs) ? run.count() : 0);

@@ -438,13 +438,14 @@ public final class TopicLine {
 
     /** The pool of sessions must be rewritten first. */
     public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
-        ready.rewrite(wanted, wantedRun, (run, replacement) -> {
+        RunDeque.Rewriter ofSession = (run, replacement) -> {
             if (isPooled(run)) {
                 Objects.requireNonNull(sessions).pool().placeWhole(run, replacement);
             } else {
                 rewriter.rewrite(run, replacement);
             }
-        });
+        };
+        ready.rewrite(wanted, wantedRun, session == null ? rewriter : ofSession);
         annex.withAborted(aborted -> aborted.rewrite(wanted, wantedRun, rewriter));
         WorkBudget unlimited = new WorkBudget(Integer.MAX_VALUE);
         for (RunDeque bucket : delayed.buckets()) {
@@ -518,7 +519,10 @@ public final class TopicLine {
         SessionLine session = sessions != null && in.has(FormatFeature.SESSION_LINES) && in.bool()
                 ? new SessionLine(id, sessions).read(in)
                 : null;
-        Line ready = Line.read(in, session == null ? shared.context().ledger() : session);
+        Line ready = Line.read(
+                in,
+                session == null ? shared.context().ledger() : session,
+                shared.context().ledger().pages());
         DelayedRuns delayed = DelayedRuns.read(in);
         delayed.buckets().forEach(bucket -> bucket.forEach(shared.context().ledger()::hold));
         TopicLine line = new TopicLine(id, match, shared, ready, delayed, session);

@@ -15,6 +15,8 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.Pageable;
+import io.sluice.queuegroups.machine.store.Paging;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
@@ -112,6 +114,20 @@ public final class TopicLines {
         return StateHeap.ofSubscriptions(lineBytes)
                 .plus(StateHeap.ofBacklog(backlogBytes))
                 .plus(sessions == null ? StateHeap.NONE : sessions.heap());
+    }
+
+    /** The lines by id, to look at. Those of sessions share their messages in a pool, and are left out. */
+    public Map<Long, Pageable> pageable() {
+        Map<Long, Pageable> found = new TreeMap<>();
+        view().stream().filter(line -> line.session == null).forEach(line -> found.put(line.id, line.ready));
+        return found;
+    }
+
+    public void page(long lineId, Paging paging) {
+        TopicLine line = byId.find(lineId);
+        if (line != null && line.session == null) {
+            line.ready.page(paging);
+        }
     }
 
     public long heldMessages() {

@@ -48,7 +48,7 @@ final class HeaderSorting {
     }
 
     long nextDueMs() {
-        return askMs;
+        return sortedPosition > 0 && lanes.isSortedFarEnough() ? Run.NEVER : askMs;
     }
 
     long unsortedMessages() {

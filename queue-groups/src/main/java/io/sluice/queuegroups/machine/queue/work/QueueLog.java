@@ -15,12 +15,15 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.LaneSource;
+import io.sluice.queuegroups.machine.store.Pageable;
 import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.Places;
 import io.sluice.queuegroups.machine.store.ReadyRuns;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.Ttl;
 import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +77,11 @@ public final class QueueLog {
 
     public ReadyRuns ready() {
         return lanes == null ? line : lanes;
+    }
+
+    /** The ready messages by the id of their line, unless they are in lanes. */
+    public Map<Long, Pageable> pageable() {
+        return lanes == null ? Map.of(0L, line) : Map.of();
     }
 
     /** Null where the queue has none. */
@@ -303,7 +311,7 @@ public final class QueueLog {
         LaneSource lanes = in.bool()
                 ? LaneSource.read(in, context.ledger(), totals.definition().priorityLevels())
                 : null;
-        RunDeque line = lanes == null ? RunDeque.read(in) : new RunDeque();
+        RunDeque line = lanes == null ? RunDeque.read(in, context.ledger().pages()) : new RunDeque();
         QueueLog log = new QueueLog(context, totals, line, DelayedRuns.read(in));
         log.nextPosition = nextPosition;
         log.lanes = lanes;
@@ -314,7 +322,7 @@ public final class QueueLog {
         if (in.has(FormatFeature.BACKLOG_SORTING) && lanes != null && in.bool()) {
             log.byHeader = HeaderSorting.read(in, context, lanes);
         }
-        log.ready().lines().forEach(each -> each.forEach(totals::restore));
+        log.ready().lines().forEach(each -> each.forEach(Places.OF_MESSAGES, totals::restore));
         log.delayed.buckets().forEach(bucket -> bucket.forEach(totals::restore));
         return log;
     }

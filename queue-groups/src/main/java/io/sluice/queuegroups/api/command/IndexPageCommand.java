@@ -1,0 +1,87 @@
+package io.sluice.queuegroups.api.command;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.api.CommandType;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores what the state knows about consecutive messages of one line in the log, so that it can leave the heap.
+ *
+ * <p>Layout 6: {@code u64 queueId, u64 lineId, u64 start, u64 end, u16 partRuns}, then one message without a body. Its
+ * key is the bytes {@code FF 49 44 58}, which are no UTF-8, and then the page. As a message, the page is relocated,
+ * moved and exported like any other. As a key, it stays readable in an encrypted entry.
+ *
+ * @param lineId of a topic's line; 0 for the ready messages of a work queue
+ * @param start the position of the first message
+ * @param end the position behind the last one
+ * @param partRuns the runs in each part of the page
+ */
+public record IndexPageCommand(long queueId, long lineId, long start, long end, int partRuns, ByteBuffer message)
+        implements Payload {
+    public static final int MAX_RUNS = 8_192;
+    public static final int MAX_PAGE_BYTES = 60_000;
+
+    private static final int MAGIC = 0xFF494458;
+    private static final int PAGE_AT = MessageFormat.FIXED_BYTES + Short.BYTES + Integer.BYTES;
+
+    /** @param page of at most {@link #MAX_PAGE_BYTES} */
+    public static ByteBuffer messageOf(byte[] page) {
+        return ByteBuffer.allocate(PAGE_AT + page.length)
+                .putInt(PAGE_AT + page.length - Integer.BYTES)
+                .putShort((short) MessageFormat.HAS_KEY)
+                .putInt(0)
+                .putShort((short) (Integer.BYTES + page.length))
+                .putInt(MAGIC)
+                .put(page)
+                .flip();
+    }
+
+    /** Returns null if the message at that position is no index page. */
+    public static byte @Nullable [] pageIn(ByteBuffer messages, int at) {
+        int pageBytes = messages.limit() - at < PAGE_AT ? -1 : MessageFormat.sizeBytes(messages, at) - PAGE_AT;
+        if (pageBytes < 0
+                || pageBytes > Math.min(MAX_PAGE_BYTES, messages.limit() - at - PAGE_AT)
+                || MessageFormat.flags(messages, at) != MessageFormat.HAS_KEY
+                || (messages.getShort(at + MessageFormat.FIXED_BYTES) & 0xFFFF) != Integer.BYTES + pageBytes
+                || messages.getInt(at + PAGE_AT - Integer.BYTES) != MAGIC) {
+            return null;
+        }
+        byte[] page = new byte[pageBytes];
+        messages.get(at + PAGE_AT, page);
+        return page;
+    }
+
+    public byte @Nullable [] page() {
+        return pageIn(message, message.position());
+    }
+
+    @Override
+    public CommandType type() {
+        return CommandType.INDEX_PAGE;
+    }
+
+    @Override
+    public int layout() {
+        return FormatFeature.INDEX_PAGES.since();
+    }
+
+    @Override
+    public void write(PayloadWriter out) {
+        out.i64(queueId).i64(lineId).i64(start).i64(end).u16(partRuns);
+    }
+
+    @Override
+    public ByteBuffer rest() {
+        return message;
+    }
+
+    public static IndexPageCommand read(PayloadReader in) {
+        IndexPageCommand command = new IndexPageCommand(in.i64(), in.i64(), in.i64(), in.i64(), in.u16(), in.rest());
+        if (command.partRuns == 0 || command.start < 0 || command.start >= command.end) {
+            throw in.malformed("an index page has no runs");
+        }
+        return command;
+    }
+}

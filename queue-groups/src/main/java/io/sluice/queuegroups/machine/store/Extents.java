@@ -1,0 +1,97 @@
+package io.sluice.queuegroups.machine.store;
+
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Where the messages of consecutive runs are in the log. An extent covers whole runs whose messages are adjacent in one
+ * entry. It is a {@link Run} of which only the place, the count and the bytes have a meaning.
+ */
+public final class Extents {
+    private Extents() {}
+
+    public static Run extent(long index, int ordinal, int count, long bytes) {
+        return new Run(0, index, ordinal, count, bytes, Run.NEVER, 0, Run.VERSION_1, 0, 0, 0, 0, null, 0);
+    }
+
+    /** Joins runs or extents wherever their messages are adjacent. */
+    public static List<Run> of(Iterable<Run> runs) {
+        List<Run> extents = new ArrayList<>();
+        for (Run run : runs) {
+            Run last = extents.isEmpty() ? null : extents.get(extents.size() - 1);
+            if (last != null && last.place() + last.count() == run.place()) {
+                extents.set(
+                        extents.size() - 1,
+                        extent(last.index(), last.ordinal(), last.count() + run.count(), last.bytes() + run.bytes()));
+            } else {
+                extents.add(extent(run.index(), run.ordinal(), run.count(), run.bytes()));
+            }
+        }
+        return extents;
+    }
+
+    /** Removes the extents of the first runs, and returns them. @param sums of those runs */
+    static List<Run> take(ArrayDeque<Run> extents, ChunkSums sums) {
+        List<Run> taken = new ArrayList<>(2);
+        long count = sums.messages();
+        long bytes = sums.bytes();
+        while (count > 0) {
+            Run next = extents.removeFirst();
+            if (next.count() > count) {
+                int first = (int) count;
+                extents.addFirst(
+                        extent(next.index(), next.ordinal() + first, next.count() - first, next.bytes() - bytes));
+                next = extent(next.index(), next.ordinal(), first, bytes);
+            }
+            taken.add(next);
+            count -= next.count();
+            bytes -= next.bytes();
+        }
+        return taken;
+    }
+
+    /** Gives each run its place. */
+    static List<Run> place(Iterator<Run> runs, List<Run> extents) {
+        List<Run> placed = new ArrayList<>();
+        for (Run extent : extents) {
+            int count = 0;
+            long bytes = 0;
+            while (count < extent.count()) {
+                Run run = runs.next();
+                placed.add(run.storedAt(extent.index(), extent.ordinal() + count));
+                count += run.count();
+                bytes += run.bytes();
+            }
+            Check.that(count == extent.count() && bytes == extent.bytes(), "an extent does not match its index page");
+        }
+        Check.that(!runs.hasNext(), "an index page has runs without an extent");
+        return placed;
+    }
+
+    static void write(List<Run> extents, StateWriter out) {
+        out.varint(extents.size());
+        long index = 0;
+        for (Run extent : extents) {
+            out.zigzag(extent.index() - index);
+            out.varint(extent.ordinal());
+            out.varint(extent.count());
+            out.varint(extent.bytes());
+            index = extent.index();
+        }
+    }
+
+    static List<Run> read(StateReader in) {
+        List<Run> extents = new ArrayList<>();
+        long index = 0;
+        for (int left = in.count(); left > 0; left--) {
+            index += in.zigzag();
+            extents.add(extent(index, (int) in.varint(), (int) in.varint(), in.varint()));
+        }
+        return extents;
+    }
+}

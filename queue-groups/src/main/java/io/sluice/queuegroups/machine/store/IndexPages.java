@@ -1,0 +1,94 @@
+package io.sluice.queuegroups.machine.store;
+
+import io.sluice.queuegroups.api.command.IndexPageCommand;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the index pages of one machine from its log, keeps those that were used last, and pins their entries. The
+ * cache is not replicated state.
+ *
+ * <p><em>Confined to:</em> the thread that has the machine.
+ */
+public final class IndexPages {
+    private static final int CACHE_BYTES = 2 << 20;
+    private static final int PAGE_HEAP_BYTES = 100;
+    private static final int PART_HEAP_BYTES = 120;
+
+    private final PinTable pins;
+    private final Source source;
+    private final Long2ObjectLinkedOpenHashMap<Cached> cache = new Long2ObjectLinkedOpenHashMap<>(2);
+    private long cachedBytes;
+    private long readCount;
+
+    /** Reads one message of the log, and may block. Its body may stay encrypted. */
+    @FunctionalInterface
+    public interface Source {
+        /** For a machine that has no index pages. */
+        Source NONE = (index, ordinal) -> null;
+
+        /** Returns null if there is no such message. */
+        @Nullable
+        ByteBuffer message(long index, int ordinal) throws IOException;
+    }
+
+    private record Cached(IndexPage page, long heapBytes) {}
+
+    public IndexPages(PinTable pins, Source source) {
+        this.pins = pins;
+        this.source = source;
+    }
+
+    /** Returns how many pages were not in the cache when they were needed. */
+    public long readCount() {
+        return readCount;
+    }
+
+    /** Each paged chunk pins its page once. A page does not count towards its tenant's storage. */
+    public void pin(Run page) {
+        pins.pin(page);
+    }
+
+    public void unpin(Run page) {
+        pins.unpin(page);
+    }
+
+    /** @param crc of the page's bytes */
+    IndexPage get(Run page, int crc) {
+        Cached known = cache.getAndMoveToLast(page.place());
+        if (known != null) {
+            return known.page;
+        }
+        IndexPage read = IndexPage.read(read(page, crc));
+        long heapBytes = PAGE_HEAP_BYTES
+                + page.bytes()
+                + (long) PART_HEAP_BYTES * read.parts().size();
+        cache.put(page.place(), new Cached(read, heapBytes));
+        cachedBytes += heapBytes;
+        while (cachedBytes > CACHE_BYTES) {
+            cachedBytes -= cache.removeFirst().heapBytes;
+        }
+        return read;
+    }
+
+    private byte[] read(Run page, int crc) {
+        readCount++;
+        ByteBuffer message;
+        try {
+            message = source.message(page.index(), page.ordinal());
+        } catch (IOException | RuntimeException e) {
+            throw new UnreadablePageException(page.index(), String.valueOf(e.getMessage()), e);
+        }
+        if (message == null) {
+            throw new UnreadablePageException(page.index(), "the entry is missing", null);
+        }
+        byte[] bytes = IndexPageCommand.pageIn(message, message.position());
+        if (bytes == null || StateWriter.crc(bytes) != crc) {
+            throw new UnreadablePageException(page.index(), "the entry holds another message", null);
+        }
+        return bytes;
+    }
+}

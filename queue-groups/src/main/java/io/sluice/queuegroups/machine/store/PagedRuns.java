@@ -1,0 +1,204 @@
+package io.sluice.queuegroups.machine.store;
+
+import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * A paged {@link Chunk}, decoded: it refers to consecutive parts of an {@link IndexPage}, and has the extents of their
+ * messages (docs/adr/0237).
+ *
+ * <p>Each paged chunk in the state pins its page once. The methods that replace a chunk keep that true, so the caller
+ * must put their results in its place.
+ *
+ * @param first the first run, so that a look at the oldest message of a queue reads nothing
+ */
+record PagedRuns(Page page, int firstPart, ChunkSums sums, Run first, List<Run> extents) {
+
+    /** @param message where the page is in the log, as an extent */
+    record Page(IndexPages pages, Run message, int crc) {
+        Page at(long index, int ordinal) {
+            return new Page(pages, message.storedAt(index, ordinal), crc);
+        }
+    }
+
+    static PagedRuns of(Chunk chunk) {
+        return decode(chunk.data(), ChunkSums.of(chunk), Objects.requireNonNull(chunk.pages()));
+    }
+
+    private static PagedRuns decode(byte[] data, ChunkSums sums, IndexPages pages) {
+        StateReader in = new StateReader(ByteBuffer.wrap(data));
+        in.count();
+        Run first = new RunCodec().read(in);
+        Page page = new Page(pages, Extents.extent(in.varint(), (int) in.varint(), 1, in.varint()), in.i32());
+        return new PagedRuns(page, (int) in.varint(), sums, first, Extents.read(in));
+    }
+
+    /** Pins nothing. Its data begins like that of a chunk with only the first run. */
+    Chunk chunk() {
+        StateWriter out = new StateWriter();
+        RunCodec.writeAll(List.of(first), 1, out);
+        out.varint(page.message.index());
+        out.varint(page.message.ordinal());
+        out.varint(page.message.bytes());
+        out.i32(page.crc);
+        out.varint(firstPart);
+        Extents.write(extents, out);
+        LongSummaryStatistics indexes = extents.stream().mapToLong(Run::index).summaryStatistics();
+        indexes.accept(page.message.index());
+        return sums.paged(out.toByteArray(), indexes.getMin(), indexes.getMax(), page.pages);
+    }
+
+    /** Returns the chunk for the state. */
+    Chunk pinned() {
+        page.pages.pin(page.message);
+        return chunk();
+    }
+
+    /** The chunk has left the state. */
+    void unpin() {
+        page.pages.unpin(page.message);
+    }
+
+    /** Reads and pins what {@link Chunk#write} wrote after its mark. */
+    static Chunk read(StateReader in, IndexPages pages) {
+        ChunkSums sums = ChunkSums.read(in);
+        PagedRuns stored = decode(in.bytes(in.count()), sums, pages);
+        long place = in.pagePlace(stored.page.message.place());
+        Page page = stored.page.at(MessageRange.indexOf(place), MessageRange.ordinalOf(place));
+        return new PagedRuns(page, stored.firstPart, sums, stored.first, stored.extents).pinned();
+    }
+
+    /** Each part alone. Reads the page. */
+    List<PagedRuns> parts() {
+        List<IndexPage.Part> all = page.pages.get(page.message, page.crc).parts();
+        ArrayDeque<Run> left = new ArrayDeque<>(extents);
+        List<PagedRuns> parts = new ArrayList<>();
+        for (int number = firstPart; !left.isEmpty(); number++) {
+            IndexPage.Part part = all.get(number);
+            List<Run> own = Extents.take(left, part.sums);
+            parts.add(new PagedRuns(
+                    page, number, part.sums, placed(part.iterator().next(), own), own));
+        }
+        return parts;
+    }
+
+    private static Run placed(Run first, List<Run> extents) {
+        return first.storedAt(extents.get(0).index(), extents.get(0).ordinal());
+    }
+
+    /** The runs of one of the {@link #parts}. */
+    List<Run> runs() {
+        IndexPage.Part part = page.pages.get(page.message, page.crc).parts().get(firstPart);
+        return Extents.place(part.iterator(), extents);
+    }
+
+    /** The first part that ends after the position. There must be one. */
+    PagedRuns partAt(long position) {
+        return parts().stream()
+                .filter(part -> part.sums.endPosition() > position)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Replaces the chunk, and brings the wanted parts into the heap. Others that end before a cut stay apart. */
+    void load(Predicate<ChunkSums> wanted, long cut, Consumer<Chunk> replacement) {
+        Joiner joiner = new Joiner(replacement);
+        for (PagedRuns part : parts()) {
+            if (wanted.test(part.sums)) {
+                joiner.addLoaded(part.runs());
+            } else {
+                joiner.add(part, cut);
+            }
+        }
+        joiner.flush();
+        unpin();
+    }
+
+    /** Replaces the chunk. A part stays paged if only the places of its messages change. */
+    void rewrite(Predicate<Chunk> wanted, RunDeque.Rewriter rewriter, WorkBudget budget, Consumer<Chunk> replacement) {
+        PagedRuns moved = this;
+        if (rewriter instanceof Mover mover) {
+            Run message = mover.movedPage(page.message);
+            moved = new PagedRuns(page.at(message.index(), message.ordinal()), firstPart, sums, first, extents);
+            if (extents.stream().allMatch(extent -> mover.movedWhole(extent) != null)) {
+                List<Run> after = new ArrayList<>(extents.size());
+                extents.forEach(extent -> mover.rewrite(extent, after::add));
+                replacement.accept(moved.storedIn(after).pinned());
+                unpin();
+                return;
+            }
+        }
+        Joiner joiner = new Joiner(replacement);
+        for (PagedRuns part : moved.parts()) {
+            if (wanted.test(part.chunk()) && budget.take(part.sums.runs())) {
+                part.rewriteRuns(rewriter, joiner);
+            } else {
+                joiner.add(part, 0);
+            }
+        }
+        joiner.flush();
+        unpin();
+    }
+
+    private void rewriteRuns(RunDeque.Rewriter rewriter, Joiner joiner) {
+        List<Run> before = runs();
+        List<Run> after = new ArrayList<>(before.size());
+        before.forEach(run -> rewriter.rewrite(run, after::add));
+        if (IndexPage.unplaced(after).equals(IndexPage.unplaced(before))) {
+            joiner.add(storedIn(after), 0);
+        } else {
+            joiner.addLoaded(after);
+        }
+    }
+
+    private PagedRuns storedIn(List<Run> places) {
+        return new PagedRuns(page, firstPart, sums, placed(first, places), Extents.of(places));
+    }
+
+    /** Makes one chunk of consecutive parts that stay paged. */
+    private static final class Joiner {
+        private final Consumer<Chunk> replacement;
+        private final List<PagedRuns> parts = new ArrayList<>();
+
+        Joiner(Consumer<Chunk> replacement) {
+            this.replacement = replacement;
+        }
+
+        void add(PagedRuns part, long cut) {
+            if (!parts.isEmpty() && parts.get(0).sums.endPosition() <= cut && part.sums.endPosition() > cut) {
+                flush();
+            }
+            parts.add(part);
+        }
+
+        void addLoaded(List<Run> runs) {
+            flush();
+            if (!runs.isEmpty()) {
+                replacement.accept(Chunk.seal(runs));
+            }
+        }
+
+        void flush() {
+            if (parts.isEmpty()) {
+                return;
+            }
+            PagedRuns head = parts.get(0);
+            ChunkSums sums =
+                    parts.stream().map(PagedRuns::sums).reduce(ChunkSums::plus).orElseThrow();
+            List<Run> extents = Extents.of(
+                    parts.stream().flatMap(part -> part.extents.stream()).toList());
+            replacement.accept(new PagedRuns(head.page, head.firstPart, sums, head.first, extents).pinned());
+            parts.clear();
+        }
+    }
+}

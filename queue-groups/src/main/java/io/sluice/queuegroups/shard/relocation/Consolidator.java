@@ -1,0 +1,243 @@
+package io.sluice.queuegroups.shard.relocation;
+
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapUse;
+import io.sluice.config.LogSettings;
+import io.sluice.log.api.DamagedLogException;
+import io.sluice.log.api.ReplicatedLog;
+import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.IndexPageCommand;
+import io.sluice.queuegroups.machine.history.ConsolidationRule;
+import io.sluice.queuegroups.machine.history.DueLine;
+import io.sluice.queuegroups.machine.history.LineId;
+import io.sluice.queuegroups.machine.history.Stretch;
+import io.sluice.queuegroups.machine.store.LiveRun;
+import io.sluice.queuegroups.shard.leader.ShardLeader;
+import io.sluice.queuegroups.shard.move.CopyPace;
+import io.sluice.queuegroups.shard.relocation.ConsolidationPlan.Turn;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the history of queues out of the heap (docs/adr/0237). It appends messages that came one by one again, next to
+ * each other, and then logs their runs as an index page. Each step is safe alone, so a new leader just begins again.
+ *
+ * <p><em>Invariants:</em> one batch at a time, of about {@link #BATCH_BYTES}. <em>Confined to:</em> the shard's context.
+ */
+public final class Consolidator {
+    private static final Logger LOG = LoggerFactory.getLogger(Consolidator.class);
+    private static final int BATCH_BYTES = 4 << 20;
+    private static final int BATCH_LINES = 16;
+
+    private static final int MAX_STEPS_BETWEEN_SURVEYS = 5;
+    private static final int IDLE_ENTRIES_PER_STEP = 2;
+    private static final int SURVEYS_UNTIL_RETRY = 120;
+
+    private final Context context;
+    private final ReplicatedLog log;
+    private final ShardStateMachine machine;
+    private final ShardLeader leader;
+    private final Relocator.Reads reads;
+    private final Node node;
+    private final ConsolidationPlan plan;
+    private final CopyAppender appender;
+    private final Meters.Counter messageCount;
+    private final Meters.Counter writtenBytes;
+
+    /** For each line, the position behind the last stretch that must keep its runs. Read by workers. */
+    private final Map<LineId, Long> passed = new ConcurrentHashMap<>();
+
+    private volatile long dueBytes;
+    private boolean surveying;
+    private boolean working;
+    private int stepsSinceSurvey;
+    private int surveyCount;
+    private long surveyedIndex;
+    /** After a failure so many lines are served alone, so that one of them cannot hold up the others. */
+    private int aloneCount;
+
+    /** @param nowMs the shard's clock @param shard its number, for metrics */
+    public record Node(
+            LogSettings settings,
+            HeapAccount heap,
+            Meters meters,
+            int shard,
+            LongSupplier nowMs,
+            LongSupplier steadyMs) {}
+
+    public Consolidator(
+            Context context,
+            ReplicatedLog log,
+            ShardStateMachine machine,
+            ShardLeader leader,
+            Relocator.Reads reads,
+            Node node) {
+        this.context = context;
+        this.log = log;
+        this.machine = machine;
+        this.leader = leader;
+        this.reads = reads;
+        this.node = node;
+        this.plan = new ConsolidationPlan(node.settings);
+        CopyPace pace = new CopyPace(node.settings.consolidateBytesPerSecond(), node.steadyMs);
+        this.appender = new CopyAppender(context, leader::propose, pace::count);
+        String shard = Integer.toString(node.shard);
+        this.messageCount = node.meters.counter(
+                "sluice_shard_consolidated_messages_total", "Messages that consolidation copied", "shard", shard);
+        this.writtenBytes = node.meters.counter(
+                "sluice_shard_consolidated_bytes_total", "Bytes of copies and index pages", "shard", shard);
+        node.meters.gauge(
+                "sluice_shard_consolidation_due_bytes",
+                "Bytes of messages that wait to be consolidated",
+                () -> machine.term() == 0 ? 0 : dueBytes,
+                "shard",
+                shard);
+    }
+
+    /** Called about once a second while the shard leads here. */
+    public void step() {
+        long steps = Math.min(MAX_STEPS_BETWEEN_SURVEYS, node.settings.consolidateAfterMs() / 1_000);
+        if (node.settings.consolidateBytesPerSecond() == 0 || surveying || ++stepsSinceSurvey < steps) {
+            return;
+        }
+        if (++surveyCount % SURVEYS_UNTIL_RETRY == 0) {
+            passed.clear();
+        }
+        long lastIndex = log.status().lastIndex();
+        boolean idle = lastIndex - surveyedIndex <= (long) IDLE_ENTRIES_PER_STEP * stepsSinceSurvey;
+        surveyedIndex = lastIndex;
+        stepsSinceSurvey = 0;
+        surveying = true;
+        context.executeBlocking(() -> machine.search(now -> now.history().due(this::rule, this::passed)), false)
+                .onSuccess(due -> surveyed(due, idle))
+                .onFailure(this::failed)
+                .onComplete(outcome -> surveying = false);
+    }
+
+    private void surveyed(List<DueLine> due, boolean idle) {
+        dueBytes = due.stream().mapToLong(DueLine::bytes).sum();
+        // A replica that catches up would have to fetch both the originals and the copies.
+        boolean rests = log.hasReplicaCatchingUp();
+        plan.offer(
+                due.stream()
+                        .filter(each -> !rests || isShortOfHeap(each.id().tenantId()))
+                        .toList(),
+                idle,
+                this::isShortOfHeap);
+        work();
+    }
+
+    private long passed(LineId line) {
+        return passed.getOrDefault(line, 0L);
+    }
+
+    private ConsolidationRule rule(long tenantId) {
+        return new ConsolidationRule(
+                node.settings.consolidateRuns(),
+                node.settings.consolidateAfterMs(),
+                node.nowMs.getAsLong(),
+                isShortOfHeap(tenantId));
+    }
+
+    /** Whether the tenant's backlog could not double. */
+    private boolean isShortOfHeap(long tenantId) {
+        return !node.heap.allows(tenantId, HeapUse.BACKLOG, node.heap.heldBytes(tenantId, HeapUse.BACKLOG));
+    }
+
+    /** The originals stay on disk until the next snapshot. */
+    private boolean hasDisk() {
+        return !leader.isShortOfDisk() && log.status().freeDiskBytes() > 2 * node.settings.reserveBytes() + BATCH_BYTES;
+    }
+
+    private void work() {
+        if (!leader.leads() || !hasDisk()) {
+            plan.clear();
+        }
+        if (working || plan.isEmpty()) {
+            return;
+        }
+        working = true;
+        List<Turn> turns = plan.next(aloneCount > 0 ? 1 : BATCH_LINES);
+        aloneCount = Math.max(0, aloneCount - 1);
+        context.executeBlocking(() -> stretches(turns), false)
+                .compose(this::consolidate)
+                .onFailure(failure -> {
+                    failed(failure);
+                    if (turns.size() > 1) {
+                        turns.forEach(turn -> plan.resume(turn.line(), turn.from()));
+                        aloneCount = plan.size();
+                    }
+                })
+                .onComplete(outcome -> {
+                    working = false;
+                    work();
+                });
+    }
+
+    /** Takes the machine once for each line. */
+    private List<Stretch> stretches(List<Turn> turns) {
+        List<Stretch> found = new ArrayList<>();
+        for (Turn turn : turns) {
+            LineId line = turn.line();
+            long from = Math.max(turn.from(), passed(line));
+            Stretch stretch = machine.read(
+                    now -> now.history().stretch(line, rule(line.tenantId()), from, BATCH_BYTES / turns.size()));
+            if (stretch != null) {
+                found.add(stretch);
+            }
+        }
+        return found;
+    }
+
+    private Future<Void> consolidate(List<Stretch> stretches) {
+        List<LiveRun> scattered =
+                stretches.stream().flatMap(each -> each.scattered().stream()).toList();
+        RelocationReader reader = RelocationReader.inOrder(scattered, node.settings.batchBytes());
+        return Future.fromCompletionStage(reader.read(reads.messages()).toCompletionStage(), context)
+                .compose(this::append)
+                .onSuccess(copied -> messageCount.add(
+                        scattered.stream().mapToLong(LiveRun::count).sum()))
+                .compose(copied -> context.executeBlocking(() -> pages(stretches), false))
+                .compose(this::append)
+                .onSuccess(paged -> stretches.forEach(each -> plan.resume(each.line(), each.end())));
+    }
+
+    private Future<Void> append(List<ShardCommand> commands) {
+        return appender.append(commands)
+                .onSuccess(done -> writtenBytes.add(
+                        commands.stream().mapToLong(ShardCommand::sizeBytes).sum()));
+    }
+
+    private List<ShardCommand> pages(List<Stretch> stretches) {
+        List<ShardCommand> commands = new ArrayList<>();
+        for (Stretch stretch : stretches) {
+            LineId line = stretch.line();
+            IndexPageCommand page =
+                    stretch.pageable() ? machine.read(now -> now.history().page(stretch, rule(line.tenantId()))) : null;
+            if (page == null) {
+                passed.put(line, stretch.end());
+            } else {
+                commands.add(page.forGroup(line.tenantId(), line.groupId()));
+            }
+        }
+        return commands;
+    }
+
+    private void failed(Throwable failure) {
+        if (failure instanceof DamagedLogException) {
+            reads.fatal().onFatal(log.name(), failure);
+        }
+        if (leader.leads()) {
+            LOG.warn("{}: messages could not be consolidated now, will try again: {}", log.name(), failure.toString());
+        }
+    }
+}

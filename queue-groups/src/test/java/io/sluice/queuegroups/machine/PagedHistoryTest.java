@@ -1,0 +1,202 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.TickCommand;
+import io.sluice.queuegroups.machine.history.ConsolidationRule;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.UnreadablePageException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What long histories of single messages cost, at the default thresholds. */
+class PagedHistoryTest {
+    private static final long QUEUE = 10;
+    private static final long OTHER = 11;
+    private static final int MIN_RUNS = 512;
+
+    private final Harness h = new Harness();
+    private final Random random = new Random(1);
+    private final int epoch = h.openProducer(1);
+    private long sequence = 1;
+
+    private void define(int version, String form, Map<String, Object> options) {
+        Map<String, Object> all = new HashMap<>(options);
+        all.put("form", form);
+        if (form.equals("topic")) {
+            all.putIfAbsent("subscriptions", Map.of("down", "#"));
+        }
+        h.applyUnverified(new RaiseVersionCommand(version).forShard());
+        h.queueAsLeader(QUEUE, QueueOptions.DEFAULT.with(all), 0);
+    }
+
+    private void publish(int count) {
+        for (int i = 0; i < count; i++) {
+            h.nowMs += 1 + random.nextInt(200);
+            h.applyUnverified(single(QUEUE, ""));
+        }
+    }
+
+    private ShardCommand single(long queueId, String key) {
+        Messages.Spec message = new Messages.Spec(sequence, key, 0, 0, 8 + random.nextInt(200));
+        return Harness.publish(1, epoch, sequence++, false, queueId, List.of(message));
+    }
+
+    private int consolidate() {
+        return new TestConsolidator(h.machine, h.log, h::applyUnverified).run(MIN_RUNS);
+    }
+
+    private Queue queue() {
+        return h.machine.groupState().find(GROUP).queues().find(QUEUE);
+    }
+
+    private long heapBytes() {
+        return queue().heap().totalBytes();
+    }
+
+    private long pageReads() {
+        return h.machine.ledgers().pages().readCount();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "work", "topic"})
+    void aMillionSingleMessagesCostAtMost100KbOfHeapAndOfSnapshot(String form) {
+        define(FormatVersion.NEWEST, form, Map.of());
+        publish(16 * MIN_RUNS);
+        consolidate();
+        long heapBefore = heapBytes();
+        long snapshotBefore = h.machine.capture().sizeBytes();
+        int count = 128 * MIN_RUNS;
+        // As for a quiet queue, whose page grows with each round.
+        for (int i = 0; i < count; i += MIN_RUNS) {
+            publish(MIN_RUNS);
+            consolidate();
+        }
+
+        assertThat((heapBytes() - heapBefore) * 1_000_000 / count).isLessThan(70_000);
+        assertThat((h.machine.capture().sizeBytes() - snapshotBefore) * 1_000_000 / count)
+                .isLessThan(70_000);
+        h.machine.verify();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "work", "topic"})
+    void theRunsAtTheEndOfAQueueAreEncodedAlsoAtFormatFive(String form) {
+        define(5, form, Map.of());
+        long before = heapBytes();
+        publish(MIN_RUNS - 1);
+
+        assertThat(heapBytes() - before).isLessThan(8_000);
+        publish(MIN_RUNS);
+        assertThat(consolidate()).isZero();
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        assertThat(consolidate()).isPositive();
+    }
+
+    @Test
+    void aRestartAndThePlanOfAMoveReadNoPage() {
+        define(FormatVersion.NEWEST, "stream", Map.of("maxAgeMs", 1L << 40));
+        publish(40 * MIN_RUNS);
+        consolidate();
+
+        h.machine = h.restored();
+        h.stats(QUEUE);
+        h.machine.moves().copyPlan(GROUP, 0, 256 << 10);
+        assertThat(pageReads()).isZero();
+    }
+
+    @Test
+    void aReplicaThatCannotReadAPageStopsAndQuarantinesNothing() {
+        define(FormatVersion.NEWEST, "work", Map.of());
+        publish(4 * MIN_RUNS);
+        consolidate();
+        h.machine = h.restored();
+        h.log.clear();
+
+        assertThatThrownBy(() -> h.applyUnverified(h.subscribe(2, QUEUE, 1_000)))
+                .isInstanceOf(UnreadablePageException.class)
+                .hasMessageContaining("replace this replica");
+        assertThat(h.machine.groups().quarantinedIndex(GROUP)).isZero();
+    }
+
+    @Test
+    void youngMessagesBatchesAndMessagesThatExpireSoonAreLeftAlone() {
+        define(FormatVersion.NEWEST, "stream", Map.of("maxAgeMs", 500_000L));
+        h.queueAsLeader(OTHER, QueueOptions.DEFAULT, 0);
+        for (int i = 0; i < MIN_RUNS; i++) {
+            h.applyUnverified(single(QUEUE, ""));
+            h.applyUnverified(Harness.publish(1, epoch, sequence, false, OTHER, Harness.plain(sequence, 300)));
+            sequence += 300;
+        }
+        TestConsolidator leader = TestConsolidator.of(h);
+
+        assertThat(leader.due(new ConsolidationRule(MIN_RUNS, 10_000, h.nowMs + 9_999, false)))
+                .isEmpty();
+        assertThat(leader.due(new ConsolidationRule(MIN_RUNS, 10_000, h.nowMs + 10_000, false)))
+                .extracting(due -> due.id().queueId())
+                .containsExactly(QUEUE);
+        assertThat(leader.due(new ConsolidationRule(MIN_RUNS, 10_000, h.nowMs + 400_000, false)))
+                .isEmpty();
+        assertThat(leader.due(new ConsolidationRule(MIN_RUNS, 10_000, h.nowMs + 1_000, true)))
+                .as("for a tenant that is short of heap")
+                .hasSize(2);
+    }
+
+    @Test
+    void overlappingFiltersDoNotCopyTheirMessagesInTurns() {
+        define(FormatVersion.NEWEST, "topic", Map.of("subscriptions", Map.of("all", "#", "some", "a")));
+        for (int i = 0; i < 8 * MIN_RUNS; i++) {
+            h.applyUnverified(single(QUEUE, i % 2 == 0 ? "a" : "b"));
+        }
+        assertThat(consolidate()).isPositive();
+        long index = h.index;
+
+        consolidate();
+        assertThat(h.index).isEqualTo(index);
+        assertThat(queue().pageable().values().stream().flatMap(line -> line.chunks().stream()))
+                .filteredOn(Chunk::isPaged)
+                .allMatch(chunk -> chunk.extents().size() <= chunk.runs() / MIN_RUNS);
+    }
+
+    @Test
+    void sortingAPagedBacklogIntoLanesWaitsForItsConsumers() {
+        define(FormatVersion.NEWEST, "work", Map.of());
+        for (int i = 0; i < 6_000; i++) {
+            h.applyUnverified(Harness.publish(1, epoch, sequence, false, QUEUE, Harness.plain(sequence, 200)));
+            sequence += 200;
+        }
+        consolidate();
+        define(FormatVersion.NEWEST, "work", Map.of("priority", true));
+        while (h.machine.nextDueMs() <= h.nowMs) {
+            h.applyUnverified(new TickCommand().forShard());
+        }
+        assertThat(unsorted()).isPositive();
+
+        List<Harness.Sent> sent = h.applyUnverified(h.subscribe(2, QUEUE, 10_000));
+        int consumer = Harness.only(sent, ShardEvent.Subscribed.class).get(0).epoch();
+        for (int i = 0; i < 25; i++) {
+            h.applyUnverified(h.settle(2, consumer, i + 1, Harness.ack(10_000L * i + 1, 10_000L * (i + 1))));
+            while (h.machine.nextDueMs() <= h.nowMs) {
+                h.applyUnverified(new TickCommand().forShard());
+            }
+        }
+        assertThat(unsorted()).isZero();
+    }
+
+    private long unsorted() {
+        return h.machine.queues().details(GROUP, QUEUE).figures().getOrDefault("unsorted", 0L);
+    }
+}

@@ -1,0 +1,89 @@
+package io.sluice.queuegroups.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.IndexPageCommand;
+import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.queuegroups.api.command.RelocateCommand;
+import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.machine.history.ConsolidationRule;
+import io.sluice.queuegroups.machine.history.DueLine;
+import io.sluice.queuegroups.machine.history.LineId;
+import io.sluice.queuegroups.machine.history.Stretch;
+import io.sluice.queuegroups.machine.store.IndexPages;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/** Takes the steps of a leader that consolidates. */
+record TestConsolidator(ShardMachine machine, Map<Long, ByteBuffer> log, Consumer<ShardCommand> apply) {
+
+    static IndexPages.Source source(LongFunction<ByteBuffer> entries) {
+        return (index, ordinal) -> {
+            ByteBuffer entry = entries.apply(index);
+            return entry == null ? null : EntryMessages.of(entry).slice(ordinal, 1);
+        };
+    }
+
+    static TestConsolidator of(Harness h) {
+        return new TestConsolidator(h.machine, h.log, h::apply);
+    }
+
+    ConsolidationRule rule(int minRuns) {
+        return new ConsolidationRule(minRuns, 0, machine.timeMs(), false);
+    }
+
+    List<DueLine> due(ConsolidationRule rule) {
+        return Harness.found(machine.history().due(tenantId -> rule, line -> 0));
+    }
+
+    /** Consolidates all that is due. Returns the number of pages. */
+    int run(int minRuns) {
+        return run(rule(minRuns), Integer.MAX_VALUE);
+    }
+
+    int run(ConsolidationRule rule, int maxStretches) {
+        int pageCount = 0;
+        for (DueLine due : due(rule)) {
+            Stretch stretch = machine.history().stretch(due.id(), rule, 0, 256 << 10);
+            for (int left = maxStretches; stretch != null && left > 0; left--) {
+                copy(stretch);
+                IndexPageCommand page = stretch.pageable() ? machine.history().page(stretch, rule) : null;
+                if (page != null) {
+                    log(due.id(), page);
+                    pageCount++;
+                }
+                stretch = machine.history().stretch(due.id(), rule, stretch.end(), 256 << 10);
+            }
+        }
+        return pageCount;
+    }
+
+    void copy(Stretch stretch) {
+        List<MessageRange> moves = new ArrayList<>();
+        stretch.scattered().stream()
+                .map(run -> new MessageRange(run.index(), run.firstOrdinal(), run.count()))
+                .filter(range -> moves.stream().noneMatch(other -> overlap(range, other)))
+                .forEach(moves::add);
+        if (!moves.isEmpty()) {
+            LineId line = stretch.line();
+            log(line, new RelocateCommand(line.queueId(), moves, Messages.read(log, moves), List.of(), true));
+        }
+    }
+
+    private static boolean overlap(MessageRange a, MessageRange b) {
+        return a.place() < b.place() + b.count() && b.place() < a.place() + a.count();
+    }
+
+    void log(LineId line, Payload payload) {
+        ShardCommand command = payload.forGroup(line.tenantId(), line.groupId());
+        assertThat(CommandCheck.problem(command)).isNull();
+        apply.accept(command);
+        assertThat(machine.groups().quarantineCause(line.groupId())).isNull();
+    }
+}
