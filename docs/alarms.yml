@@ -278,6 +278,14 @@ groups:
         annotations:
           summary: "Tenants hold {{ $value | humanizePercentage }} of the heap account of {{ $labels.instance }}"
           runbook: operations/runbooks.md#the-heap-account-fills-up
+      - alert: SluiceHeapNearlyFull
+        # A quarter more would have that tenant refused. Without `for`, since the largest tenant may change.
+        expr: sluice_heap_warning == 1
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} is running out of heap for {{ $labels.use }},
+            and refuses {{ $labels.largest_tenant }} first"
+          runbook: operations/runbooks.md#the-heap-account-fills-up
       - record: sluice:dead_letters
         # The second half counts series that were above 0 at their first scrape: increase() misses these.
         expr: |

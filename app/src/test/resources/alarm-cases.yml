@@ -14,6 +14,7 @@ tests:
       - {series: 'sluice_heap_capacity_bytes{instance="n1"}', values: 100x40}
       - {series: 'sluice_heap_held_bytes{instance="n1",use="queues"}', values: 20x40}
       - {series: 'sluice_heap_held_bytes{instance="n1",use="backlog"}', values: 20x10 5x30}
+      - {series: 'sluice_heap_warning{instance="n1",largest_tenant="big",use="backlog"}', values: 1x10}
     promql_expr_test:
       - expr: count by (alertname, tenant, use) (ALERTS{alertstate="firing"})
         eval_time: 8m
@@ -22,6 +23,7 @@ tests:
           - {labels: '{alertname="SluiceDeadLetters",tenant="new"}', value: 1}
           - {labels: '{alertname="SluiceMessagesDropped",tenant="new"}', value: 1}
           - {labels: '{alertname="SluiceHeapFills"}', value: 1}
+          - {labels: '{alertname="SluiceHeapNearlyFull",use="backlog"}', value: 1}
           - {labels: '{alertname="SluiceGridApart"}', value: 1}
           - {labels: '{alertname="SluiceCertificateExpires",use="gateway"}', value: 1}
       - expr: count by (alertname, tenant, use) (ALERTS{alertstate="firing"})

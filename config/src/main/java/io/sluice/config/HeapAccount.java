@@ -142,7 +142,8 @@ public final class HeapAccount {
         return shareBytes(usedBytes.get());
     }
 
-    private long shareBytes(long used) {
+    /** What one tenant might hold if all together held so much. */
+    public long shareBytes(long used) {
         double largest = capacityBytes * LARGEST_SHARE;
         double halvings = (used - largest) / (capacityBytes * HALVING_PART);
         return (long) (halvings <= 0 ? largest : largest / Math.pow(2, halvings));

@@ -9,7 +9,7 @@ public enum HeapUse {
     /** With their filters and selectors, and the presences that own them. */
     SUBSCRIPTIONS(25, "subscription memory", "delete subscriptions or kept sessions"),
     /** References to waiting messages, keys of state queues, and ids that find repeats. */
-    BACKLOG(50, "backlog memory", "consume messages, or shorten dedupeWindowMs"),
+    BACKLOG(50, "backlog memory", "consume messages, or shorten dedupeWindowMs or the retention of streams"),
     /** References to messages that are unacked, or wait for redelivery or for their key. */
     UNACKED(100, "memory for unacked messages", "ack messages, or lower the prefetch"),
     /** Bodies of messages in groups with the storage {@code memory}. */
@@ -40,6 +40,11 @@ public enum HeapUse {
     public String refusal() {
         return title + ": this tenant holds too much of a node's heap; " + remedy
                 + ", or have the operator raise SLUICE_HEAP";
+    }
+
+    /** What frees heap of this use, as an order in lower case. */
+    public String remedy() {
+        return remedy;
     }
 
     int allowancePercent() {

@@ -119,14 +119,15 @@ public final class TenantManager implements AutoCloseable {
                 id -> admission.usage(id).storageBytes(),
                 keyUse);
         this.access = new Access(settings.token(), control);
-        this.samples = new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid);
+        this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
+        this.samples =
+                new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid, heap::warning);
         this.usage = new UsageRecords(control, parts.shards());
         samples.onSample(usage::sampled);
         this.connections = new ConnectionList(lists, parts.cluster().self());
         this.events = new EventList(lists, parts.meters().events());
         this.traces = new TraceList(lists, parts.cluster().self());
         this.versions = new VersionList(lists);
-        this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
         heap.serve(parts.meters());
         this.transfers = new TenantTransfers(control, changes, parts, heap);
         this.replicas = new ReplicaUpkeep(parts.vertx(), control, parts.cluster());

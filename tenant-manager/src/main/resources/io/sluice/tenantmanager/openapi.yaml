@@ -6644,6 +6644,7 @@ components:
             - node-unhealthy
             - disk-short
             - group-quarantined
+            - heap-short
             - tenant-refused
             - log-slow
             - tenant-waits

@@ -30,6 +30,7 @@ function remedies({ kind, tenant, cause }) {
     "node-unhealthy": [["#cluster", "Cluster"]],
     "shard-without-leader": [["#cluster", "Cluster"]],
     "log-slow": [["#cluster", "Cluster"]],
+    "heap-short": [["#cluster", "Heap of the nodes"], [`#tenant/${tenant}/limits`, `Limits of ${tenant}`]],
     "disk-short": [["#cluster", "Cluster"]],
   }[kind] || [];
   const open = links.filter(([href]) => href !== "#cluster" || isOperator());

@@ -41,7 +41,9 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
         /** As {@link #QUEUES}, for deleted queues that would return as merge sources. It needs format version 6. */
         MERGE_SOURCES,
         /** An upper bound of the messages with their own TTL in the query's queues. It needs format version 6. */
-        OWN_TTL
+        OWN_TTL,
+        /** The paged runs of the query's queues that lie between those of another filter. It needs format version 6. */
+        INTERLEAVED
     }
 
     /**

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
-import io.sluice.queuegroups.api.command.TickCommand;
 import io.sluice.queuegroups.machine.history.ConsolidationRule;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.UnreadablePageException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,31 +172,39 @@ class PagedHistoryTest {
     }
 
     @Test
-    void sortingAPagedBacklogIntoLanesWaitsForItsConsumers() {
-        define(FormatVersion.NEWEST, "work", Map.of());
-        for (int i = 0; i < 6_000; i++) {
-            h.applyUnverified(Harness.publish(1, epoch, sequence, false, QUEUE, Harness.plain(sequence, 200)));
-            sequence += 200;
+    void theSurveyCountsThePagedRunsThatAChangeToStateWouldMerge() {
+        define(FormatVersion.NEWEST, "topic", Map.of("subscriptions", Map.of("first", "a", "second", "b")));
+        var query = new QueueSurvey.Query(
+                GROUP,
+                0,
+                List.of(QueueSurvey.Proposed.unchanged(QUEUE)),
+                ByteBuffer.allocate(0),
+                0,
+                List.of(),
+                QueueSurvey.Subject.INTERLEAVED);
+        for (int i = 0; i < 2 * MIN_RUNS; i++) {
+            h.applyUnverified(single(QUEUE, "a"));
         }
         consolidate();
-        define(FormatVersion.NEWEST, "work", Map.of("priority", true));
-        while (h.machine.nextDueMs() <= h.nowMs) {
-            h.applyUnverified(new TickCommand().forShard());
-        }
-        assertThat(unsorted()).isPositive();
+        assertThat(h.machine.groups().survey(query, h.nowMs).messages()).isZero();
 
-        List<Harness.Sent> sent = h.applyUnverified(h.subscribe(2, QUEUE, 10_000));
-        int consumer = Harness.only(sent, ShardEvent.Subscribed.class).get(0).epoch();
-        for (int i = 0; i < 25; i++) {
-            h.applyUnverified(h.settle(2, consumer, i + 1, Harness.ack(10_000L * i + 1, 10_000L * (i + 1))));
-            while (h.machine.nextDueMs() <= h.nowMs) {
-                h.applyUnverified(new TickCommand().forShard());
-            }
+        for (int i = 0; i < 2 * MIN_RUNS; i++) {
+            h.applyUnverified(single(QUEUE, i % 2 == 0 ? "a" : "b"));
         }
-        assertThat(unsorted()).isZero();
+        consolidate();
+        assertThat(h.machine.groups().survey(query, h.nowMs).messages()).isEqualTo(4 * MIN_RUNS);
     }
 
-    private long unsorted() {
-        return h.machine.queues().details(GROUP, QUEUE).figures().getOrDefault("unsorted", 0L);
+    @Test
+    void aHistorySurvivesItsWayThroughTheFormState() {
+        define(FormatVersion.NEWEST, "topic", Map.of("subscriptions", Map.of("all", "#", "some", "a")));
+        for (int i = 0; i < 8 * MIN_RUNS; i++) {
+            h.applyUnverified(single(QUEUE, i > 6 * MIN_RUNS && i % 2 == 0 ? "a" : "b"));
+        }
+        consolidate();
+
+        define(FormatVersion.NEWEST, "state", Map.of());
+        h.restart();
+        assertThat(h.machine.queues().details(GROUP, QUEUE).figures()).containsEntry("refilling", 8L * MIN_RUNS);
     }
 }

@@ -5,6 +5,7 @@ import io.sluice.config.HeapUse;
 import io.sluice.metrics.Meters;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.samples.HeapWarning;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /** Shows the heap accounts: this node's as metrics, and those of all nodes on request. Safe for any thread. */
@@ -50,6 +52,25 @@ public final class HeapList {
         meters.table(
                 List.of(new Meters.Column("sluice_heap_tenant_bytes", "Heap of the tenants that hold most")),
                 this::series);
+        meters.table(
+                List.of(new Meters.Column("sluice_heap_warning", "1 while the largest tenant is close to its limit")),
+                most -> warning().stream()
+                        .map(found -> new Meters.Row(
+                                List.of(
+                                        "largest_tenant",
+                                        found.tenant(),
+                                        "use",
+                                        found.use().label()),
+                                List.of(1.0)))
+                        .toList());
+    }
+
+    /** About this node. */
+    public Optional<HeapWarning> warning() {
+        return HeapWarning.of(account, id -> {
+            TenantView tenant = directory.tenant(id);
+            return tenant == null ? null : tenant.name();
+        });
     }
 
     /** The account of each node, with the tenants that hold most there. */

@@ -16,6 +16,7 @@ public record Finding(Kind kind, String title, String detail, String tenant, Str
         DISK_SHORT("disk-short", Severity.BAD),
         NODE_UNHEALTHY("node-unhealthy", Severity.BAD),
         GROUP_QUARANTINED("group-quarantined", Severity.BAD),
+        HEAP_SHORT("heap-short", Severity.WARNING),
         TENANT_REFUSED("tenant-refused", Severity.WARNING),
         LOG_SLOW("log-slow", Severity.WARNING),
         TENANT_WAITS("tenant-waits", Severity.WARNING),

@@ -9,10 +9,12 @@ import io.vertx.core.json.JsonObject;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * What the tenants of the whole cluster do now and did lately. Each node samples its own and tells the others once a
@@ -39,6 +41,8 @@ public final class Samples implements AutoCloseable {
     private final NodeSampler sampler;
     private final EventDetector watch;
     private final SampleBoard board = new SampleBoard();
+    private final HeapWarnings heapWarnings = new HeapWarnings();
+    private final Supplier<Optional<HeapWarning>> ownHeapWarning;
     private final History recent;
     private final History day;
     private volatile Newest newest = new Newest(0, List.of());
@@ -48,7 +52,13 @@ public final class Samples implements AutoCloseable {
     private final MessageConsumer<JsonObject> consumer;
     private final long timer;
 
-    public Samples(Vertx vertx, ReadableMeters meters, ClusterView cluster, BiPredicate<String, String> waitedForGrid) {
+    public Samples(
+            Vertx vertx,
+            ReadableMeters meters,
+            ClusterView cluster,
+            BiPredicate<String, String> waitedForGrid,
+            Supplier<Optional<HeapWarning>> ownHeapWarning) {
+        this.ownHeapWarning = ownHeapWarning;
         this.vertx = vertx;
         this.cluster = cluster;
         this.sampler = new NodeSampler(meters, System::nanoTime);
@@ -74,10 +84,10 @@ public final class Samples implements AutoCloseable {
                 .filter(node -> node.alive() && !node.id().equals(cluster.self()))
                 .map(ClusterView.Node::id)
                 .toList();
-        if (!others.isEmpty()) {
-            JsonObject message = SampleWire.write(cluster.self(), own);
-            others.forEach(node -> vertx.eventBus().send(ADDRESS + node, message));
-        }
+        JsonObject message = HeapWarnings.addTo(
+                others.isEmpty() ? new JsonObject() : SampleWire.write(cluster.self(), own), ownHeapWarning.get());
+        heapWarnings.take(cluster.self(), message);
+        others.forEach(node -> vertx.eventBus().send(ADDRESS + node, message));
         List<TenantSample> all = board.tenants(System.nanoTime());
         newest = new Newest(newest.number + 1, all);
         recent.add(all);
@@ -89,6 +99,7 @@ public final class Samples implements AutoCloseable {
     private void received(Message<JsonObject> message) {
         JsonObject sample = message.body();
         board.take(SampleWire.node(sample), SampleWire.samples(sample), System.nanoTime());
+        heapWarnings.take(SampleWire.node(sample), sample);
     }
 
     /** The last sample of all nodes. @param number grows with each */
@@ -119,7 +130,10 @@ public final class Samples implements AutoCloseable {
 
     /** What matters most now. */
     public Finding finding(List<TenantSample> tenants) {
-        return new Diagnosis(cluster.nodes(), cluster.shards(), tenants, this::usualLogWaitMs).find();
+        List<ClusterView.Node> nodes = cluster.nodes();
+        return heapWarnings.orWorse(
+                new Diagnosis(nodes, cluster.shards(), tenants, this::usualLogWaitMs).find(),
+                id -> nodes.stream().anyMatch(node -> node.id().equals(id) && node.alive()));
     }
 
     private double usualLogWaitMs(String tenant) {

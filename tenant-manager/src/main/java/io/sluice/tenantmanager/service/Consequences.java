@@ -91,6 +91,7 @@ final class Consequences {
             questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
             questions.addAll(GrowthConsequences.about(shards, before, after));
             questions.addAll(sinks.about(before, after));
+            questions.addAll(new RefillQuestions(surveys).about(before, after));
             questions.addAll(new UndeletionQuestions(surveys).about(command, after));
             questions.addAll(aboutMoves(done, after));
         }

@@ -227,6 +227,13 @@ public record Surveys(ControlState state, DataShards shards) {
                 : Future.succeededFuture(Consequence.UNCOUNTED);
     }
 
+    /** See {@link QueueSurvey.Subject#INTERLEAVED}. Finds 0 before format version 6, whose runs are in the heap. */
+    Future<Long> interleavedRuns(GroupRecord group, long queueId) {
+        return state.has(FormatFeature.INDEX_PAGES)
+                ? count(group, QueueSurvey.Subject.INTERLEAVED, List.of(queueId), new byte[0], 0)
+                : Future.succeededFuture(0L);
+    }
+
     /** See {@link QueueSurvey.Subject#AT_RISK}. */
     Future<Long> atRisk(GroupRecord group, List<Long> deletedQueueIds, byte[] change, long endedPresenceId) {
         return count(group, QueueSurvey.Subject.AT_RISK, deletedQueueIds, change, endedPresenceId);

@@ -112,6 +112,9 @@ final class ArchivedGroups {
         Item item = archive.next();
         for (; item instanceof Item.Bodies bodies; item = archive.next()) {
             List<MessageRange> ranges = checked(bodies);
+            if (ranges.get(0).place() < from) {
+                throw archive.damaged("its messages are out of order");
+            }
             pages.add(ranges, bodies.bytes());
             destination.send(
                     group,

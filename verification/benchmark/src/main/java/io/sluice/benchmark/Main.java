@@ -43,6 +43,8 @@ import picocli.CommandLine.Spec;
             LimitsBench.class,
             IsolationBench.class,
             HeapBench.class,
+            AgeBench.class,
+            HistoryBench.class,
             NeighbourBench.class,
             CommandLine.HelpCommand.class
         })

@@ -11,16 +11,18 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -164,6 +166,10 @@ final class Server implements Bed {
 
     /** Live objects after a collection, whichever collector runs, in kB. */
     long liveKb() throws IOException, InterruptedException {
+        return liveKb(node);
+    }
+
+    static long liveKb(LocalNode node) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                         String.valueOf(node.pid()),
@@ -181,15 +187,16 @@ final class Server implements Bed {
 
     /** The sum of all series of a metric; 0 if the node has none. */
     double metric(String name) throws IOException {
-        return metric(name, "");
+        return metric(node, name, "");
     }
 
     /** How many segment files of all logs were {@code made}, {@code recycled} or {@code deleted}. */
     long segmentFiles(String event) throws IOException {
-        return (long) metric("sluice_log_segment_files_total", "event=\"" + event + "\"");
+        return (long) metric(node, "sluice_log_segment_files_total", "event=\"" + event + "\"");
     }
 
-    private double metric(String name, String label) throws IOException {
+    /** The sum of the series that contain the label. */
+    static double metric(LocalNode node, String name, String label) throws IOException {
         return node.admin("GET", "/metrics", "")
                 .lines()
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
@@ -215,30 +222,25 @@ final class Server implements Bed {
 
     /** Bytes of every file in the data folder; a file that a snapshot links too is counted once. */
     long diskBytes() throws IOException {
-        Set<Object> counted = new HashSet<>();
-        try (Stream<Path> files = Files.walk(node.data())) {
-            return files.filter(Files::isRegularFile)
-                    .filter(file -> counted.add(key(file)))
-                    .mapToLong(Server::size)
-                    .sum();
-        }
+        return diskBytes(node.data());
     }
 
-    private static Object key(Path file) {
-        try {
-            Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-            return key == null ? file : key;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+    /** Files may come and go meanwhile. */
+    static long diskBytes(Path folder) throws IOException {
+        Map<Object, Long> sizes = new HashMap<>();
+        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
+                return FileVisitResult.CONTINUE;
+            }
 
-    private static long size(Path file) {
-        try {
-            return Files.size(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException gone) {
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     static void delete(Path folder) throws IOException {

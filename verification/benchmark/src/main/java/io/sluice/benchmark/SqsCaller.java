@@ -67,6 +67,10 @@ public final class SqsCaller {
         return send(action, options, body);
     }
 
+    void close() {
+        client.close();
+    }
+
     /** A request that a node answers without any work. */
     Future<JsonObject> askHealth() {
         RequestOptions options = new RequestOptions()

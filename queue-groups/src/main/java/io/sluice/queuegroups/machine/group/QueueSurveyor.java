@@ -18,6 +18,7 @@ import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.Pageable;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Ttl;
 import java.nio.ByteBuffer;
@@ -67,6 +68,15 @@ public final class QueueSurveyor {
     public static QueueSurvey survey(@Nullable GroupMachine group, QueueSurvey.Query query, long nowMs) {
         if (group == null) {
             return QueueSurvey.EMPTY;
+        }
+        if (query.subject() == QueueSurvey.Subject.INTERLEAVED) {
+            long runs = query.queues().stream()
+                    .map(each -> group.queues().findStored(each.queueId()))
+                    .mapToLong(queue -> queue == null
+                            ? 0
+                            : Pageable.interleavedRuns(queue.pageable().values()))
+                    .sum();
+            return new QueueSurvey(List.of(), 0, 0, runs, false);
         }
         if (query.subject() == QueueSurvey.Subject.OWN_TTL) {
             return new QueueSurvey(List.of(), 0, 0, new QueueSurveyor(group, query, nowMs).countOwnTtl(query), false);

@@ -26,7 +26,7 @@ record UnroutedMessages(GroupMachine group, Queues queues) {
             case DELAYED ->
                 queues.delays().all().stream().mapToLong(Queue::heldMessages).sum();
             case LEFT_BEHIND -> leftBehind();
-            case QUEUES, MERGE_SOURCES, OWN_TTL -> 0;
+            case QUEUES, MERGE_SOURCES, OWN_TTL, INTERLEAVED -> 0;
         };
     }
 

@@ -396,6 +396,10 @@ public final class Outboxes {
     void verify() {
         for (Box box : boxes.all()) {
             Check.that(!box.runs.isEmpty(), "an outbox is empty");
+            // Reads its index pages, so that an import finds a damaged one.
+            long[] count = {0};
+            box.runs.forEach(run -> count[0] += run.count());
+            Check.same(count[0], box.runs.messages(), "messages of an outbox");
             Check.that(box.firstPosition + box.runs.messages() <= freePosition, "positions of an outbox may be reused");
         }
     }

@@ -53,7 +53,8 @@ public final class LaneSource implements ReadyRuns {
 
     private static final int SHARED_LANES = 64;
 
-    private static final int MAX_SORTED_AHEAD = 1_000_000;
+    /** They take about 50 MB of heap. */
+    private static final int MAX_SORTED_RUNS = 4_000_000;
 
     /** There are many lines, so each keeps fewer runs decoded. */
     private static final int CHUNK_RUNS = 16;
@@ -196,7 +197,9 @@ public final class LaneSource implements ReadyRuns {
 
     /** Whether sorting must wait for consumers: it brings paged runs into the heap, where lanes keep them. */
     public boolean isSortedFarEnough() {
-        return messages - unsortedMessages() >= MAX_SORTED_AHEAD && unsorted.hasPaged();
+        Chunk next = unsorted.nextPaged();
+        // The sorted runs are taken to be as long as the next ones.
+        return next != null && (messages - unsortedMessages()) * next.runs() / next.messages() >= MAX_SORTED_RUNS;
     }
 
     public List<RunDeque> unsortedLines() {

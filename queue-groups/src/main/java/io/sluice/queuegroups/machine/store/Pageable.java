@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.store;
 
 import java.util.Collection;
+import java.util.stream.Stream;
 
 /** A line whose runs can leave the heap for index pages. Its positions rise. */
 public interface Pageable {
@@ -18,4 +19,28 @@ public interface Pageable {
 
     /** Has the runs of a page that was logged refer to it. Changes no run if they have changed since it was made. */
     void page(Paging paging);
+
+    /** An upper bound of the paged runs that a merge of these lines brings into the heap. */
+    static long interleavedRuns(Collection<Pageable> lines) {
+        // Until the second line begins, the chunks of the first one are taken whole.
+        long from = lines.stream()
+                .mapToLong(Pageable::firstPosition)
+                .sorted()
+                .skip(1)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+        return lines.stream()
+                .flatMap(line -> line.chunks().stream())
+                .filter(chunk -> chunk.isPaged() && chunk.endPosition() > from)
+                .mapToLong(Chunk::runs)
+                .sum();
+    }
+
+    private long firstPosition() {
+        return Stream.concat(
+                        chunks().stream().limit(1).map(Chunk::startPosition),
+                        tail().stream().limit(1).map(Run::position))
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
 }

@@ -110,7 +110,7 @@ public final class RunDeque implements ReadyRuns, Pageable {
     public Run first() {
         Chunk chunk = sealed.peekFirst();
         if (!head.isEmpty() || chunk == null) {
-            return head.isEmpty() ? tail.first() : head.first();
+            return head.isEmpty() ? tail.look() : head.look();
         }
         return chunk.first();
     }
@@ -480,7 +480,8 @@ public final class RunDeque implements ReadyRuns, Pageable {
 
     private static RunList rewritten(RunList runs, Rewriter rewriter) {
         RunList result = new RunList();
-        runs.forEach(run -> rewriter.rewrite(run, result::add));
+        // The rewriter may peek at this line.
+        List.copyOf(runs).forEach(run -> rewriter.rewrite(run, result::add));
         return result;
     }
 

@@ -78,6 +78,15 @@ final class RunList extends AbstractCollection<Run> {
         unpacked = false;
     }
 
+    /** As {@link #first}, but changes nothing, so it is safe while the list is being iterated. */
+    @Nullable
+    Run look() {
+        return size == 0
+                ? null
+                : items.get(0) instanceof Pack pack ? pack.iterator().next() : (Run) items.get(0);
+    }
+
+    /** Makes the first run an object, and returns it. */
     @Nullable
     Run first() {
         if (size > 0 && items.get(0) instanceof Pack pack) {

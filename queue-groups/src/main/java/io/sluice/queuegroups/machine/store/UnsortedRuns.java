@@ -4,6 +4,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -11,6 +12,7 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ready messages that wait to be sorted into the lanes that their queue has now. They leave by position.
@@ -33,8 +35,12 @@ final class UnsortedRuns {
         lines.get(lines.size() - 1).add(run);
     }
 
-    boolean hasPaged() {
-        return lines.stream().anyMatch(line -> line.chunks().stream().anyMatch(Chunk::isPaged));
+    /** The chunk that the only line opens next, if it is paged. */
+    @Nullable
+    Chunk nextPaged() {
+        Collection<Chunk> chunks = lines.size() == 1 ? lines.get(0).chunks() : List.of();
+        Chunk next = chunks.isEmpty() ? null : chunks.iterator().next();
+        return next != null && next.isPaged() ? next : null;
     }
 
     void removeEmpty() {

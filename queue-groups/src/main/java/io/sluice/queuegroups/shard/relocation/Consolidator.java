@@ -201,7 +201,8 @@ public final class Consolidator {
     private Future<Void> consolidate(List<Stretch> stretches) {
         List<LiveRun> scattered =
                 stretches.stream().flatMap(each -> each.scattered().stream()).toList();
-        RelocationReader reader = RelocationReader.inOrder(scattered, node.settings.batchBytes());
+        int commandBytes = Math.min(node.settings.batchBytes(), node.settings.maxEntryBytes() / 2);
+        RelocationReader reader = RelocationReader.inOrder(scattered, commandBytes);
         return Future.fromCompletionStage(reader.read(reads.messages()).toCompletionStage(), context)
                 .compose(this::append)
                 .onSuccess(copied -> messageCount.add(

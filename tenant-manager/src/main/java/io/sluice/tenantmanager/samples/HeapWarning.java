@@ -1,0 +1,63 @@
+package io.sluice.tenantmanager.samples;
+
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapUse;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says that a node would refuse its largest tenant if all tenants held a quarter more heap.
+ *
+ * @param use what takes most heap: of that tenant, or of all tenants if it is their sum that lowers its limit
+ */
+public record HeapWarning(String tenant, HeapUse use, String detail) {
+    private static final double GROWTH = 1.25;
+
+    /** @param names gives a tenant's name; null for deleted ones, and for what belongs to no tenant */
+    public static Optional<HeapWarning> of(HeapAccount account, LongFunction<@Nullable String> names) {
+        long soonBytes = (long) (GROWTH * account.usedBytes());
+        long soonLimitBytes = account.shareBytes(soonBytes);
+        return account.tenants().stream()
+                .map(id -> Map.entry(id, account.heldBytes(id)))
+                .filter(held -> GROWTH * held.getValue() > soonLimitBytes)
+                .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
+                .flatMap(
+                        held -> Optional.ofNullable(names.apply(held.getKey()))
+                                .map(name -> describe(account, held.getKey(), name))
+                                .stream())
+                .findFirst();
+    }
+
+    private static HeapWarning describe(HeapAccount account, long tenantId, String name) {
+        HeapUse own = largest(use -> account.heldBytes(tenantId, use));
+        HeapUse common = largest(use -> account.tenants().stream()
+                .mapToLong(id -> account.heldBytes(id, use))
+                .sum());
+        HeapUse cause = 2 * account.heldBytes(tenantId) > account.usedBytes() ? own : common;
+        String detail = String.format(
+                Locale.ROOT,
+                "%s holds %.1f MB, mostly for %s, and may hold %.1f MB. That limit falls as the node fills: all tenants"
+                        + " hold %.0f of %.0f MB, mostly for %s. Raise SLUICE_HEAP, or %s.",
+                name,
+                account.heldBytes(tenantId) / 1e6,
+                own.label(),
+                account.shareBytes() / 1e6,
+                account.usedBytes() / 1e6,
+                account.capacityBytes() / 1e6,
+                common.label(),
+                cause.remedy());
+        return new HeapWarning(name, cause, detail);
+    }
+
+    private static HeapUse largest(ToLongFunction<HeapUse> bytes) {
+        return Arrays.stream(HeapUse.values())
+                .max(Comparator.comparingLong(bytes))
+                .orElseThrow();
+    }
+}

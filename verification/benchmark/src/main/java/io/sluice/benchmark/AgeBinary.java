@@ -1,0 +1,78 @@
+package io.sluice.benchmark;
+
+import io.sluice.client.ClientOptions;
+import io.sluice.client.ConsumerOptions;
+import io.sluice.client.Publisher;
+import io.sluice.client.PublisherOptions;
+import io.sluice.client.SluiceClient;
+import io.sluice.client.VertxSluice;
+import io.sluice.local.LocalNode;
+import io.sluice.protocol.Message;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The Java client, on streams, topics and work queues. */
+final class AgeBinary implements AgeProtocol {
+    private static final List<String> FORMS = List.of("stream", "work", "topic");
+
+    @Override
+    public String form(int number) {
+        return FORMS.get(number % FORMS.size());
+    }
+
+    static SluiceClient connect(Login login) {
+        return VertxSluice.connect(
+                login.vertx(),
+                ClientOptions.builder()
+                        .seeds(login.nodes().stream().map(LocalNode::tcp).toArray(String[]::new))
+                        .tenant(login.tenant())
+                        .key(login.key())
+                        .name("age")
+                        .build());
+    }
+
+    @Override
+    public Publishing publisher(Login login, List<AgeQueue> queues) {
+        SluiceClient client = connect(login);
+        Publisher publisher;
+        try {
+            publisher = client.publisher("g", PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true));
+        } catch (RuntimeException e) {
+            client.close();
+            throw e;
+        }
+        return new Publishing() {
+            @Override
+            public void publish(AgeQueue queue, byte[] body, Consumer<@Nullable Throwable> outcome) {
+                publisher.publish(queue.name, Message.of(body), (sequence, rejection) -> outcome.accept(rejection));
+            }
+
+            @Override
+            public void close() {
+                client.close();
+            }
+        };
+    }
+
+    @Override
+    public AutoCloseable consumer(Login login, List<AgeQueue> queues) {
+        SluiceClient client = connect(login);
+        ConsumerOptions plain = ConsumerOptions.DEFAULT.withCallbacksOnEventLoop(true);
+        try {
+            for (AgeQueue queue : queues) {
+                ConsumerOptions options = queue.form.equals("work")
+                        ? plain
+                        : plain.withSubscription(AgeTenant.SUBSCRIPTION).withDurable(true);
+                client.consumer("g/" + queue.name, options, delivery -> {
+                    queue.received(delivery.body(), delivery.deliveryCount() > 1);
+                    delivery.ack();
+                });
+            }
+        } catch (RuntimeException e) {
+            client.close();
+            throw e;
+        }
+        return client;
+    }
+}

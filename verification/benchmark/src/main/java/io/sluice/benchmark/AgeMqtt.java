@@ -1,0 +1,104 @@
+package io.sluice.benchmark;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.eclipse.paho.client.mqttv3.IMqttActionListener;
+import org.eclipse.paho.client.mqttv3.IMqttDeliveryToken;
+import org.eclipse.paho.client.mqttv3.IMqttToken;
+import org.eclipse.paho.client.mqttv3.MqttAsyncClient;
+import org.eclipse.paho.client.mqttv3.MqttCallback;
+import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
+import org.eclipse.paho.client.mqttv3.MqttException;
+import org.eclipse.paho.client.mqttv3.MqttMessage;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.jspecify.annotations.Nullable;
+
+/** Paho with QoS 1, on work queues. A new session cannot tell a repeat, so only losses and damage count. */
+final class AgeMqtt implements AgeProtocol {
+    private static final String PREFIX = "$queue/g/";
+    private static final int TIMEOUT_MS = 15_000;
+    private static final int MAX_IN_FLIGHT = 10_000;
+
+    private record Listener(Map<String, AgeQueue> byTopic, Runnable lost) implements MqttCallback {
+        @Override
+        public void connectionLost(Throwable cause) {
+            lost.run();
+        }
+
+        @Override
+        public void messageArrived(String topic, MqttMessage message) {
+            Objects.requireNonNull(byTopic.get(topic), topic).received(message.getPayload(), true);
+        }
+
+        @Override
+        public void deliveryComplete(IMqttDeliveryToken token) {}
+    }
+
+    private record Completion(Consumer<@Nullable Throwable> outcome) implements IMqttActionListener {
+        @Override
+        public void onSuccess(IMqttToken token) {
+            outcome.accept(null);
+        }
+
+        @Override
+        public void onFailure(IMqttToken token, Throwable failure) {
+            outcome.accept(failure);
+        }
+    }
+
+    private static MqttAsyncClient connect(Login login, List<AgeQueue> consumed) throws MqttException {
+        MqttAsyncClient client = new MqttAsyncClient(
+                "tcp://" + login.address("mqtt"), MqttAsyncClient.generateClientId(), new MemoryPersistence());
+        Map<String, AgeQueue> byTopic = new HashMap<>();
+        consumed.forEach(queue -> byTopic.put(PREFIX + queue.name, queue));
+        client.setCallback(new Listener(byTopic, login.lost()));
+        MqttConnectOptions options = new MqttConnectOptions();
+        options.setUserName(login.tenant());
+        options.setPassword(login.key().toCharArray());
+        options.setMaxInflight(MAX_IN_FLIGHT);
+        options.setMqttVersion(MqttConnectOptions.MQTT_VERSION_3_1_1);
+        try {
+            client.connect(options).waitForCompletion(TIMEOUT_MS);
+            for (String topic : byTopic.keySet()) {
+                client.subscribe(topic, 1).waitForCompletion(TIMEOUT_MS);
+            }
+        } catch (MqttException e) {
+            close(client);
+            throw e;
+        }
+        return client;
+    }
+
+    private static void close(MqttAsyncClient client) throws MqttException {
+        if (client.isConnected()) {
+            client.disconnect(TIMEOUT_MS).waitForCompletion(2L * TIMEOUT_MS);
+        }
+        client.close(true);
+    }
+
+    @Override
+    public Publishing publisher(Login login, List<AgeQueue> queues) throws MqttException {
+        MqttAsyncClient client = connect(login, List.of());
+        return new Publishing() {
+            @Override
+            public void publish(AgeQueue queue, byte[] body, Consumer<@Nullable Throwable> outcome)
+                    throws MqttException {
+                client.publish(PREFIX + queue.name, body, 1, false, null, new Completion(outcome));
+            }
+
+            @Override
+            public void close() throws MqttException {
+                AgeMqtt.close(client);
+            }
+        };
+    }
+
+    @Override
+    public AutoCloseable consumer(Login login, List<AgeQueue> queues) throws MqttException {
+        MqttAsyncClient client = connect(login, queues);
+        return () -> close(client);
+    }
+}
