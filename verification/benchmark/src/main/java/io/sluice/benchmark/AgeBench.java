@@ -40,6 +40,16 @@ final class AgeBench implements Callable<Integer> {
     /** A run shows a trend only if the longest retention has turned over so often. */
     private static final int JUDGED_PERIODS = 4;
 
+    /** A period holds a thousandth of a week's messages, so the log's sizes and times shrink too. */
+    private static final List<String> SCALED = List.of(
+            "--log-consolidate-after-ms=2s",
+            "--log-consolidate-runs=128",
+            "--log-segment-bytes=2MB",
+            "--log-max-entry-bytes=768KB",
+            "--gateway-max-frame-bytes=512KB",
+            "--log-snapshot-log-bytes=16MB",
+            "--log-catch-up-log-bytes=64MB");
+
     @Mixin
     private Options options;
 
@@ -76,6 +86,9 @@ final class AgeBench implements Callable<Integer> {
     @Option(names = "--undisturbed", description = "no backups and no restarts")
     private boolean undisturbed;
 
+    @Option(names = "--unscaled", description = "the default settings of the log, instead of smaller ones")
+    private boolean unscaled;
+
     @Option(names = "--plot", description = "the SVG file (default: age-NODES.svg in --folder)")
     private Path plot = Path.of("");
 
@@ -97,10 +110,9 @@ final class AgeBench implements Callable<Integer> {
                     "give at least 1 tenant, a positive --rate, 3 queues, 3 connections, a --period of 60, and"
                             + " --minutes for one period");
         }
-        // Time runs faster, and so must consolidation.
         LocalCluster.Spec nodes = Cluster.spec(options, nodeCount)
                 .withFlags(List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0"))
-                .withFlags(List.of("--log-consolidate-after-ms=2s", "--log-consolidate-runs=128"))
+                .withFlags(unscaled ? List.of() : SCALED)
                 .withJvmFlags(List.of("-XX:+AlwaysPreTouch"));
         var shape = new AgePlatform.Shape(tenantCount, queueCount, connectionCount, perSecond, 1_000L * periodSeconds);
         try (Cluster cluster = Cluster.start(nodes);

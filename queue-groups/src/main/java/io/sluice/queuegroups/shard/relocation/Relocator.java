@@ -30,9 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Relocator {
     private static final Logger LOG = LoggerFactory.getLogger(Relocator.class);
-    /** Dead segments worth a snapshot of their own, and the pause between two such snapshots. */
-    private static final int DEAD_SEGMENTS = 4;
-
+    /** The pause between two snapshots for dead segments. */
     private static final int STEPS_BETWEEN_SNAPSHOTS = 10;
 
     private final Context context;
@@ -41,6 +39,7 @@ public final class Relocator {
     private final ShardLeader leader;
     private final Limits limits;
     private final Reads reads;
+    private final DeadSpace deadSpace;
     private final LongOpenHashSet emptied = new LongOpenHashSet();
     private boolean working;
     private boolean movedInRound;
@@ -78,6 +77,7 @@ public final class Relocator {
         this.leader = leader;
         this.limits = limits;
         this.reads = reads;
+        this.deadSpace = new DeadSpace(limits.segmentBytes());
     }
 
     /**
@@ -121,9 +121,8 @@ public final class Relocator {
 
     private boolean isMostlyDead(LogStatus status, long liveBytes) {
         long sealedBytes = (status.segmentCount() - 1) * limits.segmentBytes();
-        // Also without new entries: only the snapshot after the one that found dead segments releases them.
-        return status.appliedIndex() >= status.firstIndex()
-                && sealedBytes - liveBytes > DEAD_SEGMENTS * limits.segmentBytes();
+        // Also without new entries, for the second snapshot of a pair.
+        return status.appliedIndex() >= status.firstIndex() && deadSpace.wantsSnapshot(sealedBytes, liveBytes);
     }
 
     private void finish(Future<?> work) {

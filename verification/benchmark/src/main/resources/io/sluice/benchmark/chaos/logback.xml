@@ -10,6 +10,7 @@
   <logger name="com.rabbitmq" level="OFF"/>
   <logger name="org.apache.qpid" level="OFF"/>
   <logger name="org.apache.kafka" level="OFF"/>
+  <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>
