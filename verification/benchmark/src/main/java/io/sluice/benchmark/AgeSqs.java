@@ -1,5 +1,6 @@
 package io.sluice.benchmark;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -30,19 +31,25 @@ final class AgeSqs implements AgeProtocol {
     @Override
     public Publishing publisher(Login login, List<AgeQueue> queues) {
         SqsCaller caller = connect(login, PUBLISHER_CONNECTIONS);
+        // The open requests, and one for the publisher until it is closed.
+        AtomicInteger users = new AtomicInteger(1);
         return new Publishing() {
             @Override
             public void publish(AgeQueue queue, byte[] body, Consumer<@Nullable Throwable> outcome) {
+                users.incrementAndGet();
                 caller.ask(
                                 "SendMessage",
                                 parameters(login, queue)
                                         .put("MessageBody", Base64.getEncoder().encodeToString(body)))
-                        .onComplete(sent -> outcome.accept(sent.cause()));
+                        .onComplete(sent -> outcome.accept(sent.cause()))
+                        .onComplete(sent -> close());
             }
 
             @Override
             public void close() {
-                login.vertx().setTimer(CLOSE_AFTER_MS, over -> caller.close());
+                if (users.decrementAndGet() == 0) {
+                    caller.close();
+                }
             }
         };
     }

@@ -39,7 +39,7 @@ class PowerCutIT {
         CrashFiles files = new CrashFiles(seed);
         try {
             for (int cut = 0; cut < CUTS; cut++) {
-                liveUntilThePowerFails(files, random, cut % CUTS_PER_REUSE == 0);
+                liveUntilThePowerFails(files, random, cut % CUTS_PER_REUSE == 0, cut % CUTS_PER_REUSE == 2);
             }
             liveToTheEnd(files, MANY_SEGMENTS);
         } catch (IOException | AssertionError e) {
@@ -49,8 +49,12 @@ class PowerCutIT {
         assertThat(history.confirmedCount()).as("%s", history).isEqualTo(history.publishedCount());
     }
 
-    /** @param afterReuse whether the cut waits until the log writes to a file that a snapshot had linked */
-    private void liveUntilThePowerFails(CrashFiles files, Random random, boolean afterReuse) throws Exception {
+    /**
+     * @param afterReuse whether the cut waits until the log writes to a file that a snapshot had linked
+     * @param afterConsolidation whether it waits until the leader consolidates
+     */
+    private void liveUntilThePowerFails(CrashFiles files, Random random, boolean afterReuse, boolean afterConsolidation)
+            throws Exception {
         if (random.nextInt(4) == 0) {
             failWhileRecovering(files, random);
         }
@@ -59,6 +63,9 @@ class PowerCutIT {
             ShardClient.open(node, history, progress);
             if (afterReuse) {
                 Eventually.holds(() -> links.reusedCount() > 0, () -> "no linked segment was reused: " + history);
+            }
+            if (afterConsolidation) {
+                Eventually.holds(node::hasConsolidated, () -> "nothing was consolidated: " + history);
             }
             files.crashAfter(1 + random.nextInt(afterReuse ? 20 : 300));
             node.fatal().get(90, TimeUnit.SECONDS);

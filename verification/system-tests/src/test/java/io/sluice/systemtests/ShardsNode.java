@@ -82,7 +82,8 @@ final class ShardsNode implements AutoCloseable {
      */
     static ShardsNode start(Path folder, FileLayer files, int boot, int segmentBytes) throws IOException {
         LogSettings settings = new LogSettings(
-                1, segmentBytes, 2, 256 << 10, 32 << 10, 2, 1 << 20, 2L * segmentBytes, 30, 32 << 20, 1 << 20);
+                        1, segmentBytes, 2, 256 << 10, 32 << 10, 2, 1 << 20, 2L * segmentBytes, 30, 32 << 20, 1 << 20)
+                .consolidating(0, 16);
         return new ShardsNode(
                 LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, settings)
                         .withFiles(files),
@@ -100,6 +101,12 @@ final class ShardsNode implements AutoCloseable {
         await(groups.router()
                 .define(0, new DefineGroupCommand(1, GroupForm.WORK, "acme", "orders").forGroup(TENANT, GROUP)));
         await(groups.router().define(0, new DefineQueueCommand(2, QUEUE, 0, "created", byKey).forGroup(TENANT, GROUP)));
+    }
+
+    boolean hasConsolidated() {
+        return meters.scrape()
+                .lines()
+                .anyMatch(line -> line.startsWith("sluice_shard_consolidated_bytes_total{") && !line.endsWith(" 0.0"));
     }
 
     QueueGroups groups() {

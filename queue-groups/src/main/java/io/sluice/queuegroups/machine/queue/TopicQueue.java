@@ -39,7 +39,6 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
-import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.Pageable;
 import io.sluice.queuegroups.machine.store.Paging;
@@ -266,7 +265,6 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     public @Nullable Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
         TopicSubscription joined =
                 sessions == null ? subscriptions.join(spec, keyName, refuse) : sessions.join(spec, keyName, refuse);
-
         return joined == null ? null : joined.subscription();
     }
 
@@ -319,7 +317,6 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             retainedMessages.clear(releases);
         }
-
         for (TopicLine line : lines.all()) {
             totals.dropped(line.delayedMessages(), DropReason.PURGED);
             line.releaseDelayedLater(releases);
@@ -336,10 +333,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public void drainTo(Consumer<RunDeque> ordered, Consumer<RunDeque> unordered) {
-        for (TopicLine line : lines.all()) {
-            ordered.accept(line.ready.takeBefore(line.ready.end()));
-            line.exchangeDelayed(new DelayedRuns()).drainTo(unordered);
-        }
+        lines.drainTo(ordered, unordered);
     }
 
     @Override
@@ -347,7 +341,6 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             retainedMessages.clear(releases);
         }
-
         deleted.eraseAll(releases);
         subscriptions.leave();
         lines.all().forEach(line -> line.releaseLater(releases));
@@ -394,7 +387,6 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             retainedMessages.tick(budget);
         }
-
         for (long id : due.dueById(context.nowMs())) {
             TopicSubscription subscription = subscriptions.find(id);
             if (subscription == null) {
@@ -436,7 +428,6 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             retainedMessages.table().rewrite(wanted, wantedRun, rewriter);
         }
-
         for (TopicSubscription subscription : subscriptions.active()) {
             subscription
                     .subscription()
@@ -458,7 +449,6 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             retainedMessages.table().forEach(wanted, row -> visitor.accept(row.run()));
         }
-
         lines.forEachRun(wanted, visitor);
         deleted.forEachRun(wanted, visitor);
     }
@@ -566,7 +556,6 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             retainedMessages.verify();
         }
-
         shared.verify(subscriptions.held());
         lines.verify();
         deleted.verify();
@@ -606,7 +595,6 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             retainedMessages.read(in);
         }
-
         lines.all().forEach(this::noteDue);
     }
 }

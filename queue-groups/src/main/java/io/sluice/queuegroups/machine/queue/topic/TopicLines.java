@@ -15,6 +15,7 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.Pageable;
 import io.sluice.queuegroups.machine.store.Paging;
 import io.sluice.queuegroups.machine.store.Run;
@@ -157,6 +158,14 @@ public final class TopicLines {
         TopicLine whole = peek(LineMatch.ALL);
         if (whole != null) {
             whole.annex.withAborted(aborted -> aborted.forEach(wanted, visitor));
+        }
+    }
+
+    /** Gives up all messages: the ready ones of each line in their order, and the delayed ones. */
+    public void drainTo(Consumer<RunDeque> ordered, Consumer<RunDeque> unordered) {
+        for (TopicLine line : all()) {
+            ordered.accept(line.ready.takeBefore(line.ready.end()));
+            line.exchangeDelayed(new DelayedRuns()).drainTo(unordered);
         }
     }
 
