@@ -193,6 +193,12 @@ class PagedHistoryTest {
         }
         consolidate();
         assertThat(h.machine.groups().survey(query, h.nowMs).messages()).isEqualTo(4 * MIN_RUNS);
+
+        for (int i = 0; i < 48 * MIN_RUNS; i++) {
+            h.applyUnverified(single(QUEUE, "a"));
+        }
+        consolidate();
+        assertThat(h.machine.groups().survey(query, h.nowMs).messages()).isLessThan(6 * MIN_RUNS);
     }
 
     @Test
@@ -206,5 +212,18 @@ class PagedHistoryTest {
         define(FormatVersion.NEWEST, "state", Map.of());
         h.restart();
         assertThat(h.machine.queues().details(GROUP, QUEUE).figures()).containsEntry("refilling", 8L * MIN_RUNS);
+    }
+
+    @Test
+    void aQueueIsConsolidatedAgainOnceItsFormerLanesAreEmpty() {
+        define(FormatVersion.NEWEST, "work", Map.of("priority", true));
+        publish(1);
+        define(FormatVersion.NEWEST, "work", Map.of());
+        h.apply(h.subscribe(2, QUEUE, 1));
+
+        publish(2 * MIN_RUNS);
+
+        assertThat(consolidate()).isPositive();
+        h.machine.verify();
     }
 }

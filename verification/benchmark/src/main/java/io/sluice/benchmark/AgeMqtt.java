@@ -91,7 +91,14 @@ final class AgeMqtt implements AgeProtocol {
 
             @Override
             public void close() throws MqttException {
-                AgeMqtt.close(client);
+                // Paho's disconnect fails the publishes that it has not written yet.
+                try {
+                    for (IMqttDeliveryToken pending : client.getPendingDeliveryTokens()) {
+                        pending.waitForCompletion(TIMEOUT_MS);
+                    }
+                } finally {
+                    AgeMqtt.close(client);
+                }
             }
         };
     }

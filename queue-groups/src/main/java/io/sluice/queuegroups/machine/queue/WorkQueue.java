@@ -232,6 +232,9 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public int offer(List<NewRun> newRuns, ByteBuffer entry) {
+        if (log.closeIdleLanes()) {
+            subscription.readFrom(log.ready(), null);
+        }
         int taken = 0;
         for (NewRun newRun : newRuns) {
             int count = offer(newRun, entry);

@@ -198,8 +198,12 @@ public final class LaneSource implements ReadyRuns {
     /** Whether sorting must wait for consumers: it brings paged runs into the heap, where lanes keep them. */
     public boolean isSortedFarEnough() {
         Chunk next = unsorted.nextPaged();
-        // The sorted runs are taken to be as long as the next ones.
-        return next != null && (messages - unsortedMessages()) * next.runs() / next.messages() >= MAX_SORTED_RUNS;
+        if (next == null) {
+            return false;
+        }
+        // The sorted runs are taken to be as long as the next ones. Headers may divide them into single messages.
+        long sorted = messages - unsortedMessages();
+        return (awaitsLanes ? sorted : sorted * next.runs() / next.messages()) >= MAX_SORTED_RUNS;
     }
 
     public List<RunDeque> unsortedLines() {

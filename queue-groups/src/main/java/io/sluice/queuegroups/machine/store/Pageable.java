@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.store;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** A line whose runs can leave the heap for index pages. Its positions rise. */
@@ -29,9 +30,16 @@ public interface Pageable {
                 .skip(1)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
+        // So are those of the last line, once the one before it has ended.
+        long to = lines.stream()
+                .map(Pageable::lastPosition)
+                .sorted(Comparator.reverseOrder())
+                .skip(1)
+                .findFirst()
+                .orElse(0L);
         return lines.stream()
                 .flatMap(line -> line.chunks().stream())
-                .filter(chunk -> chunk.isPaged() && chunk.endPosition() > from)
+                .filter(chunk -> chunk.isPaged() && chunk.endPosition() > from && chunk.startPosition() < to)
                 .mapToLong(Chunk::runs)
                 .sum();
     }
@@ -42,5 +50,12 @@ public interface Pageable {
                         tail().stream().limit(1).map(Run::position))
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    private long lastPosition() {
+        return Stream.concat(
+                        chunks().stream().map(Chunk::endPosition),
+                        tail().stream().map(Run::endPosition))
+                .reduce(0L, Math::max);
     }
 }

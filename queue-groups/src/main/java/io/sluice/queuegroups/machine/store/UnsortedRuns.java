@@ -4,8 +4,8 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -35,12 +35,17 @@ final class UnsortedRuns {
         lines.get(lines.size() - 1).add(run);
     }
 
-    /** The chunk that the only line opens next, if it is paged. */
+    /** A paged chunk that one of the lines opens next. */
     @Nullable
     Chunk nextPaged() {
-        Collection<Chunk> chunks = lines.size() == 1 ? lines.get(0).chunks() : List.of();
-        Chunk next = chunks.isEmpty() ? null : chunks.iterator().next();
-        return next != null && next.isPaged() ? next : null;
+        for (RunDeque line : lines) {
+            Iterator<Chunk> chunks = line.chunks().iterator();
+            Chunk next = chunks.hasNext() ? chunks.next() : null;
+            if (next != null && next.isPaged()) {
+                return next;
+            }
+        }
+        return null;
     }
 
     void removeEmpty() {

@@ -83,6 +83,11 @@ final class ConsolidationPlan {
         round.put(line, from);
     }
 
+    /** Takes the lines of all other tenants out of the round. */
+    void retain(LongPredicate tenants) {
+        round.keySet().removeIf(line -> !tenants.test(line.tenantId()));
+    }
+
     boolean isEmpty() {
         return round.isEmpty();
     }

@@ -125,14 +125,7 @@ public final class Consolidator {
 
     private void surveyed(List<DueLine> due, boolean idle) {
         dueBytes = due.stream().mapToLong(DueLine::bytes).sum();
-        // A replica that catches up would have to fetch both the originals and the copies.
-        boolean rests = log.hasReplicaCatchingUp();
-        plan.offer(
-                due.stream()
-                        .filter(each -> !rests || isShortOfHeap(each.id().tenantId()))
-                        .toList(),
-                idle,
-                this::isShortOfHeap);
+        plan.offer(due, idle, this::isShortOfHeap);
         work();
     }
 
@@ -161,6 +154,9 @@ public final class Consolidator {
     private void work() {
         if (!leader.leads() || !hasDisk()) {
             plan.clear();
+        } else if (log.hasReplicaCatchingUp()) {
+            // That replica would have to fetch both the originals and the copies.
+            plan.retain(this::isShortOfHeap);
         }
         if (working || plan.isEmpty()) {
             return;

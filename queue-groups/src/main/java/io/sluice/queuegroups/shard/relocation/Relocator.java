@@ -45,6 +45,7 @@ public final class Relocator {
     private boolean movedInRound;
     private int stepsSinceSnapshot;
     private long seenSnapshotIndex;
+    private long seenTerm;
     /** The newest snapshot when a replica began to catch up; -1 while none does. */
     private long restsAtIndex = -1;
     /**
@@ -90,6 +91,10 @@ public final class Relocator {
         if (working) {
             return;
         }
+        if (machine.term() != seenTerm) {
+            seenTerm = machine.term();
+            deadSpace.forget();
+        }
         LogStatus status = log.status();
         boolean catchingUp = log.hasReplicaCatchingUp();
         if (!catchingUp || restsAtIndex < 0) {
@@ -115,7 +120,7 @@ public final class Relocator {
                 && stepsSinceSnapshot >= STEPS_BETWEEN_SNAPSHOTS
                 && isMostlyDead(status, liveBytes)) {
             working = true;
-            finish(snapshot());
+            finish(snapshot().onFailure(failure -> deadSpace.forget()));
         }
     }
 

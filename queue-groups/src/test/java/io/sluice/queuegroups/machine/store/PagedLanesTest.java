@@ -52,6 +52,8 @@ class PagedLanesTest {
         }
         LaneSource lanes = new LaneSource(new Ledger(1, pins), 0, PriorityLevels.STANDARD, backlog);
         lanes.sortAnew();
+        // The messages that are sorted by now become a second unsorted line.
+        lanes.sortAnew();
 
         sort(lanes);
         assertThat(lanes.unsortedMessages()).isBetween(13_000L, 15_000L);

@@ -46,4 +46,13 @@ class ConsolidationPlanTest {
                 .containsExactly("10/2", "20/0", "11/0");
         assertThat(nextQueues()).containsExactly(10L);
     }
+
+    @Test
+    void aRoundThatHasBegunCanBeCutDownToSomeTenants() {
+        plan.offer(List.of(due(1, 10, 0, 600), due(2, 20, 0, 600)), true, tenantId -> false);
+
+        plan.retain(tenantId -> tenantId == 2);
+
+        assertThat(nextQueues()).containsExactly(20L);
+    }
 }

@@ -30,4 +30,16 @@ class DeadSpaceTest {
         assertThat(snapshots(0, 0)).isZero();
         assertThat(snapshots(50, 0)).isEqualTo(2);
     }
+
+    @Test
+    void whatTwoSnapshotsLeftCountsAgainAfterAnHourOrAFailure() {
+        assertThat(snapshots(10_000, 7_000)).isEqualTo(2);
+        assertThat(IntStream.range(0, 36)
+                        .mapToLong(each -> snapshots(10_000, 7_000))
+                        .sum())
+                .isEqualTo(2);
+
+        space.forget();
+        assertThat(snapshots(10_000, 7_000)).isEqualTo(2);
+    }
 }

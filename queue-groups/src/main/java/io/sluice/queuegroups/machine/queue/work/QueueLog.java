@@ -106,6 +106,18 @@ public final class QueueLog {
         }
     }
 
+    /** Returns whether it closed lanes that were switched off, and have run empty since. Lanes are never paged. */
+    public boolean closeIdleLanes() {
+        boolean idle = lanes != null
+                && lanes.isEmpty()
+                && !totals.definition().inLanes()
+                && context.shard().has(FormatFeature.INDEX_PAGES);
+        if (idle) {
+            arrange();
+        }
+        return idle;
+    }
+
     private Run inLane(Run run) {
         return totals.definition().inLane(run);
     }
