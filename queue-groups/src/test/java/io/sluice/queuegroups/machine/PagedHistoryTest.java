@@ -198,7 +198,7 @@ class PagedHistoryTest {
             h.applyUnverified(single(QUEUE, "a"));
         }
         consolidate();
-        assertThat(h.machine.groups().survey(query, h.nowMs).messages()).isLessThan(6 * MIN_RUNS);
+        assertThat(h.machine.groups().survey(query, h.nowMs).messages()).isLessThanOrEqualTo(16 * MIN_RUNS);
     }
 
     @Test

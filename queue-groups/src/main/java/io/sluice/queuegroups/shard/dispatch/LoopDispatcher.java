@@ -21,6 +21,11 @@ public final class LoopDispatcher {
      */
     static final long TURN_NS = 1_000_000;
 
+    /** A loop that takes longer than this to come back to waiting effects is overloaded. */
+    private static final long OVERLOADED_NS = 20_000_000;
+
+    private static final long MAX_TURN_NS = 200_000_000;
+
     /** Work of one group before the next group gets its own. */
     private static final int GROUP_BUDGET = 64;
 
@@ -74,18 +79,18 @@ public final class LoopDispatcher {
 
     private void schedule(Context context) {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-            context.runOnContext(now -> turn(context));
+            context.runOnContext(now -> turn(context, TURN_NS));
         }
     }
 
-    private void turn(Context context) {
+    private void turn(Context context, long turnNs) {
         long beganNs = contention.nowNs();
         for (QueueGroupVerticle verticle = ready.poll(); verticle != null; verticle = ready.poll()) {
             verticle.perform(GROUP_BUDGET);
             if (verticle.staysReady()) {
                 ready.add(verticle);
             }
-            if (contention.nowNs() - beganNs >= TURN_NS) {
+            if (contention.nowNs() - beganNs >= turnNs) {
                 break;
             }
         }
@@ -102,6 +107,16 @@ public final class LoopDispatcher {
 
     /** The rest has its turn later: a task would run before the loop reads from any client, for up to a second. */
     private void afterReading(Context context) {
-        VertxRuntime.afterReading(context, () -> context.runOnContext(now -> turn(context)));
+        long endedNs = contention.nowNs();
+        VertxRuntime.afterReading(
+                context, () -> context.runOnContext(now -> turn(context, turnNs(contention.nowNs() - endedNs))));
+    }
+
+    /**
+     * An overloaded loop gives effects up to half of its time. Otherwise it would take commands faster than it answers
+     * them, gateways would retransmit those, and the waiting effects would fill the heap.
+     */
+    private static long turnNs(long waitedNs) {
+        return Math.max(TURN_NS, Math.min(MAX_TURN_NS, waitedNs - OVERLOADED_NS));
     }
 }

@@ -22,6 +22,7 @@ import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.figures.GroupFigures;
 import io.sluice.queuegroups.shard.figures.TenantShardFigures;
 import io.sluice.queuegroups.shard.seal.LoggedMessages;
+import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.internal.ContextInternal;
@@ -39,6 +40,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -63,8 +65,9 @@ class QueueGroupVerticleTest {
     private final List<ShardCommand> proposed = new CopyOnWriteArrayList<>();
     private final BlockingQueue<ShardEvent> events = new LinkedBlockingQueue<>();
     private final BlockingQueue<Message<?>> receipts = new LinkedBlockingQueue<>();
+    private final AtomicLong otherWorkNs = new AtomicLong();
     /** Each delivery takes a microsecond. */
-    private final Contention contention = new Contention(() -> disk.lookups.get() * 1_000L);
+    private final Contention contention = new Contention(() -> disk.lookups.get() * 1_000L + otherWorkNs.get());
 
     private final LoopDispatchers dispatchers = dispatchers();
     private QueueGroupVerticle group;
@@ -330,6 +333,35 @@ class QueueGroupVerticleTest {
                 },
                 () -> {});
         assertThat(deliveredBefore.get(10, TimeUnit.SECONDS)).isLessThan(many);
+    }
+
+    @Test
+    void anOverloadedLoopGivesItsEffectsLongerTurns() throws Exception {
+        int many = 9_000;
+        CompletableFuture<Integer> delivered = new CompletableFuture<>();
+        group.onContext(
+                () -> {
+                    for (int tag = 1; tag <= many; tag++) {
+                        // One gateway's window would not take them all.
+                        group.post(new AddressedEffect(new Origin(1, 1, tag % 4).pack(), deliver(5, tag, tag)));
+                    }
+                    group.signal();
+                    workSlowly(5, () -> delivered.complete(disk.lookups.get()));
+                },
+                () -> {});
+        assertThat(delivered.get(10, TimeUnit.SECONDS)).isEqualTo(many);
+    }
+
+    /** Makes each of the loop's next rounds take 50 ms. */
+    private void workSlowly(int rounds, Runnable then) {
+        VertxRuntime.afterReading(vertx.getOrCreateContext(), () -> {
+            otherWorkNs.addAndGet(50_000_000);
+            if (rounds == 1) {
+                then.run();
+            } else {
+                workSlowly(rounds - 1, then);
+            }
+        });
     }
 
     /** Posts them so that one turn performs them all. */
