@@ -149,7 +149,7 @@ final class AgeBench implements Callable<Integer> {
         Path folder = options.folder()
                 .toAbsolutePath()
                 .resolve("backups-" + ProcessHandle.current().pid());
-        try (Backups backups = new Backups(launcher, folder)) {
+        try (BackupRunner backups = new BackupRunner(launcher, folder)) {
             for (int period = 0; (period + 1L) * periodSeconds <= 60L * minutes; period++) {
                 sleepUntil(startNs, (period + 0.3) * periodSeconds);
                 backups.take(platform.nodes().node(0));

@@ -148,7 +148,7 @@ final class HistoryBench implements Callable<Integer> {
         Path folder = options.folder()
                 .toAbsolutePath()
                 .resolve("backups-" + ProcessHandle.current().pid());
-        try (Backups backups = new Backups(launcher, folder)) {
+        try (BackupRunner backups = new BackupRunner(launcher, folder)) {
             time("full backup", () -> backups.take(cluster.node(0)));
             add("size of the backup", Server.diskBytes(folder) / 1e6, "MB");
         }

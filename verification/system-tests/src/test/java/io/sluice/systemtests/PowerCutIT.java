@@ -51,7 +51,7 @@ class PowerCutIT {
 
     /**
      * @param afterReuse whether the cut waits until the log writes to a file that a snapshot had linked
-     * @param afterConsolidation whether it waits until the leader consolidates
+     * @param afterConsolidation whether a backlog grows first, until the leader consolidates it
      */
     private void liveUntilThePowerFails(CrashFiles files, Random random, boolean afterReuse, boolean afterConsolidation)
             throws Exception {
@@ -60,12 +60,13 @@ class PowerCutIT {
         }
         SnapshotLinkFiles links = new SnapshotLinkFiles(files);
         try (ShardsNode node = ShardsNode.start(dir, links, ++boot, MANY_SEGMENTS)) {
-            ShardClient.open(node, history, progress);
+            ShardClient client = ShardClient.open(node, history, progress, !afterConsolidation);
             if (afterReuse) {
                 Eventually.holds(() -> links.reusedCount() > 0, () -> "no linked segment was reused: " + history);
             }
             if (afterConsolidation) {
                 Eventually.holds(node::hasConsolidated, () -> "nothing was consolidated: " + history);
+                client.consume();
             }
             files.crashAfter(1 + random.nextInt(afterReuse ? 20 : 300));
             node.fatal().get(90, TimeUnit.SECONDS);

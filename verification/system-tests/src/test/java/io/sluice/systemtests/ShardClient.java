@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,8 @@ final class ShardClient {
     private final History history;
     private final Progress progress;
     private final ShardPort port;
+    private final Context context = Vertx.currentContext();
+    private boolean consumes;
     private long producer;
     private long consumer;
     private int epoch;
@@ -69,7 +72,8 @@ final class ShardClient {
         }
     }
 
-    private ShardClient(ShardsNode node, History history, Progress progress) {
+    private ShardClient(ShardsNode node, History history, Progress progress, boolean consumes) {
+        this.consumes = consumes;
         this.history = history;
         this.progress = progress;
         this.port = node.groups().router().open(0, events -> events.forEach(this::received));
@@ -78,10 +82,23 @@ final class ShardClient {
     }
 
     static ShardClient open(ShardsNode node, History history, Progress progress) {
+        return open(node, history, progress, true);
+    }
+
+    /** @param consumes false to let the backlog grow to twice its usual bound */
+    static ShardClient open(ShardsNode node, History history, Progress progress, boolean consumes) {
         Context context = node.vertx.getOrCreateContext();
         CompletableFuture<ShardClient> client = new CompletableFuture<>();
-        context.runOnContext(now -> client.complete(new ShardClient(node, history, progress)));
+        context.runOnContext(now -> client.complete(new ShardClient(node, history, progress, consumes)));
         return client.join();
+    }
+
+    /** For a client that was opened without consuming. */
+    void consume() {
+        context.runOnContext(now -> {
+            consumes = true;
+            subscribe();
+        });
     }
 
     /** Publishes no more; what has no outcome still gets one. */
@@ -105,6 +122,9 @@ final class ShardClient {
     }
 
     private void sendSubscribe() {
+        if (!consumes) {
+            return;
+        }
         port.send(
                 0,
                 new SubscribeCommand(ShardsNode.QUEUE, 200, 1 << 20)
@@ -216,7 +236,7 @@ final class ShardClient {
     }
 
     private boolean mayPublish() {
-        return !draining && backlog(history) < progress.forgotten + BACKLOG_MESSAGES;
+        return !draining && backlog(history) < progress.forgotten + (consumes ? 1 : 2) * BACKLOG_MESSAGES;
     }
 
     private boolean isPublished(long sequence) {

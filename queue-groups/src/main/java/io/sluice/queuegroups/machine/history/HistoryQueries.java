@@ -10,6 +10,7 @@ import io.sluice.queuegroups.machine.group.QueueWalk;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.store.Pageable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
@@ -65,7 +66,7 @@ public final class HistoryQueries {
                 && !group.deleted()
                 && !group.isStill()
                 && !group.queues().kept().isFrozen(queue.definition().queueId());
-        return changes ? queue.pageable() : Map.of();
+        return changes ? queue.pageable() : Collections.emptyMap();
     }
 
     private final class Survey implements QueueSearch<List<DueLine>>, QueueWalk.Visitor {

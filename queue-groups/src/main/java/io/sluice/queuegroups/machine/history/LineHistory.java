@@ -8,7 +8,7 @@ import io.sluice.queuegroups.machine.store.IndexPage;
 import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.machine.store.Pageable;
 import io.sluice.queuegroups.machine.store.Run;
-import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import it.unimi.dsi.fastutil.longs.LongSet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,7 +126,7 @@ record LineHistory(LineId id, Queue queue, Pageable line, ConsolidationRule rule
      * one.
      */
     private LongSet entriesOfOtherLines(long start, long end) {
-        LongSet indexes = new LongOpenHashSet();
+        LongSet indexes = new LongLinkedOpenHashSet();
         queue.pageable().values().stream()
                 .filter(other -> !other.equals(line))
                 .flatMap(other -> other.chunks().stream())

@@ -24,6 +24,7 @@ import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -145,7 +146,7 @@ public interface Queue {
 
     /** The lines whose runs can be paged, by id, to look at. */
     default Map<Long, Pageable> pageable() {
-        return Map.of();
+        return Collections.emptyMap();
     }
 
     /** Ignores a line that is not {@link #pageable}. */

@@ -3,7 +3,6 @@ package io.sluice.queuegroups.machine.store;
 import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +29,9 @@ public final class IndexPages {
         /** For a machine that has no index pages. */
         Source NONE = (index, ordinal) -> null;
 
-        /** Returns null if there is no such message. */
+        /** Returns null if there is no such message, and throws if the log cannot be read. */
         @Nullable
-        ByteBuffer message(long index, int ordinal) throws IOException;
+        ByteBuffer message(long index, int ordinal);
     }
 
     private record Cached(IndexPage page, long heapBytes) {}
@@ -79,7 +78,7 @@ public final class IndexPages {
         ByteBuffer message;
         try {
             message = source.message(page.index(), page.ordinal());
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             throw new UnreadablePageException(page.index(), String.valueOf(e.getMessage()), e);
         }
         if (message == null) {

@@ -18,6 +18,7 @@ import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.state.Snapshot;
 import io.sluice.queuegroups.machine.store.IndexPages;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -141,11 +142,15 @@ public final class ShardStateMachine implements LogStateMachine {
     }
 
     /** See {@link IndexPages.Source}. Any thread that may wait. */
-    public @Nullable ByteBuffer loggedMessage(long index, int ordinal) throws IOException {
+    public @Nullable ByteBuffer loggedMessage(long index, int ordinal) {
         pageReads.accept(1);
         LogReader reader = log;
-        ByteBuffer entry = reader == null ? null : reader.read(index);
-        return entry == null ? null : EntryMessages.withoutBodies(entry).slice(ordinal, 1);
+        try {
+            ByteBuffer entry = reader == null ? null : reader.read(index);
+            return entry == null ? null : EntryMessages.withoutBodies(entry).slice(ordinal, 1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
     }
 
     /** The counter is told of each index page that is read from now on. Any thread. */

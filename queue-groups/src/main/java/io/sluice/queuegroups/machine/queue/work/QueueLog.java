@@ -23,6 +23,7 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.Ttl;
 import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.Collections;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,7 @@ public final class QueueLog {
 
     /** The ready messages by the id of their line, unless they are in lanes. */
     public Map<Long, Pageable> pageable() {
-        return lanes == null ? Map.of(0L, line) : Map.of();
+        return lanes == null ? Collections.singletonMap(0L, line) : Collections.emptyMap();
     }
 
     /** Null where the queue has none. */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Takes backups as an operator does, and keeps the newest two in a folder. */
-record Backups(String launcher, Path folder) implements AutoCloseable {
+record BackupRunner(String launcher, Path folder) implements AutoCloseable {
     private static final int PATIENCE_MINUTES = 30;
 
     void take(LocalNode node) throws IOException, InterruptedException {
