@@ -206,8 +206,8 @@ final class AgeBench implements Callable<Integer> {
         figures.add("live heap, MB", footprint.liveHeapMb(), STEADY);
         figures.add("heap account, MB", Server.metric(node, "sluice_heap_held_bytes", "") / 1e6, STEADY);
         figures.add("native memory, MB", footprint.nativeMb(heapBytes()), STEADY);
-        figures.add("open files", footprint.openFileCount(), STEADY);
-        figures.add("threads", footprint.threadCount(), STEADY);
+        figures.add("open files", (double) footprint.openFileCount(), STEADY);
+        figures.add("threads", (double) footprint.threadCount(), STEADY);
         figures.add("snapshots, MB", footprint.snapshotMb(), STEADY);
         figures.add("disk, MB", diskMb, FLUCTUATING);
         figures.add("disk ÷ stored bytes", storedMb < 1 ? 0 : diskMb / storedMb, FLUCTUATING);
