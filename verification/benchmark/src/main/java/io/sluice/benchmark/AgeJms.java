@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Qpid JMS, on work queues. */
+/** Qpid JMS, on work queues. A repeat after a node's failure is not marked, so only losses and damage count. */
 final class AgeJms implements AgeProtocol {
     private static Connection connect(Login login) throws JMSException {
         String url = "amqp://" + login.address("amqp") + "?jms.requestTimeout=15000&jms.closeTimeout=15000";
@@ -87,7 +87,7 @@ final class AgeJms implements AgeProtocol {
 
     private static void receive(AgeQueue queue, Message message) {
         try {
-            queue.received(message.getBody(byte[].class), message.getJMSRedelivered());
+            queue.received(message.getBody(byte[].class), true);
         } catch (JMSException e) {
             throw new IllegalStateException(e);
         }

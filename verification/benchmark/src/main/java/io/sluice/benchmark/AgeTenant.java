@@ -80,13 +80,16 @@ final class AgeTenant {
         return new JsonObject(node.admin("POST", "/v1/tenants/" + name + "/keys", wish.encode()));
     }
 
-    /** Streams keep their messages for one period or for half of one, or up to a size. */
+    /**
+     * Streams keep their messages for one period or for half of one, or up to a size. Neglected ones keep them for two,
+     * since a restart can make their consumer miss its turn.
+     */
     private JsonObject definition(AgeQueue queue, int place) {
         JsonObject options = JsonObject.of("name", queue.name, "form", queue.form);
         long periodMs = platform.shape().periodMs();
         if (queue.form.equals("stream")) {
-            options.put("maxAgeMs", queue.neglected || place % 2 == 0 ? periodMs : periodMs / 2);
-            options.put("maxBytes", place % 4 == 2 ? 50_000 : 0);
+            options.put("maxAgeMs", queue.neglected ? 2 * periodMs : periodMs / (1 + place % 2));
+            options.put("maxBytes", !queue.neglected && place % 4 == 2 ? 50_000 : 0);
         }
         return queue.form.equals("work") ? options : options.put("subscriptions", JsonObject.of(SUBSCRIPTION, "#"));
     }
