@@ -54,15 +54,13 @@ public final class HeapList {
                 this::series);
         meters.table(
                 List.of(new Meters.Column("sluice_heap_warning", "1 while the largest tenant is close to its limit")),
-                most -> warning().stream()
-                        .map(found -> new Meters.Row(
-                                List.of(
-                                        "largest_tenant",
-                                        found.tenant(),
-                                        "use",
-                                        found.use().label()),
-                                List.of(1.0)))
-                        .toList());
+                most -> List.of(warning()
+                        .map(found -> warningRow(found.tenant(), found.use().label(), 1))
+                        .orElse(warningRow("", "", 0))));
+    }
+
+    private static Meters.Row warningRow(String tenant, String use, double value) {
+        return new Meters.Row(List.of("largest_tenant", tenant, "use", use), List.of(value));
     }
 
     /** About this node. */
