@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Until an answer is there, a node spends at most half of its share of the level that it expects. What it knows is
  * some milliseconds old, and the others draw on the same bucket.
  *
+ * <p>A small debt is paid only after {@link #SMALL_DEBT_NS}, and brings no lease. Otherwise each single message of a
+ * quiet tenant would cost several calls of the grid.
+ *
  * <p><i>Cut off</i>: the grid fails, answers late, does not answer most nodes, or this node is on the smaller side of a
  * split. Then the node grants its share of the rate and of the tokens that were left. When the grid is back it pays for
  * what it granted meanwhile, at most what its share lacks to be full: older tokens would have been refilled.
@@ -39,6 +42,7 @@ final class LeasedBucket implements TokenBucket {
     private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long REMEMBER_SLOW_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long ABANDON_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long SMALL_DEBT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final LeasedTokenSource source;
@@ -62,6 +66,7 @@ final class LeasedBucket implements TokenBucket {
     private long sentNs;
     private long waitedForGridNs;
     private boolean retryPlanned;
+    private boolean smallDebtPlanned;
     private boolean idleCheck;
     private long heldAtCheck;
 
@@ -95,7 +100,7 @@ final class LeasedBucket implements TokenBucket {
     private synchronized long ranLow() {
         long nowNs = source.nowNs();
         if (share == null) {
-            plan(nowNs);
+            planFor(-held.get(), nowNs);
         } else {
             payFrom(share, nowNs);
         }
@@ -123,7 +128,7 @@ final class LeasedBucket implements TokenBucket {
         long nowNs = source.nowNs();
         largestAsk = Math.max(largestAsk, tokens);
         if (share == null) {
-            plan(nowNs);
+            planFor(tokens - held.get(), nowNs);
         } else {
             payFrom(share, nowNs);
         }
@@ -203,6 +208,23 @@ final class LeasedBucket implements TokenBucket {
         }
     }
 
+    /** Settles soon, unless only a few tokens are missing of a bucket that should have plenty. */
+    private void planFor(long missing, long nowNs) {
+        if (missing <= 0 || missing > Math.min(trusted(nowNs) / 2, rate.perSecond() * LEASE_S)) {
+            plan(nowNs);
+        } else if (!smallDebtPlanned) {
+            smallDebtPlanned = true;
+            source.run(this::paySmallDebt, SMALL_DEBT_NS);
+        }
+    }
+
+    private synchronized void paySmallDebt() {
+        smallDebtPlanned = false;
+        if (share == null && held.get() < 0 && !planned) {
+            settle(0);
+        }
+    }
+
     /** Settles soon, in the background. */
     private void plan(long nowNs) {
         if (!planned && !settling && !closed) {
@@ -225,6 +247,11 @@ final class LeasedBucket implements TokenBucket {
 
     private synchronized void settle() {
         planned = false;
+        settle(leaseTarget());
+    }
+
+    /** @param leaseTokens what the node wants to hold afterwards */
+    private void settle(long leaseTokens) {
         long nowNs = source.nowNs();
         if (settling || closed) {
             return;
@@ -235,7 +262,7 @@ final class LeasedBucket implements TokenBucket {
             return;
         }
         long owed = share == null ? Math.max(0, -held.get()) : share.owed(nowNs);
-        long ahead = share == null ? Math.max(0, leaseTarget() - Math.max(0, held.get())) : 0;
+        long ahead = share == null ? Math.max(0, leaseTokens - Math.max(0, held.get())) : 0;
         if (owed > 0 || ahead > 0 || !configured || share != null) {
             send(owed, ahead, nowNs);
         }
@@ -305,8 +332,10 @@ final class LeasedBucket implements TokenBucket {
             held.addAndGet(balance.granted() - Math.max(0, share.owed(nowNs) - owed));
             reconnect();
         }
-        if (!configured || held.get() < 0) {
+        if (!configured) {
             plan(nowNs);
+        } else if (held.get() < 0) {
+            planFor(-held.get(), nowNs);
         }
         watchIdle();
     }

@@ -155,6 +155,23 @@ final class ClusterPublishRateTest {
     }
 
     @Test
+    void aQuietTenantCallsTheGridLessOftenThanItPublishes() {
+        open(5_000);
+        grid.advance(3_000 * NS_PER_MS);
+        int before = grid.calls;
+        TenantGate gate = gates.get(0);
+
+        for (int message = 0; message < 100; message++) {
+            int share = gate.publishShare(100, 0);
+            assertThat(gate.reservePublish(share, 100L * share)).isEqualTo(Verdict.ADMITTED);
+            grid.advance(500 * NS_PER_MS);
+            gate.returnPublish(share - 1, 100L * (share - 1));
+            grid.advance(1_200 * NS_PER_MS);
+        }
+        assertThat(grid.calls - before).isBetween(10, 40);
+    }
+
+    @Test
     void aWaitIsBlamedOnTheGridOnlyWhileThatIsSlow() {
         open(1_000);
         run(3_000, 0, this::keepToCredit);

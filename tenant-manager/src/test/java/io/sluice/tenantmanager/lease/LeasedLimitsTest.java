@@ -345,6 +345,21 @@ class LeasedLimitsTest {
     }
 
     @Test
+    void aSmallDebtIsPaidOnceAfterTenSeconds() {
+        open(new Rate(1_000, 1_000));
+        grid.advance(3 * NS_PER_S);
+        int calls = grid.calls;
+        letIn(9 * NS_PER_S, node -> rejectedClient(node, 1, 1), ms -> ms % 1_000 == 0 ? 1 : 0);
+        assertThat(let).isEqualTo(9);
+        assertThat(grid.calls).isEqualTo(calls);
+        assertThat(nodes.get(0).available()).isEqualTo(991);
+
+        grid.advance(60 * NS_PER_S);
+        assertThat(grid.calls).isEqualTo(calls + 1);
+        assertThat(nodes.get(0).available()).isEqualTo(1_000);
+    }
+
+    @Test
     void aBusyTenantAsksTheGridOncePerLeaseAndNotOncePerMessage() {
         open(new Rate(100_000, 100_000));
         letIn(
