@@ -125,14 +125,16 @@ final class ShardParts {
         this.shardFigures = new ShardFigures(shard, figures, dropped, verticles::gone);
         InternalAnswers internalAnswers = new InternalAnswers();
         this.leader = newLeader();
+        leader.holdEntriesWhile(dispatchers::hasTooManyResponsesWaiting);
         this.forwarder = newForwarder();
         this.lockouts = new Lockouts(leader, machine, env.tenants(), clock);
         HeaderReader headers = new HeaderReader(messages, this::propose);
         DepartureReader departures = new DepartureReader(messages, env.tenants());
         this.dispatch =
                 new GroupDispatch(verticles, internalAnswers, dropped, departures, forwarder::opened, headers::ask);
-        this.relocator = newRelocator();
-        this.consolidator = ShardNumbers.isMemoryShard(shard) ? null : newConsolidator();
+        Relocator.Reads copyReads = new Relocator.Reads(messages, env.fatal());
+        this.relocator = newRelocator(copyReads);
+        this.consolidator = ShardNumbers.isMemoryShard(shard) ? null : newConsolidator(copyReads);
         this.selectorScanner = newSelectorScanner(name);
         this.compactor = new Compactor(context, machine, reads(name), figures, leader::propose, clock);
         this.shedder = new AbortedShedder(env.tenants(), figures.heap(), leader::propose);
@@ -253,23 +255,23 @@ final class ShardParts {
         return made;
     }
 
-    private Relocator newRelocator() {
+    private Relocator newRelocator(Relocator.Reads reads) {
         Relocator.Limits limits = new Relocator.Limits(
                 env.log().relocateBytesPerSecond(),
                 env.log().batchBytes(),
                 env.log().segmentBytes());
-        return new Relocator(context, log, machine, leader, limits, new Relocator.Reads(messages, env.fatal()));
+        return new Relocator(context, log, machine, leader, limits, reads);
     }
 
-    private Consolidator newConsolidator() {
-        Consolidator.Node parts = new Consolidator.Node(
+    private Consolidator newConsolidator(Relocator.Reads reads) {
+        Consolidator.Environment parts = new Consolidator.Environment(
                 env.log(),
                 node.figures().heap(),
                 env.meters(),
                 shard,
                 clock,
                 env.clocks().steadyMs());
-        return new Consolidator(context, log, machine, leader, new Relocator.Reads(messages, env.fatal()), parts);
+        return new Consolidator(context, log, machine, leader, reads, parts);
     }
 
     private VersionRaiser newVersionRaiser() {

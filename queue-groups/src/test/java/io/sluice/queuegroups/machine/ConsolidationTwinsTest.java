@@ -66,7 +66,7 @@ class ConsolidationTwinsTest {
         assertThat(pageCount.get()).isPositive();
     }
 
-    /** A full topic removes expired messages a chunk at a time, so the twins would count some of them sooner or later. */
+    /** A full topic removes expired messages a chunk at a time, so the twins count some of them at other times. */
     @Test
     void theInvariantsHoldWhereExpiredMessagesMakeRoomInATopic() {
         Seeds.run(53, 3, seed -> {
@@ -170,8 +170,8 @@ class ConsolidationTwinsTest {
         }
 
         /**
-         * Within a run, bytes are shared out (docs/adr/0007), and any copy can divide runs or let those of one millisecond
-         * join. So the messages of a batch have one size, and each batch has its own time.
+         * Within a run, bytes are shared out (docs/adr/0007), and any copy can divide runs or let those of one
+         * millisecond join. So the messages of a batch have one size, and each batch has its own time.
          */
         private void publish() {
             for (int left = 1 + script.nextInt(25); left > 0; left--) {

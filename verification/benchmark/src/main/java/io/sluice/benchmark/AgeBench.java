@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
         name = "age",
         description =
                 "Many tenants send single messages through six protocols, while retentions turn over, clients come"
-                        + " and go, consumers are down, backups run and nodes restart. Plots what a node takes. One run, on"
-                        + " Linux.")
+                        + " and go, consumers are down, backups run and nodes restart. Plots what a node takes."
+                        + " One run, on Linux.")
 final class AgeBench implements Callable<Integer> {
     static final int PROTOCOL_COUNT = 6;
 

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * released in steps, see {@link #trim}.
  *
  * <p><em>Invariants:</em> exactly the messages from {@code front} on are held. No place lies before it: readers from
- * which messages were dropped stand at the front, even if they do not know it yet. Only the first chunk may begin before
- * the front, and only if it is not paged.
+ * which messages were dropped stand at the front, even if they do not know it yet. Only the first chunk may begin
+ * before the front, and only if it is not paged.
  */
 public final class Line implements Pageable {
     private static final RunDeque.Rewriter UNCHANGED = (run, kept) -> kept.accept(run);

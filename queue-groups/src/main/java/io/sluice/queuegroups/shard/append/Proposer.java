@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,7 @@ public final class Proposer {
     private final LongSupplier clockMs;
     private EntrySealer sealer = EntrySealer.off();
     private Outages outages = new Outages(() -> 0, () -> 1, () -> true);
+    private BooleanSupplier isHeld = () -> false;
     private int inFlightCount;
     private long inFlightBytes;
     /** Whether no further entry may be in flight, since {@link #changedNs}. */
@@ -131,6 +133,11 @@ public final class Proposer {
         outages = found;
     }
 
+    /** No entry is appended while the condition holds. Commands wait meanwhile, up to the limits of their queue. */
+    public void holdWhile(BooleanSupplier condition) {
+        isHeld = condition;
+    }
+
     /** Hands entries to the log as long as there are commands and room in flight. */
     public void pump() {
         if (!queue.isPatient()) {
@@ -146,19 +153,23 @@ public final class Proposer {
 
     private void appendAll() {
         while (hasRoom() && !queue.isEmpty()) {
+            if (isHeld.getAsBoolean()) {
+                pumpAfter(1);
+                return;
+            }
             Gathered gathered = gather();
             if (gathered.commands.isEmpty()) {
-                awaitEndOfPause();
+                pumpAfter(Math.max(1, heavy.pauseMs()));
                 return;
             }
             append(gathered);
         }
     }
 
-    private void awaitEndOfPause() {
+    private void pumpAfter(long pauseMs) {
         if (!awaitsEndOfPause) {
             awaitsEndOfPause = true;
-            context.owner().setTimer(Math.max(1, heavy.pauseMs()), over -> {
+            context.owner().setTimer(pauseMs, over -> {
                 awaitsEndOfPause = false;
                 pump();
             });

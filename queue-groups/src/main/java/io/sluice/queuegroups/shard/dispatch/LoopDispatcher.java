@@ -113,8 +113,8 @@ public final class LoopDispatcher {
     }
 
     /**
-     * An overloaded loop gives effects up to half of its time. Otherwise it would take commands faster than it answers
-     * them, gateways would retransmit those, and the waiting effects would fill the heap.
+     * An overloaded loop gives effects up to half of its time. Otherwise it would spend its time on reading from
+     * clients, and on retransmitting the commands whose responses wait here.
      */
     private static long turnNs(long waitedNs) {
         return Math.max(TURN_NS, Math.min(MAX_TURN_NS, waitedNs - OVERLOADED_NS));

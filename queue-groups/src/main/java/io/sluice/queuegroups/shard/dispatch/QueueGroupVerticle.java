@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * keeps its figures.
  *
  * <p><em>Invariants:</em> events of one sender (producer or consumer) keep the machine's order, even if some bodies
- * come from disk and later ones from memory. Other senders do not wait for those bodies. Queued effects are bounded by
- * what the group's consumers may have checked out.
+ * come from disk and later ones from memory. Other senders do not wait for those bodies. Queued deliveries are bounded by
+ * what the group's consumers may have checked out, and other effects by {@link LoopDispatchers}.
  *
  * <p>{@link #post} and {@link #onContext} are safe for any thread; everything else is <em>confined to</em> its context.
  */
@@ -73,7 +73,9 @@ public final class QueueGroupVerticle extends VerticleBase {
             perform(Integer.MAX_VALUE);
             dispatchers.ofCurrentThread().flush();
         }
-        mail.clear();
+        for (AddressedEffect dropped = mail.poll(); dropped != null; dropped = mail.poll()) {
+            dispatchers.countWaiting(dropped.effect(), -1);
+        }
         blocked().clear();
         return Future.succeededFuture();
     }
@@ -85,6 +87,7 @@ public final class QueueGroupVerticle extends VerticleBase {
 
     /** Queues an effect, which is performed after the next {@link #signal}. Before the verticle runs, effects wait. */
     void post(AddressedEffect addressed) {
+        dispatchers.countWaiting(addressed.effect(), 1);
         mail.add(addressed);
     }
 
@@ -125,6 +128,7 @@ public final class QueueGroupVerticle extends VerticleBase {
             if (addressed == null) {
                 break;
             }
+            dispatchers.countWaiting(addressed.effect(), -1);
             perform(addressed);
             performed += cost(addressed.effect());
         }

@@ -125,20 +125,12 @@ public final class Intake {
             refuse(publish, version, ErrorCode.THROTTLED, markShort, failed);
         } else if (!room.admits(publish.tenantId(), queue.pendingBytes(publish.tenantId())) && !frees.test(publish)) {
             refuse(publish, version, ErrorCode.THROTTLED, MemoryRoom.FULL, failed);
-        } else if (exceeds(publish, publishBytes())) {
+        } else if (exceeds(publish, bounds.maxPendingBytes())) {
             refuse(publish, version, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);
         } else {
             figures.tenant(publish.tenantId()).published(PublishCommand.countOf(publish));
             admit(heap.limit(publish, version));
         }
-    }
-
-    /**
-     * What a tenant's publishes may wait with: as much as is left of twice the bound, so that many tenants together are
-     * bounded too.
-     */
-    private long publishBytes() {
-        return Math.min(bounds.maxPendingBytes(), 2 * bounds.maxPendingBytes() - queue.pendingBytes());
     }
 
     private void refuse(ShardCommand publish, int version, ErrorCode code, String message, Failed failed) {
@@ -161,9 +153,13 @@ public final class Intake {
         queue.add(pending);
     }
 
-    /** Whether the command would wait behind too much; a tenant with nothing waiting may always send one. */
-    private boolean exceeds(ShardCommand command, long bytes) {
+    /**
+     * Whether the command would wait behind too much. A tenant may have the limit waiting, but no more than is left of
+     * twice the limit, so that many tenants together are bounded too. A tenant with nothing waiting may always send.
+     */
+    private boolean exceeds(ShardCommand command, long limitBytes) {
         long waiting = queue.pendingBytes(command.tenantId());
-        return waiting > 0 && waiting + command.costBytes() > bytes;
+        return waiting > 0
+                && waiting + command.costBytes() > Math.min(limitBytes, 2 * limitBytes - queue.pendingBytes());
     }
 }

@@ -23,6 +23,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.WorkerExecutor;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,11 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     /** Has bodies encrypted before they are logged. */
     public void sealWith(EntrySealer sealer) {
         proposer.sealWith(sealer);
+    }
+
+    /** Appends no entry while the condition holds. */
+    public void holdEntriesWhile(BooleanSupplier condition) {
+        proposer.holdWhile(condition);
     }
 
     /** Has entries begin with the outage that went before them. */

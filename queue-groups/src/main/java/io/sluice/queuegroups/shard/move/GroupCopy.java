@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.CopyPlan.Piece;
 import io.sluice.queuegroups.machine.move.GroupImage;
+import io.sluice.queuegroups.shard.append.CopyPace;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;

@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand.Step;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.move.GroupImage;
+import io.sluice.queuegroups.shard.append.CopyPace;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import java.util.concurrent.TimeUnit;

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.shard.append.CopyPace;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.vertx.core.Context;

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.move.GroupCapture;
+import io.sluice.queuegroups.shard.append.CopyPace;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -13,8 +13,8 @@ import io.sluice.queuegroups.machine.history.DueLine;
 import io.sluice.queuegroups.machine.history.LineId;
 import io.sluice.queuegroups.machine.history.Stretch;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import io.sluice.queuegroups.shard.append.CopyPace;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
-import io.sluice.queuegroups.shard.move.CopyPace;
 import io.sluice.queuegroups.shard.relocation.ConsolidationPlan.Turn;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Context;
@@ -31,7 +31,9 @@ import org.slf4j.LoggerFactory;
  * Takes the history of queues out of the heap (docs/adr/0237). It appends messages that came one by one again, next to
  * each other, and then logs their runs as an index page. Each step is safe alone, so a new leader just begins again.
  *
- * <p><em>Invariants:</em> one batch at a time, of about {@link #BATCH_BYTES}. <em>Confined to:</em> the shard's context.
+ * <p><em>Invariants:</em> one batch at a time, of about {@link #BATCH_BYTES}.
+ *
+ * <p><em>Confined to:</em> the shard's context.
  */
 public final class Consolidator {
     private static final Logger LOG = LoggerFactory.getLogger(Consolidator.class);
@@ -47,7 +49,7 @@ public final class Consolidator {
     private final ShardStateMachine machine;
     private final ShardLeader leader;
     private final Relocator.Reads reads;
-    private final Node node;
+    private final Environment env;
     private final ConsolidationPlan plan;
     private final CopyAppender appender;
     private final Meters.Counter messageCount;
@@ -66,7 +68,7 @@ public final class Consolidator {
     private int aloneCount;
 
     /** @param nowMs the shard's clock @param shard its number, for metrics */
-    public record Node(
+    public record Environment(
             LogSettings settings,
             HeapAccount heap,
             Meters meters,
@@ -80,22 +82,22 @@ public final class Consolidator {
             ShardStateMachine machine,
             ShardLeader leader,
             Relocator.Reads reads,
-            Node node) {
+            Environment env) {
         this.context = context;
         this.log = log;
         this.machine = machine;
         this.leader = leader;
         this.reads = reads;
-        this.node = node;
-        this.plan = new ConsolidationPlan(node.settings);
-        CopyPace pace = new CopyPace(node.settings.consolidateBytesPerSecond(), node.steadyMs);
+        this.env = env;
+        this.plan = new ConsolidationPlan(env.settings);
+        CopyPace pace = new CopyPace(env.settings.consolidateBytesPerSecond(), env.steadyMs);
         this.appender = new CopyAppender(context, leader::propose, pace::count);
-        String shard = Integer.toString(node.shard);
-        this.messageCount = node.meters.counter(
+        String shard = Integer.toString(env.shard);
+        this.messageCount = env.meters.counter(
                 "sluice_shard_consolidated_messages_total", "Messages that consolidation copied", "shard", shard);
-        this.writtenBytes = node.meters.counter(
+        this.writtenBytes = env.meters.counter(
                 "sluice_shard_consolidated_bytes_total", "Bytes of copies and index pages", "shard", shard);
-        node.meters.gauge(
+        env.meters.gauge(
                 "sluice_shard_consolidation_due_bytes",
                 "Bytes of messages that wait to be consolidated",
                 () -> machine.term() == 0 ? 0 : dueBytes,
@@ -105,8 +107,8 @@ public final class Consolidator {
 
     /** Called about once a second while the shard leads here. */
     public void step() {
-        long steps = Math.min(MAX_STEPS_BETWEEN_SURVEYS, node.settings.consolidateAfterMs() / 1_000);
-        if (node.settings.consolidateBytesPerSecond() == 0 || surveying || ++stepsSinceSurvey < steps) {
+        long steps = Math.min(MAX_STEPS_BETWEEN_SURVEYS, env.settings.consolidateAfterMs() / 1_000);
+        if (env.settings.consolidateBytesPerSecond() == 0 || surveying || ++stepsSinceSurvey < steps) {
             return;
         }
         if (++surveyCount % SURVEYS_UNTIL_RETRY == 0) {
@@ -135,20 +137,20 @@ public final class Consolidator {
 
     private ConsolidationRule rule(long tenantId) {
         return new ConsolidationRule(
-                node.settings.consolidateRuns(),
-                node.settings.consolidateAfterMs(),
-                node.nowMs.getAsLong(),
+                env.settings.consolidateRuns(),
+                env.settings.consolidateAfterMs(),
+                env.nowMs.getAsLong(),
                 isShortOfHeap(tenantId));
     }
 
     /** Whether the tenant's backlog could not double. */
     private boolean isShortOfHeap(long tenantId) {
-        return !node.heap.allows(tenantId, HeapUse.BACKLOG, node.heap.heldBytes(tenantId, HeapUse.BACKLOG));
+        return !env.heap.allows(tenantId, HeapUse.BACKLOG, env.heap.heldBytes(tenantId, HeapUse.BACKLOG));
     }
 
     /** The originals stay on disk until the next snapshot. */
     private boolean hasDisk() {
-        return !leader.isShortOfDisk() && log.status().freeDiskBytes() > 2 * node.settings.reserveBytes() + BATCH_BYTES;
+        return !leader.isShortOfDisk() && log.status().freeDiskBytes() > 2 * env.settings.reserveBytes() + BATCH_BYTES;
     }
 
     private void work() {
@@ -197,7 +199,7 @@ public final class Consolidator {
     private Future<Void> consolidate(List<Stretch> stretches) {
         List<LiveRun> scattered =
                 stretches.stream().flatMap(each -> each.scattered().stream()).toList();
-        int commandBytes = Math.min(node.settings.batchBytes(), node.settings.maxEntryBytes() / 2);
+        int commandBytes = Math.min(env.settings.batchBytes(), env.settings.maxEntryBytes() / 2);
         RelocationReader reader = RelocationReader.inOrder(scattered, commandBytes);
         return Future.fromCompletionStage(reader.read(reads.messages()).toCompletionStage(), context)
                 .compose(this::append)

@@ -338,6 +338,20 @@ class ProposerTest {
         assertThat(entryBytes).hasSize(2).allMatch(bytes -> bytes < 100 << 10);
     }
 
+    @Test
+    void heldCommandsAreAppendedWhenTheHoldEnds() {
+        proposer.holdWhile(() -> nowMs < 2);
+        add(VICTIM, 300);
+        proposer.pump();
+        nowMs++;
+        timers.remove(0).run();
+        assertThat(entryBytes).isEmpty();
+
+        nowMs++;
+        timers.remove(0).run();
+        assertThat(entryBytes).hasSize(1);
+    }
+
     private void ack() {
         ShardCommand settle = new SettleCommand(1, 1, 1, List.of()).from(VICTIM, 5, 0, 1);
         queue.add(new Pending(settle.thatMayWait(), null));

@@ -124,6 +124,33 @@ class QueueGroupVerticleTest {
     }
 
     @Test
+    void responsesCountAsWaitingUntilTheyAreSentOrTheirVerticleStops() throws Exception {
+        QueueGroupVerticle late = verticle(12);
+        postTooManyResponses(late);
+        String id = vertx.deployVerticle(late).await();
+        for (int i = 0; i <= LoopDispatchers.MAX_WAITING_RESPONSES; i++) {
+            next();
+        }
+        assertThat(dispatchers.hasTooManyResponsesWaiting()).isFalse();
+
+        // The verticle's last turn ends before this task runs, and nothing signals another one.
+        CompletableFuture<Void> idle = new CompletableFuture<>();
+        late.onContext(() -> {}, () -> idle.complete(null));
+        idle.get();
+        postTooManyResponses(late);
+        vertx.undeploy(id).await();
+        assertThat(dispatchers.hasTooManyResponsesWaiting()).isFalse();
+    }
+
+    private void postTooManyResponses(QueueGroupVerticle verticle) {
+        for (int i = 0; i <= LoopDispatchers.MAX_WAITING_RESPONSES; i++) {
+            assertThat(dispatchers.hasTooManyResponsesWaiting()).isFalse();
+            verticle.post(new AddressedEffect(ORIGIN.pack(), new ShardEvent.Confirmed(1, 1, 1)));
+        }
+        assertThat(dispatchers.hasTooManyResponsesWaiting()).isTrue();
+    }
+
+    @Test
     void otherSendersDoNotWaitForThatDisk() throws Exception {
         disk.cold(1);
         post(deliver(5, 1, 1), deliver(6, 9, 7), new ShardEvent.Confirmed(1, 1, 1));

@@ -137,4 +137,25 @@ final class IntakeTest {
         publish(99);
         assertThat(queue.pendingBytes(99)).isGreaterThan(before + PIECE);
     }
+
+    @Test
+    void otherCommandsOfManyTenantsAreBoundedTogetherAndTheNextTenantHasRoom() {
+        for (int round = 0; round < 20; round++) {
+            for (long tenant = 1; tenant <= 50; tenant++) {
+                settle(tenant);
+            }
+        }
+        assertThat(queue.pendingBytes()).isBetween(3L * MAX_PENDING, 4L * MAX_PENDING);
+        settle(99);
+        settle(99);
+        assertThat(queue.pendingBytes(99)).isGreaterThan(2 * PIECE);
+    }
+
+    private void settle(long tenant) {
+        ByteBuffer head = ByteBuffer.allocate(100);
+        intake.take(
+                new ShardCommand(CommandType.SETTLE, 1, 0, tenant, 1, 1, 1, head, ByteBuffer.allocate(PIECE)),
+                1,
+                (command, code, message) -> {});
+    }
 }

@@ -1,10 +1,12 @@
-package io.sluice.queuegroups.shard.move;
+package io.sluice.queuegroups.shard.append;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Spreads over time what is copied of all groups that leave a shard. <em>Confined to:</em> the shard's context.
+ * Limits the rate at which a shard's messages are copied, for moves, exports or consolidation.
+ *
+ * <p><em>Confined to:</em> the shard's context.
  */
 public final class CopyPace {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
