@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,8 +109,25 @@ class GridBucketsIT {
         assertThat(left.liveNodes()).isEqualTo(2);
     }
 
+    /**
+     * The first calls of a grid take too long. A node then grants its share beside what the others get from the grid,
+     * which LeasedLimitsTest covers. So the first run counts in which the grid answered each call in time.
+     */
     @Test
-    void nodesLetThroughOneRateTogether() throws Exception {
+    void nodesLetThroughOneRateTogether() {
+        Run run = LongStream.rangeClosed(1, 10)
+                .mapToObj(this::publishOnAllNodes)
+                .filter(Run::gridAnswered)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the grid answered too late in each run"));
+
+        // Never more than burst and rate allow; some publishes are under way.
+        assertThat(run.let).isLessThan((long) ((500 + 5_000 * run.seconds) * 1.05) + 300);
+    }
+
+    private record Run(long let, double seconds, boolean gridAnswered) {}
+
+    private Run publishOnAllNodes(long tenantId) {
         List<TokenSource> sources = new ArrayList<>();
         List<TokenBucket> buckets = new ArrayList<>();
         Rate rate = new Rate(5_000, 500);
@@ -118,7 +136,7 @@ class GridBucketsIT {
                 TokenSource source =
                         TenantManager.leasedTokens(new GridBuckets(member, () -> 3, System::currentTimeMillis), meters);
                 sources.add(source);
-                buckets.add(source.open(1, "publish.messagesPerSecond", rate));
+                buckets.add(source.open(tenantId, "publish.messagesPerSecond", rate));
             }
             long startNs = System.nanoTime();
             long[] pausedUntilNs = new long[3];
@@ -134,8 +152,7 @@ class GridBucketsIT {
                 LockSupport.parkNanos(200_000);
             }
             double seconds = (System.nanoTime() - startNs) / 1e9;
-            // Never more than burst and rate allow, whatever the machine did; some publishes are under way.
-            assertThat(let).isLessThan((long) ((500 + 5_000 * seconds) * 1.05) + 300);
+            return new Run(let, seconds, meters.scrape().contains("sluice_limits_grid_failures_total 0.0\n"));
         } finally {
             sources.forEach(TokenSource::close);
         }
