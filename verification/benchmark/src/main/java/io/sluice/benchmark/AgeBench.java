@@ -113,6 +113,8 @@ final class AgeBench implements Callable<Integer> {
         LocalCluster.Spec nodes = Cluster.spec(options, nodeCount)
                 .withFlags(List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0"))
                 .withFlags(unscaled ? List.of() : SCALED)
+                // A shard remembers each producer for a week.
+                .withFlags(List.of("--groups-producer-expiry-ms=" + periodSeconds + "s"))
                 .withJvmFlags(List.of("-XX:+AlwaysPreTouch"));
         var shape = new AgePlatform.Shape(tenantCount, queueCount, connectionCount, perSecond, 1_000L * periodSeconds);
         try (Cluster cluster = Cluster.start(nodes);
@@ -176,13 +178,14 @@ final class AgeBench implements Callable<Integer> {
         for (int step = 1; step * stepSeconds <= 60L * minutes; step++) {
             platform.latencies().reset();
             long fromNs = System.nanoTime();
+            long fromMs = System.currentTimeMillis();
             LocalNode before = platform.nodes().node(0);
             long cpuBeforeNs = before.alive() ? before.cpuNs() : 0;
             sleepUntil(startNs, step * stepSeconds);
             synchronized (turn) {
                 LocalNode node = platform.nodes().node(0);
                 double cpuNs = node.cpuNs() - (node.equals(before) ? cpuBeforeNs : 0);
-                figures.begin(step * stepSeconds / 60);
+                figures.begin(step * stepSeconds / 60, platform.hasRestartedSince(fromMs));
                 measure(platform, node, cpuNs / (System.nanoTime() - fromNs));
             }
             Report.progress(figures.lastSample() + "; " + platform.failures());

@@ -1,17 +1,22 @@
 package io.sluice.benchmark;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** The samples of {@link AgeBench}, and whether each figure levels off. */
 final class AgeFigures {
     private final List<Double> minutes = new ArrayList<>();
+    private final BitSet restarts = new BitSet();
     private final Map<String, List<Double>> series = new LinkedHashMap<>();
     private final Map<String, Double> allowedGrowth = new LinkedHashMap<>();
 
-    void begin(double minute) {
+    /** @param restarted whether a node was down or settling since the last sample */
+    void begin(double minute, boolean restarted) {
+        restarts.set(minutes.size(), restarted);
         minutes.add(minute);
     }
 
@@ -36,7 +41,7 @@ final class AgeFigures {
             StringBuilder line = new StringBuilder("| " + title + " |");
             for (int quarter = 0; quarter < 4; quarter++) {
                 line.append(' ')
-                        .append(LineChart.number(median(values, quarter)))
+                        .append(LineChart.number(median(values, quarter, new BitSet())))
                         .append(" |");
             }
             lines.add(line.toString());
@@ -44,19 +49,25 @@ final class AgeFigures {
         return lines;
     }
 
-    /** Returns the titles of the figures that still grow. */
+    /** Returns the titles of the figures that still grow. Restarts fall unevenly on quarters, and do not count. */
     List<String> growing() {
         return series.entrySet().stream()
-                .filter(each -> median(each.getValue(), 3)
-                        > allowedGrowth.getOrDefault(each.getKey(), 1.0) * median(each.getValue(), 2))
+                .filter(each -> median(each.getValue(), 3, restarts)
+                        > allowedGrowth.getOrDefault(each.getKey(), 1.0) * median(each.getValue(), 2, restarts))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    private static double median(List<Double> values, int quarter) {
+    /** @param ignored samples that count only if the quarter has no others */
+    private static double median(List<Double> values, int quarter, BitSet ignored) {
         int from = values.size() * quarter / 4;
         int to = Math.max(from + 1, values.size() * (quarter + 1) / 4);
-        List<Double> sorted = values.subList(from, to).stream().sorted().toList();
+        boolean hasOthers = ignored.nextClearBit(from) < to;
+        List<Double> sorted = IntStream.range(from, to)
+                .filter(i -> !hasOthers || !ignored.get(i))
+                .mapToObj(values::get)
+                .sorted()
+                .toList();
         return sorted.get(sorted.size() / 2);
     }
 

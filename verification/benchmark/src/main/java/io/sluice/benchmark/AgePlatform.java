@@ -125,6 +125,11 @@ final class AgePlatform implements AutoCloseable {
         excusedUntilMs = System.currentTimeMillis() + SETTLE_MS;
     }
 
+    /** Whether a node was down or settling at any time since then. */
+    boolean hasRestartedSince(long ms) {
+        return excusedUntilMs > ms;
+    }
+
     synchronized void failed(Throwable failure) {
         if (System.currentTimeMillis() > excusedUntilMs && !closed) {
             String text = failure.toString();

@@ -157,8 +157,8 @@ final class HistoryBench implements Callable<Integer> {
                 "heap account for the backlog",
                 Server.metric(cluster.node(0), "sluice_heap_held_bytes", "backlog") / 1e6,
                 "MB");
-        add("snapshots", new NodeFootprint(cluster.node(0)).snapshotMb(), "MB");
-        add("disk of a node", new NodeFootprint(cluster.node(0)).diskMb(), "MB");
+        add("newest snapshots, soon after the last publish", new NodeFootprint(cluster.node(0)).snapshotMb(), "MB");
+        add("disk of a node at that time", new NodeFootprint(cluster.node(0)).diskMb(), "MB");
         // Node 0 answers the questions, so the others are killed.
         time("restart after kill -9, until it has caught up", () -> restart(cluster, 1));
         add("live heap after the restart", new NodeFootprint(cluster.node(1)).liveHeapMb(), "MB");
@@ -174,6 +174,7 @@ final class HistoryBench implements Callable<Integer> {
                 "longest pause of confirms in the move",
                 () -> time("move of a group with a quarter of the messages", () -> move(cluster)));
         time("replay of that group", () -> replay(cluster));
+        add("newest snapshots at the end", new NodeFootprint(cluster.node(0)).snapshotMb(), "MB");
     }
 
     private static void restart(Cluster cluster, int node) throws Exception {

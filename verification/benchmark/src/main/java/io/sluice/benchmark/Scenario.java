@@ -18,6 +18,11 @@ enum Scenario {
             "the same, and the floods have consumers, so their backlog is steady",
             BesideFloods.CONSUMED),
     CAPPED_DISK("capped-disk", "the same on a disk that writes only 20 MB/s", BesideFloods.CAPPED),
+    BESIDE_CONSOLIDATION(
+            "beside-consolidation",
+            "a tenant at 500 msg/s beside streams that get 10,000 single messages a second; a run is six times"
+                    + " --seconds",
+            new BesideConsolidation()),
     SMALL_TENANTS(
             "small-tenants",
             "200 tenants at 10 msg/s, 400 connections in one client runtime",
