@@ -380,7 +380,7 @@ public record SluiceConfig(
                     value = "16MB",
                     min = "64KB",
                     max = "1GB",
-                    doc = "commands that wait for the log, per tenant and shard; all tenants together twice as much")
+                    doc = "publishes that wait for the log, per tenant and shard; all tenants together twice as much")
             int maxPendingBytesPerTenant,
 
             @Setting(value = "2", min = "1", max = "64", doc = "threads that read bodies that are no longer in memory")

@@ -1,5 +1,6 @@
 package io.sluice.log.raft;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,22 +11,27 @@ import java.util.function.LongSupplier;
  */
 final class OwnDisk {
     private static final long LOOK_AGAIN_MS = 100;
+    private static final long WAIT_AFTER_CLOSE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final LongSupplier lastIndex;
     private boolean closed;
+    private long closedNs;
 
     /** @param lastIndex of the last entry on disk */
     OwnDisk(LongSupplier lastIndex) {
         this.lastIndex = lastIndex;
     }
 
-    /** Returns once the entry is on disk; at once when closed, since what is committed may be applied. */
+    /**
+     * Returns once the entry is on disk. A closing log still writes its entries, which later ones may read as index
+     * pages. After a few seconds the wait ends anyway, so that a stalled disk cannot prevent the close.
+     */
     void await(long index) {
         if (lastIndex.getAsLong() >= index) {
             return;
         }
         synchronized (this) {
-            while (!closed && lastIndex.getAsLong() < index) {
+            while (lastIndex.getAsLong() < index && (!closed || System.nanoTime() - closedNs < WAIT_AFTER_CLOSE_NS)) {
                 try {
                     wait(LOOK_AGAIN_MS);
                 } catch (InterruptedException e) {
@@ -42,6 +48,6 @@ final class OwnDisk {
 
     synchronized void close() {
         closed = true;
-        notifyAll();
+        closedNs = System.nanoTime();
     }
 }

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,5 +69,16 @@ final class OwnDiskTest {
             assertThat(lastWhileForcing).isNotEmpty().containsOnly(0L);
             assertThat(store.lastIndex()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void aClosingLogStillWaitsForItsDisk() {
+        AtomicLong lastIndex = new AtomicLong();
+        OwnDisk disk = new OwnDisk(lastIndex::incrementAndGet);
+        disk.close();
+
+        disk.await(4);
+
+        assertThat(lastIndex).hasValue(4);
     }
 }

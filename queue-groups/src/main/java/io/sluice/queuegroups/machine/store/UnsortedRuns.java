@@ -35,17 +35,18 @@ final class UnsortedRuns {
         lines.get(lines.size() - 1).add(run);
     }
 
-    /** A paged chunk that one of the lines opens next. */
+    /** The paged chunk that the line with the oldest message opens next. */
     @Nullable
     Chunk nextPaged() {
-        for (RunDeque line : lines) {
-            Iterator<Chunk> chunks = line.chunks().iterator();
-            Chunk next = chunks.hasNext() ? chunks.next() : null;
-            if (next != null && next.isPaged()) {
-                return next;
-            }
-        }
-        return null;
+        return lines.stream()
+                .filter(line -> !line.isEmpty())
+                .min(Comparator.comparingLong(
+                        line -> Objects.requireNonNull(line.first()).position()))
+                .map(line -> line.chunks().iterator())
+                .filter(Iterator::hasNext)
+                .map(Iterator::next)
+                .filter(Chunk::isPaged)
+                .orElse(null);
     }
 
     void removeEmpty() {

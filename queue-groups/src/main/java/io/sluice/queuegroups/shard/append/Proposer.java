@@ -69,6 +69,7 @@ public final class Proposer {
     private boolean patient;
 
     private boolean awaitsEndOfPause;
+    private boolean awaitsEndOfHold;
     private boolean lastWasHeavy;
 
     /**
@@ -154,23 +155,33 @@ public final class Proposer {
     private void appendAll() {
         while (hasRoom() && !queue.isEmpty()) {
             if (isHeld.getAsBoolean()) {
-                pumpAfter(1);
+                awaitEndOfHold();
                 return;
             }
             Gathered gathered = gather();
             if (gathered.commands.isEmpty()) {
-                pumpAfter(Math.max(1, heavy.pauseMs()));
+                awaitEndOfPause();
                 return;
             }
             append(gathered);
         }
     }
 
-    private void pumpAfter(long pauseMs) {
+    private void awaitEndOfPause() {
         if (!awaitsEndOfPause) {
             awaitsEndOfPause = true;
-            context.owner().setTimer(pauseMs, over -> {
+            context.owner().setTimer(Math.max(1, heavy.pauseMs()), over -> {
                 awaitsEndOfPause = false;
+                pump();
+            });
+        }
+    }
+
+    private void awaitEndOfHold() {
+        if (!awaitsEndOfHold) {
+            awaitsEndOfHold = true;
+            context.owner().setTimer(1, over -> {
+                awaitsEndOfHold = false;
                 pump();
             });
         }

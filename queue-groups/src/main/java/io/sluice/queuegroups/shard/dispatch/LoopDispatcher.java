@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Runs the group verticles of one shard that live on one event loop: one task on the loop serves all of them, a bounded
@@ -30,6 +31,9 @@ public final class LoopDispatcher {
     private static final int GROUP_BUDGET = 64;
 
     private static final int FEW_WINDOWS = 1_024;
+
+    /** The time of all turns on an event loop, which the dispatchers of several shards share. */
+    private static final ThreadLocal<AtomicLong> ALL_TURNS_NS = ThreadLocal.withInitial(AtomicLong::new);
 
     private final Map<WindowKey, DeliveryWindow> windows = new HashMap<>();
     private final ConcurrentLinkedQueue<QueueGroupVerticle> ready = new ConcurrentLinkedQueue<>();
@@ -85,16 +89,32 @@ public final class LoopDispatcher {
 
     private void turn(Context context, long turnNs) {
         long beganNs = contention.nowNs();
-        for (QueueGroupVerticle verticle = ready.poll(); verticle != null; verticle = ready.poll()) {
+        try {
+            for (QueueGroupVerticle verticle = ready.poll(); verticle != null; verticle = ready.poll()) {
+                serve(verticle);
+                if (contention.nowNs() - beganNs >= turnNs) {
+                    break;
+                }
+            }
+            outbox.flush();
+        } finally {
+            // Even after a bug, since responses that wait for ever would hold the whole shard.
+            ALL_TURNS_NS.get().addAndGet(contention.nowNs() - beganNs);
+            planNextTurn(context);
+        }
+    }
+
+    private void serve(QueueGroupVerticle verticle) {
+        try {
             verticle.perform(GROUP_BUDGET);
+        } finally {
             if (verticle.staysReady()) {
                 ready.add(verticle);
             }
-            if (contention.nowNs() - beganNs >= turnNs) {
-                break;
-            }
         }
-        outbox.flush();
+    }
+
+    private void planNextTurn(Context context) {
         if (!ready.isEmpty()) {
             afterReading(context);
             return;
@@ -107,14 +127,19 @@ public final class LoopDispatcher {
 
     /** The rest has its turn later: a task would run before the loop reads from any client, for up to a second. */
     private void afterReading(Context context) {
-        long endedNs = contention.nowNs();
+        long endedNs = otherWorkNs();
         VertxRuntime.afterReading(
-                context, () -> context.runOnContext(now -> turn(context, turnNs(contention.nowNs() - endedNs))));
+                context, () -> context.runOnContext(now -> turn(context, turnNs(otherWorkNs() - endedNs))));
+    }
+
+    /** A clock that stands still during turns, so that the long turn of one shard does not lengthen another's. */
+    private long otherWorkNs() {
+        return contention.nowNs() - ALL_TURNS_NS.get().get();
     }
 
     /**
-     * An overloaded loop gives effects up to half of its time. Otherwise it would spend its time on reading from
-     * clients, and on retransmitting the commands whose responses wait here.
+     * On an overloaded loop, a turn is almost as long as the other work since the last one. Otherwise the loop would
+     * spend its time on reading from clients, and on retransmitting the commands whose responses wait here.
      */
     private static long turnNs(long waitedNs) {
         return Math.max(TURN_NS, Math.min(MAX_TURN_NS, waitedNs - OVERLOADED_NS));

@@ -52,11 +52,14 @@ class PagedLanesTest {
         }
         LaneSource lanes = new LaneSource(new Ledger(1, pins), 0, PriorityLevels.STANDARD, backlog);
         lanes.sortAnew();
-        // The messages that are sorted by now become a second unsorted line.
-        lanes.sortAnew();
-
         sort(lanes);
         assertThat(lanes.unsortedMessages()).isBetween(13_000L, 15_000L);
+
+        // The sorted messages become a second unsorted line. A selector would pass it over, so all of it is sorted.
+        lanes.sort(new WorkBudget(3_000));
+        lanes.sortAnew();
+        sort(lanes);
+        assertThat(lanes.unsortedLines()).hasSize(1);
         for (int i = 1; i <= 15_000; i++) {
             assertThat(lanes.take(1).position()).isEqualTo(i);
         }
