@@ -201,7 +201,9 @@ public final class Consolidator {
                 stretches.stream().flatMap(each -> each.scattered().stream()).toList();
         int commandBytes = Math.min(env.settings.batchBytes(), env.settings.maxEntryBytes() / 2);
         RelocationReader reader = RelocationReader.inOrder(scattered, commandBytes);
-        return Future.fromCompletionStage(reader.read(reads.messages()).toCompletionStage(), context)
+        // The read begins by sorting thousands of runs, which would stall the event loop.
+        return context.executeBlocking(() -> reader.read(reads.messages()).toCompletionStage(), false)
+                .compose(read -> Future.fromCompletionStage(read, context))
                 .compose(this::append)
                 .onSuccess(copied -> messageCount.add(
                         scattered.stream().mapToLong(LiveRun::count).sum()))
