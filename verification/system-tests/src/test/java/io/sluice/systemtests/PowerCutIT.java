@@ -60,6 +60,10 @@ class PowerCutIT {
         }
         SnapshotLinkFiles links = new SnapshotLinkFiles(files);
         try (ShardsNode node = ShardsNode.start(dir, links, ++boot, MANY_SEGMENTS)) {
+            if (afterConsolidation) {
+                // The consumer from before the cut would set new messages aside for their keys, unconsolidated.
+                Eventually.succeeds(() -> assertThat(node.stats().consumers()).isZero());
+            }
             ShardClient client = ShardClient.open(node, history, progress, !afterConsolidation);
             if (afterReuse) {
                 Eventually.holds(() -> links.reusedCount() > 0, () -> "no linked segment was reused: " + history);

@@ -36,6 +36,7 @@ final class ShardClient {
     private final Progress progress;
     private final ShardPort port;
     private final Context context = Vertx.currentContext();
+    private final int firstBacklog;
     private boolean consumes;
     private long producer;
     private long consumer;
@@ -75,6 +76,7 @@ final class ShardClient {
     private ShardClient(ShardsNode node, History history, Progress progress, boolean consumes) {
         this.consumes = consumes;
         this.history = history;
+        this.firstBacklog = backlog(history);
         this.progress = progress;
         this.port = node.groups().router().open(0, events -> events.forEach(this::received));
         subscribe();
@@ -85,7 +87,7 @@ final class ShardClient {
         return open(node, history, progress, true);
     }
 
-    /** @param consumes false to let the backlog grow to twice its usual bound */
+    /** @param consumes false to let the backlog grow by its usual bound */
     static ShardClient open(ShardsNode node, History history, Progress progress, boolean consumes) {
         Context context = node.vertx.getOrCreateContext();
         CompletableFuture<ShardClient> client = new CompletableFuture<>();
@@ -236,7 +238,7 @@ final class ShardClient {
     }
 
     private boolean mayPublish() {
-        return !draining && backlog(history) < progress.forgotten + (consumes ? 1 : 2) * BACKLOG_MESSAGES;
+        return !draining && backlog(history) < (consumes ? progress.forgotten : firstBacklog) + BACKLOG_MESSAGES;
     }
 
     private boolean isPublished(long sequence) {
