@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.UsageListener;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
+import io.sluice.queuegroups.shard.dispatch.TurnClock;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
 import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.vertx.core.Future;
@@ -33,6 +34,7 @@ public final class ShardNode implements QueueGroups {
     private final ShardThreads threads;
     private final NodeFigures figures;
     private final ReplicaDisks disks;
+    private final TurnClock turns;
     private final BusRouter router;
     /** The open logs of the shards that this node holds. */
     private final NavigableMap<Integer, ReplicatedLog> shards = new ConcurrentSkipListMap<>();
@@ -60,6 +62,7 @@ public final class ShardNode implements QueueGroups {
         this.figures =
                 new NodeFigures(env.meters(), env.tenants(), env.tenants().heap());
         this.disks = new ReplicaDisks(env.clocks().steadyMs());
+        this.turns = new TurnClock(contention::nowNs);
         this.router = new BusRouter(
                 env.vertx(),
                 env.node(),
@@ -132,7 +135,7 @@ public final class ShardNode implements QueueGroups {
         if (shards.containsKey(shard)) {
             return deploy(shard + 1);
         }
-        NodeParts parts = new NodeParts(env, figures, threads, disks, router);
+        NodeParts parts = new NodeParts(env, figures, threads, disks, router, turns);
         return env.vertx()
                 .deployVerticle(new ShardVerticle(shard, parts, log -> shards.put(shard, log)))
                 .compose(id -> {

@@ -112,7 +112,7 @@ final class ShardParts {
         BodyFailures failures = new BodyFailures(name, env.fatal(), this::propose);
         Contention contention = node.router().contention();
         LoopDispatchers dispatchers = new LoopDispatchers(
-                () -> new LoopDispatcher(outbox(), new Bodies(messages, this::locate, LANE_CACHE_BYTES), contention),
+                () -> new LoopDispatcher(outbox(), new Bodies(messages, this::locate, LANE_CACHE_BYTES), node.turns()),
                 failures);
         this.queue = new FairQueue(QUANTUM_BYTES, this::weight, new HeavyTenants(contention));
         this.verticles = new GroupVerticles(

@@ -1,5 +1,6 @@
 package io.sluice.benchmark;
 
+import io.sluice.client.PublishRejectedException;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.vertx.core.json.JsonObject;
@@ -10,7 +11,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** A steady tenant's latency in the seconds in which its neighbours' messages are consolidated, and in the others. */
 final class BesideConsolidation implements Scenario.Measurement {
@@ -24,6 +27,9 @@ final class BesideConsolidation implements Scenario.Measurement {
 
     private static final int RUN_FACTOR = 6;
 
+    private static final int MIN_RUN_SECONDS = 60;
+
+    private final AtomicLong refusedCount = new AtomicLong();
     private long turnCount;
 
     @Override
@@ -38,7 +44,7 @@ final class BesideConsolidation implements Scenario.Measurement {
                 warmup.run(seconds -> victim.sender().steady(PER_SECOND, TimeUnit.SECONDS.toNanos(seconds)));
                 for (int run = 0; run < options.runs() && !publishing.isDone(); run++) {
                     medians.beginRun();
-                    measure(server, victim, RUN_FACTOR * options.seconds(), medians);
+                    measure(server, victim, Math.max(MIN_RUN_SECONDS, RUN_FACTOR * options.seconds()), medians);
                     Report.progress("run " + (run + 1) + " of " + options.runs());
                 }
                 victim.check();
@@ -46,6 +52,7 @@ final class BesideConsolidation implements Scenario.Measurement {
             if (!publishing.cancel(false)) {
                 publishing.get();
             }
+            medians.add("publishes to streams that were refused", refusedCount.get(), Medians::plain);
         } finally {
             thread.shutdownNow();
         }
@@ -72,8 +79,14 @@ final class BesideConsolidation implements Scenario.Measurement {
         turnCount++;
         for (Publisher publisher : publishers) {
             for (int stream = 0; stream < STREAMS; stream++) {
-                publisher.publish("s" + stream, Numbered.message(SIZE_BYTES, turnCount, 0), (sequence, refusal) -> {});
+                publisher.publish("s" + stream, Numbered.message(SIZE_BYTES, turnCount, 0), this::countRefusal);
             }
+        }
+    }
+
+    private void countRefusal(long sequence, @Nullable PublishRejectedException refusal) {
+        if (refusal != null) {
+            refusedCount.incrementAndGet();
         }
     }
 

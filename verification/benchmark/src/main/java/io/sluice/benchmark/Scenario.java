@@ -21,7 +21,7 @@ enum Scenario {
     BESIDE_CONSOLIDATION(
             "beside-consolidation",
             "a tenant at 500 msg/s beside streams that get 10,000 single messages a second; a run is six times"
-                    + " --seconds",
+                    + " --seconds, and at least a minute",
             new BesideConsolidation()),
     SMALL_TENANTS(
             "small-tenants",

@@ -1,13 +1,11 @@
 package io.sluice.queuegroups.shard.dispatch;
 
-import io.sluice.queuegroups.api.Contention;
 import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Runs the group verticles of one shard that live on one event loop: one task on the loop serves all of them, a bounded
@@ -32,23 +30,20 @@ public final class LoopDispatcher {
 
     private static final int FEW_WINDOWS = 1_024;
 
-    /** The time of all turns on an event loop, which the dispatchers of several shards share. */
-    private static final ThreadLocal<AtomicLong> ALL_TURNS_NS = ThreadLocal.withInitial(AtomicLong::new);
-
     private final Map<WindowKey, DeliveryWindow> windows = new HashMap<>();
     private final ConcurrentLinkedQueue<QueueGroupVerticle> ready = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final EventOutbox outbox;
     private final Bodies bodies;
-    private final Contention contention;
+    private final TurnClock clock;
     private int windowsAtNextSweep = FEW_WINDOWS;
 
     private record WindowKey(long origin, long tenantId) {}
 
-    public LoopDispatcher(EventOutbox outbox, Bodies bodies, Contention contention) {
+    public LoopDispatcher(EventOutbox outbox, Bodies bodies, TurnClock clock) {
         this.outbox = outbox;
         this.bodies = bodies;
-        this.contention = contention;
+        this.clock = clock;
     }
 
     EventOutbox outbox() {
@@ -88,18 +83,25 @@ public final class LoopDispatcher {
     }
 
     private void turn(Context context, long turnNs) {
-        long beganNs = contention.nowNs();
+        long beganNs = clock.nowNs();
         try {
             for (QueueGroupVerticle verticle = ready.poll(); verticle != null; verticle = ready.poll()) {
                 serve(verticle);
-                if (contention.nowNs() - beganNs >= turnNs) {
+                if (clock.nowNs() - beganNs >= turnNs) {
                     break;
                 }
             }
-            outbox.flush();
         } finally {
             // Even after a bug, since responses that wait for ever would hold the whole shard.
-            ALL_TURNS_NS.get().addAndGet(contention.nowNs() - beganNs);
+            endTurn(context, beganNs);
+        }
+    }
+
+    private void endTurn(Context context, long beganNs) {
+        try {
+            outbox.flush();
+        } finally {
+            clock.endTurn(beganNs);
             planNextTurn(context);
         }
     }
@@ -127,14 +129,9 @@ public final class LoopDispatcher {
 
     /** The rest has its turn later: a task would run before the loop reads from any client, for up to a second. */
     private void afterReading(Context context) {
-        long endedNs = otherWorkNs();
+        long endedNs = clock.otherWorkNs();
         VertxRuntime.afterReading(
-                context, () -> context.runOnContext(now -> turn(context, turnNs(otherWorkNs() - endedNs))));
-    }
-
-    /** A clock that stands still during turns, so that the long turn of one shard does not lengthen another's. */
-    private long otherWorkNs() {
-        return contention.nowNs() - ALL_TURNS_NS.get().get();
+                context, () -> context.runOnContext(now -> turn(context, turnNs(clock.otherWorkNs() - endedNs))));
     }
 
     /**

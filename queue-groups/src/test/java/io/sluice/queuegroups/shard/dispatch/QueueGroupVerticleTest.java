@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ class QueueGroupVerticleTest {
     private final BlockingQueue<Message<?>> receipts = new LinkedBlockingQueue<>();
     private final AtomicLong otherWorkNs = new AtomicLong();
     /** Each delivery takes a microsecond. */
-    private final Contention contention = new Contention(() -> disk.lookups.get() * 1_000L + otherWorkNs.get());
+    private final TurnClock clock = new TurnClock(() -> disk.lookups.get() * 1_000L + otherWorkNs.get());
 
     private final LoopDispatchers dispatchers = dispatchers();
     private QueueGroupVerticle group;
@@ -84,7 +85,7 @@ class QueueGroupVerticleTest {
                                 new StoredMessageReader(new LoggedMessages(disk, tenantId -> null), readers),
                                 (groupId, origin, stale) -> located,
                                 1 << 20),
-                        contention),
+                        clock),
                 failures);
     }
 
@@ -373,20 +374,37 @@ class QueueGroupVerticleTest {
                         group.post(new AddressedEffect(new Origin(1, 1, tag % 4).pack(), deliver(5, tag, tag)));
                     }
                     group.signal();
-                    workSlowly(5, () -> delivered.complete(disk.lookups.get()));
+                    workSlowly(5, beganNs -> {}, () -> delivered.complete(disk.lookups.get()));
                 },
                 () -> {});
         assertThat(delivered.get(10, TimeUnit.SECONDS)).isEqualTo(many);
     }
 
+    @Test
+    void theLongTurnsOfAnotherShardAreNoOverload() throws Exception {
+        CompletableFuture<Integer> delivered = new CompletableFuture<>();
+        group.onContext(
+                () -> {
+                    for (int tag = 1; tag <= 9_000; tag++) {
+                        group.post(new AddressedEffect(new Origin(1, 1, tag % 4).pack(), deliver(5, tag, tag)));
+                    }
+                    group.signal();
+                    workSlowly(3, clock::endTurn, () -> delivered.complete(disk.lookups.get()));
+                },
+                () -> {});
+        assertThat(delivered.get(10, TimeUnit.SECONDS)).isBetween(1_000, 6_000);
+    }
+
     /** Makes each of the loop's next rounds take 50 ms. */
-    private void workSlowly(int rounds, Runnable then) {
+    private void workSlowly(int rounds, LongConsumer afterEach, Runnable then) {
         VertxRuntime.afterReading(vertx.getOrCreateContext(), () -> {
+            long beganNs = clock.nowNs();
             otherWorkNs.addAndGet(50_000_000);
+            afterEach.accept(beganNs);
             if (rounds == 1) {
                 then.run();
             } else {
-                workSlowly(rounds - 1, then);
+                workSlowly(rounds - 1, afterEach, then);
             }
         });
     }
