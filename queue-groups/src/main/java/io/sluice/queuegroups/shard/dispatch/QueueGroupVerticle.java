@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * keeps its figures.
  *
  * <p><em>Invariants:</em> events of one sender (producer or consumer) keep the machine's order, even if some bodies
- * come from disk and later ones from memory. Other senders do not wait for those bodies. Queued deliveries are bounded by
- * what the group's consumers may have checked out, and other effects by {@link LoopDispatchers}.
+ * come from disk and later ones from memory. Other senders do not wait for those bodies. Queued deliveries are bounded
+ * by what the group's consumers may have checked out, and other effects by {@link LoopDispatchers}.
  *
  * <p>{@link #post} and {@link #onContext} are safe for any thread; everything else is <em>confined to</em> its context.
  */
