@@ -36,6 +36,11 @@ const MOST_REFUSALS = 7;
 const PUBLISH_OVERHEAD_BYTES = 200;
 /** An ack names at most 4,096 runs of tags. */
 const MAX_ACKS = 1_000;
+/** After UNREAD_MS without a delivery, a consumer lets the event loop run for CATCH_UP_MS before its next message. */
+const UNREAD_MS = 500;
+const CATCH_UP_MS = 5;
+/** What the server gives a consumer that names no prefetch. */
+const SERVER_PREFETCH = 100;
 const MAX_REPLIES = 10_000;
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 const MAX_WAIT_MS = 60_000;
@@ -563,7 +568,7 @@ class Client {
         const fail = (reason) => reject(unavailable(reason));
         cancel = this.later(CONNECT_TIMEOUT_MS, () => fail(`no answer within ${CONNECT_TIMEOUT_MS} ms`), true);
         const hello = { op: "connect", tenant: this.tenant, key, client: this.name, resumeToken: this.resumeToken };
-        const wishes = { durability: true, partitions: this.asksForPartitions };
+        const wishes = { durability: true, ackOverdue: true, partitions: this.asksForPartitions };
         socket.onopen = () => socket.send(JSON.stringify({ ...hello, ...wishes }));
         // Some platforms close without an error, some fail without a close.
         socket.onerror = ({ message }) =>
@@ -730,6 +735,8 @@ class Client {
         return consumer?.delivered(message);
       case "settled":
         return consumer?.applied(message.frames);
+      case "ackOverdue":
+        return consumer?.overdue(message.tag);
       case "unsubscribed":
         return consumer?.unsubscribed(error);
       case "repliesOpened":
@@ -1503,6 +1510,11 @@ class Consumer {
     this.stopped = false;
     /** Whether the server was asked, under this handle, to deliver no more. */
     this.halted = false;
+    /** Whether that is so until a handler is free, since none was for a whole ack timeout. */
+    this.blocked = false;
+    /** When the socket was last known to be read, and whether handlers wait for that now. */
+    this.readMs = performance.now();
+    this.catchingUp = false;
     this.ended = false;
     this.generation = 0;
     this.subscribed = new Promise((resolve, reject) => Object.assign(this, { accept: resolve, fail: reject }));
@@ -1546,6 +1558,7 @@ class Consumer {
   accepted({ consumer, consumerId, orderByKey }) {
     Object.assign(this, { handle: consumer, consumerId, orderByKey, wasAccepted: true, failures: 0, toldCount: 0 });
     this.halted = false;
+    this.blocked = false;
     /** The last deliveries from several partitions. The node may end before it has logged whose tags they have. */
     this.received = [];
     // Subscribing again after a failure must not move the subscription a second time.
@@ -1611,6 +1624,7 @@ class Consumer {
       return;
     }
     this.lastTag = tag;
+    this.readMs = performance.now();
     const { partition, partitionTag } = message;
     if (partitionTag && this.received.push({ tag, partition, partitionTag }) > MAX_TOLD_DELIVERIES) {
       this.received.shift();
@@ -1626,14 +1640,62 @@ class Consumer {
 
   /** Begins with the next messages; with those of one key one after the other. */
   pump() {
+    if (this.blocked && this.handle && !this.stopped && this.hasRoom()) {
+      this.setBlocked(false);
+    }
     // Without a connection others may get what this consumer holds.
     while (this.handle && !this.renewing && !this.stopped && this.running < this.concurrency) {
       const next = this.buffer.findIndex(({ key }) => !this.busyKeys.has(key));
-      if (next < 0 || !(this.handler || this.asking)) {
+      if (next < 0 || !this.hasRoom() || this.catchesUp()) {
         return;
       }
       this.run(this.buffer.splice(next, 1)[0]);
     }
+  }
+
+  /** Whether the program could start a message now. */
+  hasRoom() {
+    return Boolean(this.handler || this.asking) && this.running < this.concurrency;
+  }
+
+  /** A handler may have blocked the event loop. Then acks and the server's notices go before the next one. */
+  catchesUp() {
+    if (!this.catchingUp && performance.now() - this.readMs > UNREAD_MS) {
+      this.catchingUp = true;
+      const caughtUp = () => {
+        Object.assign(this, { catchingUp: false, readMs: performance.now() });
+        this.pump();
+      };
+      this.client.later(0, () => this.client.later(CATCH_UP_MS, caughtUp));
+    }
+    return this.catchingUp;
+  }
+
+  /** The queue's `ackTimeoutMs` has passed for that message. It fails only if the program has started it. */
+  overdue(tag) {
+    const started = [...this.held].find((each) => each.fields.tag === tag && each.generation === this.generation);
+    const waiting = this.buffer.find((message) => message.tag === tag);
+    if (this.leaving) {
+      return;
+    } else if (started) {
+      started.timeOut();
+    } else if (waiting && this.hasRoom()) {
+      // It waits for its key. If it came back at once, that key could fill the whole prefetch.
+      this.buffer = this.buffer.filter((message) => message !== waiting);
+      this.nack(waiting, { outcome: "release", postpone: true });
+    } else if (waiting) {
+      const all = this.buffer.splice(0);
+      this.setBlocked(true);
+      this.flush();
+      this.release(all);
+      const keyed = all.filter(({ key }) => this.orderByKey && key !== undefined);
+      keyed.forEach(({ key }) => this.returnedKeys.set(key, this.kept.at(-1)));
+    }
+  }
+
+  setBlocked(blocked) {
+    this.blocked = blocked;
+    this.client.send({ op: "setPrefetch", consumer: this.handle, prefetch: blocked ? 0 : (this.prefetch ?? SERVER_PREFETCH) });
   }
 
   run(fields) {
@@ -1734,9 +1796,13 @@ class Consumer {
       }
       return;
     }
+    this.nack({ tag, key }, { outcome, delayMs });
+  }
+
+  nack({ tag, key }, fields) {
     this.flush();
-    const nack = this.decide({ op: "nack", tags: [tag], outcome, delayMs });
-    if (this.orderByKey && key !== undefined && outcome !== "discard") {
+    const nack = this.decide({ op: "nack", tags: [tag], ...fields });
+    if (this.orderByKey && key !== undefined && fields.outcome !== "discard") {
       this.returnedKeys.set(key, nack);
       this.release(this.buffer.filter((message) => message.key === key));
       this.buffer = this.buffer.filter((message) => message.key !== key);
@@ -1891,13 +1957,15 @@ class Delivery {
     this.running = true;
     this.settled = false;
     this.committing = false;
+    this.timedOut = false;
     this.message = new Message(fields, (outcome, delayMs) => this.settle(outcome, delayMs));
     deliveries.set(this.message, this);
   }
 
   settle(outcome, delayMs) {
     if (!this.settled && this.generation === this.consumer.generation) {
-      this.consumer.settle(this.fields, outcome, delayMs);
+      // A message that has timed out is back in its queue, and takes no others along a second time.
+      this.consumer.settle(this.timedOut ? { tag: this.fields.tag } : this.fields, outcome, delayMs);
     }
     this.settled = true;
     // Settling lets a loop's body await `close`.
@@ -1914,6 +1982,14 @@ class Delivery {
     this.working = false;
     this.settle("requeue");
     this.client.onError(error);
+  }
+
+  /** The message fails, while its handler keeps its place and its key. */
+  timeOut() {
+    if (!this.timedOut && (!this.settled || this.committing)) {
+      this.timedOut = true;
+      this.consumer.nack(this.fields, { outcome: "requeue" });
+    }
   }
 
   abandon() {

@@ -88,6 +88,9 @@ _MOST_REFUSALS = 7
 PUBLISH_OVERHEAD_BYTES = 200
 # An ack names at most 4,096 runs of tags.
 MAX_ACKS = 1_000
+# After UNREAD_S without a delivery, a consumer lets the event loop run for CATCH_UP_S before it starts a message.
+UNREAD_S = 0.5
+CATCH_UP_S = 0.005
 MAX_REPLIES = 10_000
 MAX_BODY_BYTES = 64 * 1024 * 1024
 MAX_WAIT_S = 60
@@ -872,6 +875,7 @@ class Client:
                 raise SluiceError("UNAVAILABLE", "another connection was faster")
             hello = {"op": "connect", "tenant": self._tenant, "key": key, "client": self._name, "durability": True}
             hello["partitions"] = self._asks_for_partitions
+            hello["ackOverdue"] = True
             hello["heartbeatMs"] = self._asked_heartbeat_ms or 0
             await socket.send(json.dumps({**hello, "resumeToken": self._resume_token}))
             return socket, json.loads(await socket.recv())
@@ -1034,6 +1038,8 @@ class Client:
             consumer._delivered(message)
         elif op == "settled" and consumer:
             consumer._applied(message["frames"])
+        elif op == "ackOverdue" and consumer:
+            consumer._overdue(message["tag"])
         elif op == "unsubscribed" and consumer:
             consumer._unsubscribed(error)
         elif op == "replied" or request == "replies":
@@ -1773,6 +1779,11 @@ class Consumer:
         self._stopped = False
         # Whether the server was asked, under this handle, to deliver no more.
         self._halted = False
+        # Whether that is so until a handler is free, since none was for a whole ack timeout.
+        self._blocked = False
+        # When the socket was last known to be read, and whether handlers wait for that now.
+        self._read_s = time.monotonic()
+        self._catching_up = False
         self._ended = False
         self._generation = 0
         self._subscribed = client._loop.create_future()
@@ -1788,6 +1799,8 @@ class Consumer:
         self._buffer = []
         # Tag: message that the program can still settle, although its handler has returned.
         self._unsettled = weakref.WeakValueDictionary()
+        # Tag: key, of the messages that the program has started and that are neither settled nor timed out.
+        self._started: dict[int, str | None] = {}
         self._acks = []
         # Acks and nacks that the server has not reported applied.
         self._kept = deque()
@@ -1909,6 +1922,7 @@ class Consumer:
         self._failures = 0
         self._told_count = 0
         self._halted = False
+        self._blocked = False
         self._client._consumers_by_handle[self._handle] = self
         self._returned_keys = {}
         self._received.clear()
@@ -1968,6 +1982,7 @@ class Consumer:
         if fields["tag"] <= self._last_tag or self._renewing or self._leaving:
             return
         self._last_tag = fields["tag"]
+        self._read_s = time.monotonic()
         if "partitionTag" in fields:
             self._received.append({name: fields.get(name, 0) for name in ("tag", "partition", "partitionTag")})
         if self._returned_keys:
@@ -1983,14 +1998,15 @@ class Consumer:
 
     def _pump(self):
         """Begins with the next messages; with those of one key one after the other."""
+        if self._blocked and self._handle and not self._stopped and self._has_room():
+            self._set_blocked(False)
         # Without a connection others may get what this consumer holds.
         while self._handle and not self._renewing and not self._stopped and len(self._running) < self._concurrency:
             message = next((message for message in self._buffer if message.key not in self._busy_keys), None)
-            if message is None:
+            if message is None or not self._has_room() or self._catches_up():
                 return
+            self._started[message._tag] = message.key
             if self._handler is None:
-                if not self._asking or self._asking.done():
-                    return
                 message._owner = self._asker
                 self._current = message
                 _finish(self._asking)
@@ -2000,6 +2016,49 @@ class Consumer:
             self._running.add(message)
             if message.key is not None:
                 self._busy_keys.add(message.key)
+
+    def _has_room(self) -> bool:
+        """Whether the program could start a message now."""
+        takes = self._handler is not None or bool(self._asking and not self._asking.done())
+        return takes and len(self._running) < self._concurrency
+
+    def _catches_up(self) -> bool:
+        """A handler may have blocked the event loop. Then acks and the server's notices go before the next one."""
+
+        def caught_up() -> None:
+            self._catching_up = False
+            self._read_s = time.monotonic()
+            self._pump()
+
+        if not self._catching_up and time.monotonic() - self._read_s > UNREAD_S:
+            self._catching_up = True
+            self._client._later(0, lambda: self._client._later(CATCH_UP_S, caught_up))
+        return self._catching_up
+
+    def _overdue(self, tag: int) -> None:
+        """The queue's ``ackTimeoutMs`` has passed for that message. It fails only if the program has started it."""
+        waiting = next((message for message in self._buffer if message._tag == tag), None)
+        if self._leaving:
+            return
+        if tag in self._started:
+            self._nack(tag, self._started[tag], {"outcome": "requeue"})
+            self._started = {later: key for later, key in self._started.items() if later > tag}
+        elif waiting and self._has_room():
+            # It waits for its key. If it came back at once, that key could fill the whole prefetch.
+            self._buffer.remove(waiting)
+            self._nack(tag, waiting.key, {"outcome": "release", "postpone": True})
+        elif waiting:
+            self._set_blocked(True)
+            self._flush()
+            self._release(self._buffer)
+            if self._order_by_key:
+                self._returned_keys.update({each.key: self._kept[-1] for each in self._buffer if each.key is not None})
+            self._buffer = []
+
+    def _set_blocked(self, blocked: bool) -> None:
+        self._blocked = blocked
+        prefetch = 0 if blocked else self._prefetch
+        self._client._send({"op": "setPrefetch", "consumer": self._handle, "prefetch": prefetch})
 
     async def _run(self, message):
         if self._ended:
@@ -2099,6 +2158,7 @@ class Consumer:
         message._settled = True
         if message._generation == self._generation:
             self._unsettled.pop(message._tag, None)
+            self._started.pop(message._tag, None)
         if message is self._current:
             self._finished(message)
         else:
@@ -2112,13 +2172,17 @@ class Consumer:
             elif len(self._acks) == MAX_ACKS:
                 self._flush()
             return
-        self._flush()
         delay = {} if delay_ms is None else {"delayMs": delay_ms}
-        nack = self._decide({"op": "nack", "tags": [message._tag], "outcome": outcome, **delay})
-        if self._order_by_key and message.key is not None and outcome != "discard":
-            self._returned_keys[message.key] = nack
-            self._release([other for other in self._buffer if other.key == message.key])
-            self._buffer = [other for other in self._buffer if other.key != message.key]
+        # A message that has timed out is back in its queue, and takes no others along a second time.
+        self._nack(message._tag, self._started.get(message._tag), {"outcome": outcome, **delay})
+
+    def _nack(self, tag: int, key: str | None, fields: dict) -> None:
+        self._flush()
+        nack = self._decide({"op": "nack", "tags": [tag], **fields})
+        if self._order_by_key and key is not None and fields["outcome"] != "discard":
+            self._returned_keys[key] = nack
+            self._release([other for other in self._buffer if other.key == key])
+            self._buffer = [other for other in self._buffer if other.key != key]
 
     def _release(self, messages):
         """For messages that the program has not seen: they return to their places."""

@@ -56,8 +56,10 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         if (line == null) {
             return true;
         }
+        line.dropStale();
+        message.delivery().waitForKey();
         line.add(message);
-        // The server cannot hold so many for this consumer, so the time for an ack of the oldest has run out.
+        // The server cannot hold so many for this consumer, so it has taken the oldest back without notice.
         // Dropping only those would leave a gap: the key's messages all return, and come again from the first.
         if (flow.consumer().channel().exceedsPrefetchTwice(line.messages.size() - 1, line.bytesBetweenEnds())) {
             flow.releaseTogether(line.takeAll());
@@ -67,7 +69,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
 
     private void begin(String key, VertxDelivery message) {
         message.onReturn(returning -> giveBack(key, returning));
-        Future<?> outcome = flow.isStopped() || !message.isHeld() ? skip(message) : apply(message);
+        Future<?> outcome = flow.isStopped() || !message.delivery().start() ? skip(message) : apply(message);
         outcome.onComplete(result -> {
             message.finish(result.succeeded());
             VertxDelivery next = next(key);
@@ -111,8 +113,8 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
     private synchronized void giveBack(String key, Runnable returning) {
         returning.run();
         Line line = lines.get(key);
-        while (line != null && line.beginsWithStale()) {
-            line.take().letGo();
+        if (line != null) {
+            line.dropStale();
         }
     }
 
@@ -143,7 +145,13 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
             return bytes - messages.getFirst().sizeBytes() - messages.getLast().sizeBytes();
         }
 
-        boolean beginsWithStale() {
+        void dropStale() {
+            while (beginsWithStale()) {
+                take().letGo();
+            }
+        }
+
+        private boolean beginsWithStale() {
             VertxDelivery first = messages.peek();
             return first != null && (first.wentBack() || !first.isHeld());
         }

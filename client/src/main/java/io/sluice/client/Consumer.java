@@ -3,6 +3,7 @@ package io.sluice.client;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Nack.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +32,18 @@ public final class Consumer implements AutoCloseable {
     private final HandlerRunner dispatcher;
     private final SerialExecutor executor;
     private final ReturnedKeys returnedKeys;
+    private final OpenDeliveries open = new OpenDeliveries();
     private final boolean autoAck;
     private final Map<Object, CompletableFuture<?>> commits = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> ended;
 
-    /** @param inbox takes what arrives, on the event loop, and calls {@link #dispatch} later; null: no such delay */
+    /** @param inbox null to call the handler on this consumer's own executor */
     Consumer(
             ClientSession session,
             String queue,
             ConsumerOptions options,
             HandlerRunner.Handlers handlers,
-            java.util.function.@Nullable Consumer<DeliveredRun> inbox) {
+            @Nullable Inbox inbox) {
         this.session = session;
         this.queue = queue;
         this.autoAck = options.autoAck();
@@ -53,7 +55,8 @@ public final class Consumer implements AutoCloseable {
                 session.callbacks(),
                 options.autoAck(),
                 session.options().maxFrameBytes());
-        this.channel = new ConsumerChannel(session, queue, options, settlements, inbox == null ? this::deliver : inbox);
+        Inbox used = inbox == null ? new SerialInbox(this, session, dispatcher, executor) : inbox;
+        this.channel = new ConsumerChannel(session, queue, options, settlements, new Events(used));
         this.returnedKeys = new ReturnedKeys();
         this.ended = channel.ended();
     }
@@ -67,13 +70,22 @@ public final class Consumer implements AutoCloseable {
         return settlements.isCurrent(run.generation());
     }
 
-    private void deliver(DeliveredRun run) {
-        executor.execute(() -> dispatch(run));
+    /** As {@link HandlerRunner#dispatch}, in this thread. Runs must come one after the other, in their order. */
+    boolean dispatch(DeliveredRun run) {
+        return dispatcher.dispatch(run);
     }
 
-    /** Calls the handler in this thread. Runs must come one after the other, in their order. */
-    void dispatch(DeliveredRun run) {
-        dispatcher.dispatch(run);
+    /** The message leaves the inbox. */
+    void opened(Delivery delivery) {
+        if (channel.ordersByKey()) {
+            open.add(delivery);
+        }
+    }
+
+    void opened(DeliveryBatch batch) {
+        if (channel.ordersByKey()) {
+            batch.forEach(open::add);
+        }
     }
 
     Settlements settlements() {
@@ -207,6 +219,12 @@ public final class Consumer implements AutoCloseable {
         commits.put(token, outcome);
         var unused = outcome.whenComplete((done, failure) -> {
             commits.remove(token);
+            if (failure == null) {
+                open.settled(
+                        batch.run().generation(),
+                        batch.run().firstTag(),
+                        batch.run().lastTag());
+            }
             if (failure instanceof PublishRejectedException rejected
                     && rejected.code() == ErrorCode.CONFLICT
                     && holds(batch.run())) {
@@ -228,6 +246,7 @@ public final class Consumer implements AutoCloseable {
     }
 
     void ack(long generation, long firstTag, long lastTag) {
+        open.settled(generation, firstTag, lastTag);
         if (settlements.ack(generation, firstTag, lastTag)) {
             session.onLoop(channel::settle);
         }
@@ -235,6 +254,7 @@ public final class Consumer implements AutoCloseable {
 
     CompletableFuture<Void> ackConfirmed(long generation, long tag) {
         CompletableFuture<Void> receipt = new CompletableFuture<>();
+        open.settled(generation, tag, tag);
         if (settlements.ack(generation, tag, receipt)) {
             session.onLoop(channel::settle);
         }
@@ -243,8 +263,14 @@ public final class Consumer implements AutoCloseable {
 
     /** Without effect where the application has decided about the message before. */
     void giveBack(Delivery delivery, Outcome outcome, long delayMs) {
+        giveBack(delivery, outcome, delayMs, outcome != Outcome.DISCARD && delivery.isHeld());
+    }
+
+    /** @param withFollowers whether the later messages of its key return too, if the queue has order by key */
+    private void giveBack(Delivery delivery, Outcome outcome, long delayMs, boolean withFollowers) {
         long generation = delivery.generation();
-        LongConsumer applied = outcome == Outcome.DISCARD ? frame -> {} : returned(List.of(delivery));
+        open.settled(generation, delivery.tag(), delivery.tag());
+        LongConsumer applied = withFollowers ? returned(List.of(delivery)) : frame -> {};
         if (settlements.nackUndecided(generation, delivery.tag(), delivery.tag(), outcome, delayMs, applied)) {
             session.onLoop(channel::settle);
         }
@@ -264,7 +290,8 @@ public final class Consumer implements AutoCloseable {
     /** Those of the messages that the application has not decided about. */
     void giveBackUndecided(DeliveryBatch batch, Outcome outcome, long delayMs) {
         DeliveredRun run = batch.run();
-        long lastTag = run.firstTag() + run.count() - 1;
+        long lastTag = run.lastTag();
+        open.settled(run.generation(), run.firstTag(), lastTag);
         LongConsumer applied = returned(batch);
         if (settlements.nackUndecided(run.generation(), run.firstTag(), lastTag, outcome, delayMs, applied)) {
             session.onLoop(channel::settle);
@@ -281,6 +308,7 @@ public final class Consumer implements AutoCloseable {
 
     /** Gives back what no handler may see, such as damaged messages. */
     void nack(long generation, long firstTag, long lastTag, Outcome outcome, long delayMs) {
+        open.settled(generation, firstTag, lastTag);
         if (settlements.nack(generation, firstTag, lastTag, outcome, delayMs)) {
             session.onLoop(channel::settle);
         }
@@ -297,5 +325,40 @@ public final class Consumer implements AutoCloseable {
     @Override
     public String toString() {
         return "consumer of " + queue;
+    }
+
+    /** Passes the subscription's events on, and responds to ack timeouts. */
+    private final class Events implements ConsumerChannel.Listener {
+        private final Inbox inbox;
+
+        Events(Inbox inbox) {
+            this.inbox = inbox;
+        }
+
+        @Override
+        public void delivered(DeliveredRun run) {
+            inbox.add(run);
+        }
+
+        @Override
+        public void attached() {
+            inbox.attached();
+        }
+
+        /** Only a message that the application has started fails. */
+        @Override
+        public void overdue(long generation, long tag) {
+            if (!dispatcher.hasBegun(generation, tag)) {
+                inbox.giveBackWaiting();
+            } else if (!channel.ordersByKey()) {
+                settlements.nackUndecided(generation, tag, tag, Outcome.REQUEUE, Nack.QUEUE_BACKOFF, frame -> {});
+            } else {
+                Delivery late = open.takeOldest(generation, tag);
+                if (late != null) {
+                    giveBack(late, late.withdraw() ? Outcome.REQUEUE : Outcome.RELEASE, Nack.QUEUE_BACKOFF, true);
+                }
+            }
+            channel.settle();
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.sluice.client;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.AckOverdue;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Failure;
@@ -34,7 +35,7 @@ final class ConsumerChannel implements Channel {
     private final String queue;
     private SubscriptionSpec subscription;
     private final Settlements settlements;
-    private final java.util.function.Consumer<DeliveredRun> runs;
+    private final Listener listener;
     private final JitteredBackoff backoff = new JitteredBackoff(50, 5_000, Math::random);
     private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -57,6 +58,7 @@ final class ConsumerChannel implements Channel {
     /** Between {@link #stepAside} and the next subscription. */
     private boolean aside;
 
+    private volatile boolean attached;
     private volatile int grantedCount;
     private volatile int grantedBytes;
     private volatile boolean ordersByKey;
@@ -65,17 +67,24 @@ final class ConsumerChannel implements Channel {
     private volatile boolean deleting;
     private volatile @Nullable ConsumerClosed lastAnswer;
 
+    /** Hears of the subscription, on the event loop. */
+    interface Listener {
+        void delivered(DeliveredRun run);
+
+        /** The consumer has subscribed or resumed. */
+        void attached();
+
+        /** The queue's {@code ackTimeoutMs} has passed for that message. */
+        void overdue(long generation, long tag);
+    }
+
     ConsumerChannel(
-            ClientSession session,
-            String queue,
-            ConsumerOptions options,
-            Settlements settlements,
-            java.util.function.Consumer<DeliveredRun> runs) {
+            ClientSession session, String queue, ConsumerOptions options, Settlements settlements, Listener listener) {
         this.session = session;
         this.queue = queue;
         this.subscription = options.subscription();
         this.settlements = settlements;
-        this.runs = runs;
+        this.listener = listener;
         this.prefetchCount = new PrefetchCount(options.prefetchCount());
         this.prefetchBytes = options.prefetchBytes();
     }
@@ -108,6 +117,11 @@ final class ConsumerChannel implements Channel {
     /** Any thread: whether messages of one key must be done in order. */
     boolean ordersByKey() {
         return ordersByKey;
+    }
+
+    /** Any thread: whether it has a connection. Without one, other consumers may get its messages unnoticed. */
+    boolean isAttached() {
+        return attached;
     }
 
     // Subscribing
@@ -228,6 +242,8 @@ final class ConsumerChannel implements Channel {
         } else if (stopped || limit >= 0) {
             tellPrefetch();
         }
+        attached = true;
+        listener.attached();
     }
 
     private void notSubscribed(Link on, Failure refusal) {
@@ -333,7 +349,7 @@ final class ConsumerChannel implements Channel {
         if (prefetchCount.received(frame.count() - seenCount, nowNs)) {
             tellPrefetch();
         }
-        runs.accept(new DeliveredRun(
+        listener.delivered(new DeliveredRun(
                 generation,
                 frame.firstTag() + seenCount,
                 frame.count() - seenCount,
@@ -380,6 +396,10 @@ final class ConsumerChannel implements Channel {
                 prefetchCount.acking(settlements.lastFrame(), System.nanoTime());
             }
         }
+    }
+
+    void overdue(AckOverdue frame) {
+        listener.overdue(generation, frame.tag());
     }
 
     void settled(Settled frame) {
@@ -457,6 +477,7 @@ final class ConsumerChannel implements Channel {
     private void dropHandle() {
         session.router().forgetConsumer(handle);
         handle = -1;
+        attached = false;
     }
 
     @Override

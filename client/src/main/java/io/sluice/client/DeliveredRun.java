@@ -32,8 +32,17 @@ record DeliveredRun(
 
     /** All but its first message. */
     DeliveredRun tail() {
-        int at = HandlerRunner.skip(messages, 1);
-        return part(1, count - 1, messages.slice(at, messages.limit() - at));
+        return after(1);
+    }
+
+    /** All but so many of its first messages. */
+    DeliveredRun after(int skippedCount) {
+        int at = HandlerRunner.skip(messages, skippedCount);
+        return part(skippedCount, count - skippedCount, messages.slice(at, messages.limit() - at));
+    }
+
+    long lastTag() {
+        return firstTag + count - 1;
     }
 
     /** The first of its messages. */

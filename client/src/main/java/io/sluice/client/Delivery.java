@@ -25,6 +25,8 @@ public final class Delivery {
     private final int position;
     private final long tag;
     private volatile boolean decided;
+    private boolean waitsForKey;
+    private volatile boolean withdrawn;
 
     Delivery(Consumer consumer, DeliveredRun run, int position, long tag) {
         this.consumer = consumer;
@@ -182,7 +184,24 @@ public final class Delivery {
 
     /** Whether the server still takes a decision about it. */
     boolean isHeld() {
-        return consumer.holds(run);
+        return consumer.holds(run) && !withdrawn;
+    }
+
+    /** It has left the inbox, but waits for the work on an earlier message of its key. */
+    synchronized void waitForKey() {
+        waitsForKey = true;
+    }
+
+    /** Ends that wait. Returns whether the work may start. */
+    synchronized boolean start() {
+        waitsForKey = false;
+        return isHeld();
+    }
+
+    /** An ack timeout returns it to its queue. Returns whether the application has started it. */
+    synchronized boolean withdraw() {
+        withdrawn = true;
+        return !waitsForKey;
     }
 
     /** Done when the server has applied the decisions so far. */

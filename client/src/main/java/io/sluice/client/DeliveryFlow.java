@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * which ones went back with an earlier message of their key. <em>Invariants:</em> no more wait than three
  * times the prefetch, and one handler call runs at a time, also if a virtual thread suspends it. Safe for any thread.
  */
-final class DeliveryFlow {
+final class DeliveryFlow implements Inbox {
     /** After this time the other tasks of the context get their turn. */
     private static final long TURN_NS = 1_000_000;
 
@@ -39,8 +39,10 @@ final class DeliveryFlow {
     private final List<Runnable> afterPause = new ArrayList<>();
     private int waitingCount;
     private long waitingBytes;
-    /** The server does not tell of messages whose time for an ack ran out, and sends others in their place. */
+    /** A server before format 6 takes messages back without notice, and sends others in their place. */
     private boolean overfull;
+    /** From {@link #giveBackWaiting} until the handler can take a message. */
+    private boolean blocked;
 
     private int limit = Integer.MAX_VALUE;
     private boolean draining;
@@ -51,14 +53,15 @@ final class DeliveryFlow {
         this.owner = owner;
         this.session = session;
         ConsumerOptions plain = options.withAutoAck(false).withCallbacksOnEventLoop(true);
-        this.consumer = new Consumer(session, queue, plain, HandlerRunner.Handlers.of(this::handle), this::arrived);
+        this.consumer = new Consumer(session, queue, plain, HandlerRunner.Handlers.of(this::handle), this);
     }
 
     Consumer consumer() {
         return consumer;
     }
 
-    private synchronized void arrived(DeliveredRun run) {
+    @Override
+    public synchronized void add(DeliveredRun run) {
         while (!waiting.isEmpty() && !consumer.holds(waiting.getFirst())) {
             take();
         }
@@ -73,6 +76,25 @@ final class DeliveryFlow {
             count(run.count(), run.messages().limit());
             wake();
         }
+    }
+
+    @Override
+    public synchronized void attached() {
+        runDeferred();
+        wake();
+    }
+
+    @Override
+    public synchronized void giveBackWaiting() {
+        blocked = true;
+        consumer.channel().limit(0);
+        while (!waiting.isEmpty()) {
+            DeliveredRun run = take();
+            if (consumer.holds(run)) {
+                consumer.giveBackUndecided(new DeliveryBatch(consumer, run), Outcome.RELEASE, 0);
+            }
+        }
+        wake();
     }
 
     /** Takes no more than so many messages at once. With 0, those that wait or still arrive return to the queue. */
@@ -90,7 +112,7 @@ final class DeliveryFlow {
     }
 
     private void tellLimit() {
-        int count = overfull ? 0 : limit;
+        int count = overfull || blocked ? 0 : limit;
         session.onLoop(() -> consumer.channel().limit(count));
     }
 
@@ -109,19 +131,22 @@ final class DeliveryFlow {
         }
     }
 
-    /** Runs the task on the context, when the flow is not paused or has stopped. */
+    /** Runs the task on the context, when the flow is neither paused nor disconnected, or has stopped. */
     synchronized void unlessPaused(Runnable task) {
-        if (paused && !stopped) {
-            afterPause.add(task);
-        } else {
-            owner.run(task);
-        }
+        afterPause.add(task);
+        runDeferred();
     }
 
     private void endPause() {
         paused = false;
-        afterPause.forEach(owner::run);
-        afterPause.clear();
+        runDeferred();
+    }
+
+    private void runDeferred() {
+        if (stopped || (!paused && consumer.channel().isAttached())) {
+            afterPause.forEach(owner::run);
+            afterPause.clear();
+        }
     }
 
     private void release(DeliveredRun run) {
@@ -154,10 +179,18 @@ final class DeliveryFlow {
     }
 
     private boolean mayDispatch() {
-        return handler != null && demand > 0 && busyCount < maxBusyCount && !waiting.isEmpty();
+        return hasRoom() && !waiting.isEmpty() && consumer.channel().isAttached();
+    }
+
+    private boolean hasRoom() {
+        return handler != null && demand > 0 && busyCount < maxBusyCount;
     }
 
     private void wake() {
+        if (blocked && !draining && hasRoom()) {
+            blocked = false;
+            tellLimit();
+        }
         if (!draining && mayDispatch()) {
             draining = owner.run(this::drain);
         }
@@ -171,7 +204,9 @@ final class DeliveryFlow {
                 if (next == null) {
                     break;
                 }
-                consumer.dispatch(next);
+                if (!consumer.dispatch(next)) {
+                    putBack(next);
+                }
             } while (System.nanoTime() - beganNs < TURN_NS);
         } finally {
             synchronized (this) {
@@ -188,11 +223,14 @@ final class DeliveryFlow {
         chosen = handler;
         DeliveredRun run = take();
         if (run.count() > 1) {
-            DeliveredRun tail = run.tail();
-            waiting.addFirst(tail);
-            count(tail.count(), tail.messages().limit());
+            putBack(run.tail());
         }
         return run.head();
+    }
+
+    private synchronized void putBack(DeliveredRun run) {
+        waiting.addFirst(run);
+        count(run.count(), run.messages().limit());
     }
 
     private void handle(Delivery delivery) {

@@ -50,7 +50,7 @@ final class DeliveryLists {
         for (Delivery delivery : gathered) {
             if (consumer.returnedKeys().include(delivery)) {
                 consumer.nack(delivery.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
-            } else if (consumer.holds(delivery.asBatch().run())) {
+            } else if (delivery.isHeld()) {
                 held.add(delivery);
             }
         }

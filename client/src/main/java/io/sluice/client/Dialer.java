@@ -34,6 +34,7 @@ final class Dialer {
             | Features.REPLIES
             | Features.DURABILITY
             | Features.PARTITIONS
+            | Features.OVERDUE_ACKS
             | Features.SUBSCRIPTION_OPTIONS;
 
     private final Vertx vertx;

@@ -6,6 +6,7 @@ import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Nack.Outcome;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Hands delivered messages to the application. Checks them, calls the handler, and returns those that are damaged or
  * whose handler threw.
  *
- * <p><em>Confined to:</em> the consumer's serial executor, {@link #stop} excepted.
+ * <p><em>Confined to:</em> the consumer's serial executor, except where a method says otherwise.
  */
 final class HandlerRunner {
     private final Consumer consumer;
@@ -27,6 +28,13 @@ final class HandlerRunner {
 
     /** The last message that a handler has begun with. Each subscription is a generation, and has tags of its own. */
     record Begun(long generation, long tag) {}
+
+    /** When a handler may begin with a message. */
+    private enum Start {
+        NOW,
+        LATER,
+        NEVER
+    }
 
     /**
      * @param batch takes several first deliveries at once; null: each goes to {@code single}
@@ -72,53 +80,90 @@ final class HandlerRunner {
         return begun;
     }
 
-    /** Whether a handler may begin with the messages up to this tag. */
-    private synchronized boolean begin(DeliveredRun run, long lastTag) {
-        if (!consumer.holds(run)) {
-            return false;
-        }
-        if (!stopped) {
-            begun = new Begun(run.generation(), lastTag);
-        }
-        return !stopped;
+    /** Any thread: whether that message has left the inbox. */
+    synchronized boolean hasBegun(long generation, long tag) {
+        return begun.generation() == generation && tag <= begun.tag();
     }
 
-    void dispatch(DeliveredRun run) {
+    /** Any thread: returns those messages of the runs that no handler has begun with. None will begin with them. */
+    synchronized List<DeliveredRun> withdraw(Iterable<DeliveredRun> runs) {
+        List<DeliveredRun> withdrawn = new ArrayList<>();
+        for (DeliveredRun run : runs) {
+            if (!stopped && consumer.holds(run) && !hasBegun(run.generation(), run.lastTag())) {
+                withdrawn.add(rest(run));
+                begun = new Begun(run.generation(), run.lastTag());
+            }
+        }
+        return withdrawn;
+    }
+
+    private synchronized DeliveredRun rest(DeliveredRun run) {
+        return hasBegun(run.generation(), run.firstTag())
+                ? run.after((int) Math.min(run.count(), begun.tag() + 1 - run.firstTag()))
+                : run;
+    }
+
+    /** Decides about the messages up to this tag. */
+    private synchronized Start begin(DeliveredRun run, long lastTag) {
+        if (stopped || !consumer.holds(run) || hasBegun(run.generation(), lastTag)) {
+            return Start.NEVER;
+        } else if (!consumer.channel().isAttached()) {
+            return Start.LATER;
+        }
+        begun = new Begun(run.generation(), lastTag);
+        return Start.NOW;
+    }
+
+    /** Returns false if the consumer has no connection. Call it again with the same run when it has one. */
+    boolean dispatch(DeliveredRun whole) {
+        DeliveredRun run = rest(whole);
+        if (run.count() == 0) {
+            return true;
+        }
         ByteBuffer messages = run.messages();
         MessageValidator.Checked checked = validator.check(messages, 0, messages.limit(), run.count());
         int good = checked.ok() ? run.count() : checked.count();
-        if (good > 0) {
-            handle(run.first(good));
+        Start start = good > 0 ? handle(run.first(good)) : Start.NOW;
+        if (start == Start.NOW && !checked.ok()) {
+            start = begin(run, run.lastTag());
+            if (start == Start.NOW) {
+                giveBackFrom(good, run);
+                String problem = "a delivery to " + consumer + " is damaged: " + checked.problem();
+                callbacks.error(new DamagedBodyException(problem, null));
+            }
         }
-        if (!checked.ok() && begin(run, run.firstTag() + run.count() - 1)) {
-            giveBackFrom(good, run);
-            callbacks.error(
-                    new DamagedBodyException("a delivery to " + consumer + " is damaged: " + checked.problem(), null));
-        }
+        return start != Start.LATER;
     }
 
-    private void handle(DeliveredRun run) {
+    /** Returns why it has stopped before the end of the run, if it has. */
+    private Start handle(DeliveredRun run) {
         DeliveryBatch batch = new DeliveryBatch(consumer, run);
         ReturnedKeys returned = consumer.returnedKeys();
         // A handler that threw on a batch gets its messages again one by one, so that the one at fault shows.
         if (handlers.batch() != null && run.count() > 1 && run.deliveryCount() == 1 && returned.isEmpty()) {
-            if (begin(run, run.firstTag() + run.count() - 1)) {
+            Start start = begin(run, run.lastTag());
+            if (start == Start.NOW) {
+                consumer.opened(batch);
                 handle(handlers.batch(), batch);
             }
-            return;
+            return start;
         }
         for (Delivery delivery : batch) {
-            if (!begin(run, delivery.tag())) {
-                return;
+            Start start = begin(run, delivery.tag());
+            if (start != Start.NOW) {
+                return start;
             } else if (returned.include(delivery)) {
                 consumer.nack(run.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
             } else if (lists != null) {
+                consumer.opened(delivery);
                 lists.add(delivery);
             } else {
+                consumer.opened(delivery);
                 handle(delivery);
             }
         }
         returned.passed(run);
+        return Start.NOW;
     }
 
     private void handle(BatchHandler handler, DeliveryBatch batch) {

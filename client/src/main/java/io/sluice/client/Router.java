@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.frame.AckOverdue;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Deliver;
@@ -52,6 +53,7 @@ final class Router {
                 with(producers.get(((ProducerClosed) frame).handle()), p -> p.closed((ProducerClosed) frame));
             case DELIVER -> with(consumers.get(((Deliver) frame).handle()), c -> c.delivered((Deliver) frame));
             case SETTLED -> with(consumers.get(((Settled) frame).handle()), c -> c.settled((Settled) frame));
+            case ACK_OVERDUE -> with(consumers.get(((AckOverdue) frame).handle()), c -> c.overdue((AckOverdue) frame));
             case CONSUMER_CLOSED ->
                 with(consumers.get(((ConsumerClosed) frame).handle()), c -> c.closed((ConsumerClosed) frame));
             default -> throw new IllegalStateException("no way for " + frame.type());

@@ -158,6 +158,8 @@ public enum FormatFeature {
     ROOM_FOR_DELAYED(6),
     /** A survey can count the messages that have their own time to live. */
     OWN_TTL_SURVEY(6),
+    /** Gateways time the acks of all consumers, and clients can respond to a timeout before it takes effect. */
+    GATEWAY_ACK_TIMEOUTS(6),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */

@@ -86,7 +86,7 @@ final class BridgeSends {
                 consumer.nextApplied()
                         .onComplete(applied -> outcome.confirm(), cause -> outcome.answered((Refusal) cause));
             }
-            consumer.settle(outcome.address, to.tag(), failure == null);
+            consumer.settle(to.tag(), failure == null);
         }
         if (to.replyTo() != null && answer != null) {
             replies.send(to.replyTo(), answer, refusal -> {

@@ -1,6 +1,7 @@
 package io.sluice.gatewayeventbus;
 
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.session.AckTimer;
 import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
 import io.sluice.gateway.spi.session.TagOutcome;
@@ -9,17 +10,18 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Nack;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.Objects;
+import java.util.TreeMap;
 
-/** One consumer of a handler, and the messages that the client has not acked. */
+/** One consumer of a handler, and the messages that the client has not acked. It times the oldest of them. */
 final class HandlerConsumer implements BridgeDeliveries.Recipient {
     final BridgeHandler handler;
     final SubscriptionSpec spec;
 
     private final BridgeConnection client;
     private final AdapterConsumer source;
-    private final Set<String> unackedAddresses = new HashSet<>(0);
+    private final TreeMap<Long, String> unackedAddresses = new TreeMap<>();
+    private final AckTimer timer;
     private final Promise<Void> stopped = Promise.promise();
     private boolean stopping;
     private boolean ended;
@@ -29,6 +31,7 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
         this.spec = spec;
         this.client = handler.client;
         this.source = source;
+        this.timer = new AckTimer(client.clock, client.core::msSinceHeldBack, this::expired);
         source.listen(run -> client.parts().deliveries().add(this, run), why -> {
             ended = true;
             stopping = true;
@@ -50,7 +53,8 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
         String replyAddress;
         if (handler.options.acks()) {
             replyAddress = owed.addressFor(message, this, delivery.tag());
-            unackedAddresses.add(replyAddress);
+            unackedAddresses.put(delivery.tag(), replyAddress);
+            timeOldest();
             source.written(delivery, unackedAddresses.size());
         } else {
             replyAddress = owed.addressFor(message);
@@ -70,8 +74,25 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
     }
 
     /** @param done false counts a failure, and returns the message after its queue's back-off */
-    void settle(String replyAddress, long tag, boolean done) {
-        unackedAddresses.remove(replyAddress);
+    void settle(long tag, boolean done) {
+        timer.settled(tag, tag);
+        conclude(tag, done);
+    }
+
+    private void expired(long tag) {
+        timer.beginGrace();
+        client.parts().owed().forget(Objects.requireNonNull(unackedAddresses.get(tag)));
+        conclude(tag, false);
+    }
+
+    private void timeOldest() {
+        timer.watch(unackedAddresses.isEmpty() ? 0 : unackedAddresses.firstKey());
+        timer.enforce(handler.options.timeoutMs());
+    }
+
+    private void conclude(long tag, boolean done) {
+        unackedAddresses.remove(tag);
+        timeOldest();
         source.settle(done ? TagOutcome.ACK : TagOutcome.REQUEUE, done ? 0 : Nack.QUEUE_BACKOFF, tag, tag);
         if (stopping && unackedAddresses.isEmpty()) {
             close();
@@ -97,8 +118,9 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
     }
 
     private void forgetUnacked() {
-        unackedAddresses.forEach(client.parts().owed()::forget);
+        unackedAddresses.values().forEach(client.parts().owed()::forget);
         unackedAddresses.clear();
+        timer.watch(0);
         client.parts().owed().endGrace(this);
     }
 }

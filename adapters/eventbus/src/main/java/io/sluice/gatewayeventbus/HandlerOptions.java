@@ -20,7 +20,7 @@ import java.util.List;
 record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscription) {
     static final int MAX_PREFETCH = 1_000;
 
-    /** Few, since the timeout of each message also runs while the handler works on those before it. */
+    /** Few, since a handler that hangs gives them up only one timeout after the other. */
     private static final int USUAL_ACK_PREFETCH = 16;
 
     private static final String SENDS_NAME = "eventbus-send";

@@ -1,8 +1,11 @@
 package io.sluice.gatewayeventbus;
 
+import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.TextHeap;
-import java.util.Objects;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,10 @@ final class OwedReplies {
 
     private final BridgeConnection client;
     private final ExpiringTable<String, Owed> unanswered;
-    private final ExpiringTable<String, Owed> unacked;
+    /** Their {@link HandlerConsumer} times them. */
+    private final Map<String, Owed> unacked = new HashMap<>(0);
+
+    private final HeapCharge unackedHeap;
     private final ExpiringTable<HandlerConsumer, HandlerConsumer> inGrace;
 
     /** Random, since a client may send a reply of its last connection on the next one. */
@@ -43,7 +49,7 @@ final class OwedReplies {
     OwedReplies(BridgeConnection client) {
         this.client = client;
         this.unanswered = new ExpiringTable<>(client.clock, client.core.heap(), (address, owed) -> {});
-        this.unacked = new ExpiringTable<>(client.clock, client.core.unackedHeap(), OwedReplies::expired);
+        this.unackedHeap = client.core.unackedHeap();
         this.inGrace = new ExpiringTable<>(client.clock, client.core.heap(), (consumer, same) -> consumer.close());
         this.prefix = BridgeMessage.REPLY_PREFIX
                 + Long.toUnsignedString(client.loop.random().nextLong(), 36) + ".";
@@ -69,7 +75,8 @@ final class OwedReplies {
     String addressFor(BridgeMessage message, HandlerConsumer consumer, long tag) {
         Owed owed = owed(message, consumer, tag);
         String address = prefix + ++lastNumber;
-        unacked.put(address, owed, consumer.handler.options.timeoutMs(), owed.bytes());
+        unacked.put(address, owed);
+        unackedHeap.add(owed.bytes());
         return address;
     }
 
@@ -77,10 +84,6 @@ final class OwedReplies {
         String correlationId =
                 message.replyTo() == null ? null : message.headers().get(Interchange.CORRELATION_ID);
         return new Owed(message.replyTo(), correlationId, consumer, tag);
-    }
-
-    private static void expired(String address, Owed owed) {
-        Objects.requireNonNull(owed.consumer).settle(address, owed.tag, false);
     }
 
     /** Closes the consumer unless {@link #endGrace} comes in time. */
@@ -108,12 +111,15 @@ final class OwedReplies {
     /** The address is used up, or its message has returned to its queue. */
     void forget(String address) {
         unanswered.remove(address);
-        unacked.remove(address);
+        Owed owed = unacked.remove(address);
+        if (owed != null) {
+            unackedHeap.add(-owed.bytes());
+        }
     }
 
     void clear() {
         unanswered.clear();
-        unacked.clear();
+        List.copyOf(unacked.keySet()).forEach(this::forget);
         inGrace.clear();
     }
 }

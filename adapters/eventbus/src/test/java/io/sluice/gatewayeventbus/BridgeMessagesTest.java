@@ -301,6 +301,30 @@ final class BridgeMessagesTest {
     }
 
     @Test
+    void aJobDoesNotTimeOutWhileItsHandlerWorksOnEarlierOnes() {
+        RigBridgeClient handler = client().register(JOBS, "'headers':{'ack':'reply','timeout':3000}");
+        client().send(JOBS, "'body':1").send(JOBS, "'body':2").send(JOBS, "'body':3");
+        for (JsonObject job : handler.all()) {
+            rig.time.pass(2_900);
+            assertThat(handler.reply(job).all()).isEmpty();
+        }
+        assertThat(stored()).isZero();
+    }
+
+    @Test
+    void oneLateJobFailsNoJobBehindIt() {
+        RigBridgeClient handler = client().register(JOBS, "'headers':{'ack':'reply','timeout':3000}");
+        client().send(JOBS, "'body':1").send(JOBS, "'body':2");
+        List<JsonObject> jobs = handler.all();
+        rig.passEverywhere(12_000);
+        JsonObject retry = handler.one();
+        assertThat(retry.getInteger("body")).isEqualTo(1);
+        assertThat(handler.reply(jobs.get(0)).error()).contains("has expired");
+        assertThat(handler.reply(jobs.get(1)).reply(retry).all()).isEmpty();
+        assertThat(stored()).isZero();
+    }
+
+    @Test
     void graceGoesOnWhenTheNodeReadsAgain() {
         RigBridgeClient handler = client().register(JOBS, ACK).send(JOBS, "'body':1");
         handler.write(frame("unregister", JOBS));

@@ -6,6 +6,7 @@ import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.Durability;
+import io.sluice.protocol.frame.AckOverdue;
 import io.sluice.protocol.frame.Closed;
 import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Connected;
@@ -87,6 +88,11 @@ public interface FrameLink extends ClientLink {
     @Override
     default void partitions(String group, List<GroupPartitions.Divided> queues, int maxProducers) {
         send(new GroupPartitions(group, queues));
+    }
+
+    @Override
+    default void ackOverdue(int handle, long tag) {
+        send(new AckOverdue(handle, tag));
     }
 
     @Override

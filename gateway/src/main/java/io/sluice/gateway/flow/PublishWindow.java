@@ -42,6 +42,7 @@ public final class PublishWindow {
     private long window;
     private long sent;
     private long resolved;
+    private long sentAtSample;
     private long limit;
     /** How far the limit was ahead of what was sent when it was raised last. */
     private long given;
@@ -133,6 +134,13 @@ public final class PublishWindow {
         if (outcomeTime.resolved(resolved) && used && isSlow() && window > least()) {
             narrowTo(Math.max(least(), window / 2));
         }
+    }
+
+    /** Whether a publish from before the last call still has no outcome. */
+    public boolean stalledSinceLastSample() {
+        boolean stalled = resolved < sentAtSample;
+        sentAtSample = sent;
+        return stalled;
     }
 
     /** However long outcomes take. */

@@ -33,6 +33,11 @@ public final class UnackedShare {
         return count;
     }
 
+    /** 0 if there is none. */
+    public long oldestTag() {
+        return ranges.isEmpty() ? 0 : ranges.firstEntry().getValue();
+    }
+
     /** The most that the shard may have given it. */
     public int peakPrefetch() {
         return peakPrefetch;

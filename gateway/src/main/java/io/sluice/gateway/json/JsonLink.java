@@ -147,6 +147,11 @@ final class JsonLink implements JsonClient {
     }
 
     @Override
+    public void ackOverdue(int handle, long tag) {
+        write(JsonFrames.op("ackOverdue", null).put("consumer", handle).put("tag", tag));
+    }
+
+    @Override
     public void consumerClosed(int handle, Refusal why) {
         queuesByConsumer.remove(handle);
         write(JsonFrames.refused("unsubscribed", null, why.code, why.reason).put("consumer", handle));

@@ -150,6 +150,7 @@ final class JsonRequests implements WireReceiver {
                 | Features.REPLIES
                 | (fields.flag("durability", false) ? Features.DURABILITY : 0)
                 | (fields.flag("partitions", false) ? Features.PARTITIONS : 0)
+                | (fields.flag("ackOverdue", false) ? Features.OVERDUE_ACKS : 0)
                 | Features.SUBSCRIPTION_OPTIONS;
         Login login = new Login(
                 new Credential.Key(fields.required("tenant"), fields.required("key")),
@@ -286,13 +287,18 @@ final class JsonRequests implements WireReceiver {
     }
 
     private void settle(JsonFields fields, boolean nack) {
-        long delayMs = nack ? fields.number("delayMs", Nack.QUEUE_BACKOFF, 0, MessageValidator.MAX_DURATION_MS) : 0;
+        long given = nack ? fields.number("delayMs", Nack.QUEUE_BACKOFF, 0, MessageValidator.MAX_DURATION_MS) : 0;
         int handle = handle(fields);
         Nack.Outcome outcome = nack ? outcome(fields) : null;
+        long delayMs = outcome == Nack.Outcome.RELEASE ? releaseDelay(fields) : given;
         Ranges tags = tags(fields);
         if (fields.problem() == null) {
             connection.run(session -> session.settle(handle, outcome, delayMs, tags));
         }
+    }
+
+    private static long releaseDelay(JsonFields fields) {
+        return fields.flag("postpone", false) ? Nack.QUEUE_BACKOFF : 0;
     }
 
     /** {@code "requeue": false} is the short form of {@code "outcome": "discard"}. */

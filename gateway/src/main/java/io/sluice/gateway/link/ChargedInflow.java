@@ -175,6 +175,11 @@ public final class ChargedInflow implements Inflow {
     }
 
     @Override
+    public boolean isHolding() {
+        return heldBytes > 0;
+    }
+
+    @Override
     public boolean hasRoomFor(long bytes) {
         return !memory.received().isShortOf(bytes)
                 && (heldBytes <= BatchSender.HELD_BYTES || !memory.received().lacksHeapFor(bytes));

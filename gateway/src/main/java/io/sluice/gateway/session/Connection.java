@@ -374,6 +374,11 @@ final class Connection implements ClientConnection {
     }
 
     @Override
+    public long msSinceHeldBack() {
+        return session == null ? 0 : session.backPressure.msSinceHeld();
+    }
+
+    @Override
     public long presenceIn(String group) {
         return session == null ? 0 : session.presenceIn(group);
     }

@@ -58,6 +58,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private final ConsumerTrace trace;
     private final MissingDeliveries missing;
     private final ConsumerCommands commands;
+    private final ConsumerExit exit;
     private final Backoff backoff = new Backoff();
     private final RetransmissionTimer timer;
     private final Runnable flush = this::flush;
@@ -81,9 +82,6 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     /** Null if it reads one partition for a {@link MergedConsumer}. */
     private @Nullable Handles<ClientConsumer> handles;
 
-    /** Set if its protocol counts each unsettled message as failed at its end. */
-    private @Nullable LongSupplier lastFailingTag;
-
     /**
      * Call {@link #subscribe} or {@link #takeOver} next.
      *
@@ -102,6 +100,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         this.queue = queue;
         this.sender = scope.shards.senders().addSecretly(this::on, wantedSender);
         this.commands = new ConsumerCommands(scope.shards, scope.principal.tenantId(), queue, sender);
+        this.exit = new ConsumerExit(commands);
         this.trace = new ConsumerTrace(scope.trace, queue);
         this.missing = new MissingDeliveries(scope, trace, queue, commands);
         this.deliveries = missing.deliveries();
@@ -239,8 +238,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         } else if (grown != null && own != null) {
             handles = null;
             MergedConsumer merged = new MergedConsumer(scope, own, grown, spec, prefetch.current());
-            if (lastFailingTag != null) {
-                merged.failUnsettledAtEnd(lastFailingTag);
+            if (exit.lastFailingTag != null) {
+                merged.failUnsettledAtEnd(exit.lastFailingTag);
             }
             merged.adopt(this, handle, ordersByKey, returnedAny);
         }
@@ -277,7 +276,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     @Override
     public void failUnsettledAtEnd(LongSupplier lastTag) {
         if (scope.allows(FormatFeature.SUSPECT_TRIALS)) {
-            lastFailingTag = lastTag;
+            exit.lastFailingTag = lastTag;
         }
     }
 
@@ -286,6 +285,11 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state == State.ACTIVE) {
             prefetch.widen(bytes);
         }
+    }
+
+    @Override
+    public void written(long tag) {
+        deliveries.written(tag);
     }
 
     private void followPrefetch() {
@@ -392,7 +396,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
                 subscribed.ordersByKey(),
                 subscribed.bounds(),
                 !resumed && PartitionedQueue.outlastsConsumers(scope, queue, spec)));
-        deliveries.open(handle, this::followPrefetch);
+        PlainAckTimeout timeout = handles == null ? null : new PlainAckTimeout(scope, queue, this, handle);
+        deliveries.open(handle, timeout, this::followPrefetch);
         if (resumed) {
             prefetch.send();
         }
@@ -519,7 +524,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
         if (code == ErrorCode.INTERNAL) {
             // The leader may not have logged the consumer's end. The client is not at fault, so no message fails.
-            lastFailingTag = null;
+            exit.lastFailingTag = null;
             end(0, false);
         }
         finish();
@@ -542,13 +547,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     @Override
     public void unsubscribe(boolean delete) {
-        unsubscribe(delete, false);
-    }
-
-    private void unsubscribe(boolean delete, boolean crashed) {
         if (state == State.ACTIVE) {
-            long failingTag = lastFailingTag == null || delete ? 0 : lastFailingTag.getAsLong();
-            leave(failingTag > 0 ? () -> commands.failAll(failingTag, crashed) : () -> commands.unsubscribe(delete));
+            leave(exit.unsubscribe(delete, false));
         }
     }
 
@@ -557,14 +557,14 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state == State.CLOSED) {
             return;
         }
-        boolean resumable = graceMs > 0 && state == State.ACTIVE;
-        if (lastFailingTag != null) {
-            unsubscribe(false, crashed);
+        if (state == State.ACTIVE && exit.lastFailingTag != null) {
+            leave(exit.unsubscribe(false, crashed));
         } else if (state == State.ACTIVE && scope.outlastsStop(queue, spec)) {
             leave(() -> {});
-        } else if (state != State.LEAVING) {
-            long suspectTag = crashed && state == State.ACTIVE ? deliveries.sentTag() : 0;
-            leave(resumable || suspectTag > 0 ? () -> commands.detach(graceMs, suspectTag) : commands::unsubscribe);
+        } else if (state == State.ACTIVE) {
+            leave(exit.disconnect(graceMs, crashed ? deliveries.sentTag() : 0));
+        } else if (state == State.OPENING) {
+            leave(commands::unsubscribe);
         }
         finish();
         ConsumerCloser.takeOver(scope.shards, sender, commands, settles);

@@ -47,6 +47,8 @@ final class Deliveries {
     private Runnable sent = () -> {};
     private final int partition;
     private @Nullable ConsumerOutlet outlet;
+    /** Null for a partition of a {@link MergedConsumer}, which has its own. */
+    private @Nullable PlainAckTimeout timeout;
     /** Deliveries that were given out before this frame was applied have returned. */
     private long recallFrame;
 
@@ -82,13 +84,28 @@ final class Deliveries {
     }
 
     /** @param afterEach told when the client was sent a delivery */
-    void open(int consumerHandle, Runnable afterEach) {
+    void open(int consumerHandle, @Nullable PlainAckTimeout ackTimeout, Runnable afterEach) {
+        timeout = ackTimeout;
         sent = afterEach;
         handle = consumerHandle;
     }
 
     void divert(ConsumerOutlet to) {
         outlet = to;
+        stopTimeout();
+    }
+
+    private void stopTimeout() {
+        if (timeout != null) {
+            timeout.close();
+            timeout = null;
+        }
+    }
+
+    void written(long tag) {
+        if (timeout != null) {
+            timeout.written(tag);
+        }
     }
 
     ConsumerListener listener() {
@@ -98,6 +115,8 @@ final class Deliveries {
     void ackOverdue(AckOverdue overdue) {
         if (outlet != null) {
             outlet.ackOverdue(overdue);
+        } else if (timeout != null) {
+            timeout.overdue(overdue);
         }
     }
 
@@ -137,6 +156,14 @@ final class Deliveries {
 
     /** The client settled these tags, perhaps not for the first time. */
     void settled(long firstTag, long lastTag) {
+        forget(firstTag, lastTag);
+        if (timeout != null) {
+            timeout.settled(firstTag, lastTag);
+        }
+    }
+
+    /** These tags are no longer unacked. */
+    void forget(long firstTag, long lastTag) {
         unacked.settle(firstTag, lastTag);
         if (overQuota) {
             overQuota = false;
@@ -286,6 +313,9 @@ final class Deliveries {
         }
         sentTag = next.firstTag() + next.count() - 1;
         deliveredTag = sentTag;
+        if (timeout != null) {
+            timeout.sent();
+        }
         scope.delivered.add(next.count());
         trace.delivered(next);
         // From here on the link answers for it.
@@ -338,6 +368,7 @@ final class Deliveries {
     }
 
     void close() {
+        stopTimeout();
         scope.rules.forget(pump);
         if (scope.has(Trait.ESCAPES_MESSAGES)) {
             Reservation.cancelOutput(scope.peer, pump);

@@ -1,52 +1,45 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.spi.Timers;
-import java.util.function.LongConsumer;
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.protocol.frame.Ranges;
 
 /**
- * Times the oldest message of a {@link MergedConsumer}. Its partitions cannot: each has an oldest message of its own,
- * which the client may not have begun with. They only say when that is overdue, which is never later.
+ * Tells an {@link AckTimeout} which message of a {@link MergedConsumer} is the client's oldest. The partitions cannot:
+ * each has an oldest message of its own, which the client may not have started.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 final class MergedAckTimeout {
-    private final Timers clock;
-    private final OwnTimers timers;
     private final MergedTags tags;
-    private final LongConsumer fail;
-    private long oldestTag;
-    private long sinceNs;
-    private long timedTag;
+    private final AckTimeout timeout;
 
-    /** @param fail takes the message with that tag from the client */
-    MergedAckTimeout(Timers clock, OwnTimers timers, MergedTags tags, LongConsumer fail) {
-        this.clock = clock;
-        this.timers = timers;
+    MergedAckTimeout(SessionScope scope, QueueRef home, MergedTags tags, AckTimeout.Owner consumer) {
         this.tags = tags;
-        this.fail = fail;
+        this.timeout = new AckTimeout(scope, home, consumer);
     }
 
-    /** The client got or settled messages. */
+    /** The client got or lost messages. */
     void changed() {
         MergedTags.Stretch oldest = tags.oldest();
-        long tag = oldest == null ? 0 : oldest.first();
-        if (tag != oldestTag) {
-            oldestTag = tag;
-            sinceNs = clock.nowNs();
+        timeout.timer.watch(oldest == null ? 0 : oldest.first());
+    }
+
+    /** Call it before {@link #changed}. */
+    void settled(Ranges ranges) {
+        for (int i = 0; i < ranges.count(); i++) {
+            timeout.timer.settled(ranges.first(i), ranges.last(i));
         }
+    }
+
+    void written(long tag) {
+        timeout.written(tag);
     }
 
     void overdue(long timeoutMs) {
-        long tag = oldestTag;
-        if (tag != 0 && tag != timedTag) {
-            timedTag = tag;
-            timers.after(Math.max(1, timeoutMs - (clock.nowNs() - sinceNs) / 1_000_000), () -> {
-                if (tag == oldestTag) {
-                    fail.accept(tag);
-                } else if (tag == timedTag) {
-                    timedTag = 0;
-                }
-            });
-        }
+        timeout.timer.enforce(timeoutMs);
+    }
+
+    void close() {
+        timeout.timer.watch(0);
     }
 }

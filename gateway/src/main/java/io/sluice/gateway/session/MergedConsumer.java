@@ -17,6 +17,7 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.TimeOutCommand;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> one event loop.
  */
-final class MergedConsumer implements ClientConsumer {
+final class MergedConsumer implements ClientConsumer, AckTimeout.Owner {
     private static final int OPEN_TIMEOUT_MS = 10_000;
     /** The tags of messages that are settled sooner are never logged. */
     private static final int LOG_DELAY_MS = 10;
@@ -95,7 +96,7 @@ final class MergedConsumer implements ClientConsumer {
         this.settlements = new MergedSettlements(scope, tags);
         this.frames = settlements.frames;
         this.barrier = new ReturnBarrier(frames, timers, this::barredForLong);
-        this.ackTimeout = new MergedAckTimeout(scope.loop.timers(), timers, tags, this::timedOut);
+        this.ackTimeout = new MergedAckTimeout(scope, queue.home(), tags, this);
         this.leaving = new MergedUnsubscribe(parts, settlements, why -> fail(why.code, why.reason));
         this.resumable = scope.has(Trait.RESUMABLE) && scope.allows(FormatFeature.MERGED_CONSUMERS);
         this.firstNumber = PartNumbers.first(scope.loop.node.tokens().randomNumber(), queue.size());
@@ -340,6 +341,7 @@ final class MergedConsumer implements ClientConsumer {
                     + tags.lastTag());
             return;
         }
+        ackTimeout.settled(ranges);
         Refusal end = settlements.settle(outcome, delayMs, ranges);
         if (end != null) {
             fail(end.code, end.reason);
@@ -354,11 +356,28 @@ final class MergedConsumer implements ClientConsumer {
         prefetch.plan();
     }
 
-    private void timedOut(long tag) {
-        if (state == State.ACTIVE) {
-            settlements.fail(tag);
+    @Override
+    public int handle() {
+        return handle;
+    }
+
+    @Override
+    public SubscriptionSpec spec() {
+        return spec;
+    }
+
+    @Override
+    public void takeBack(long tag, boolean mayClose) {
+        if (state == State.ACTIVE && settlements.fail(tag) && mayClose) {
+            fail(ErrorCode.UNAVAILABLE, TimeOutCommand.CLOSED);
+        } else if (state == State.ACTIVE) {
             tagsChanged();
         }
+    }
+
+    @Override
+    public void written(long tag) {
+        ackTimeout.written(tag);
     }
 
     private void logTags() {
@@ -385,6 +404,7 @@ final class MergedConsumer implements ClientConsumer {
 
     @Override
     public void committed(Outcome outcome, long firstTag, long lastTag) {
+        ackTimeout.settled(Ranges.of(firstTag, lastTag));
         settlements.committed(outcome, firstTag, lastTag);
         tagsChanged();
     }
@@ -446,6 +466,7 @@ final class MergedConsumer implements ClientConsumer {
     private void stop() {
         starts.forEach(PartitionStarts::stop);
         prefetch.close();
+        ackTimeout.close();
         if (scope.allows(FormatFeature.UNSENT_AT_END)) {
             parts.forEach(ConsumerPart::returnUnsentAtEnd);
         }
@@ -560,8 +581,8 @@ final class MergedConsumer implements ClientConsumer {
             // Such messages are from before the queue had partitions, and only their shard knows which are still out.
             long uncounted = adopted == null ? 0 : tags.uncounted(part, overdue.tag());
             if (uncounted > 0) {
-                timedOut(uncounted);
-            } else {
+                takeBack(uncounted, false);
+            } else if (state == State.ACTIVE) {
                 ackTimeout.overdue(overdue.timeoutMs());
             }
         }

@@ -65,11 +65,13 @@ final class MergedSettlements {
         return tags.takeFollowers(named);
     }
 
-    /** The message returns as failed, without a word from the client. */
-    void fail(long tag) {
+    /** The message returns as failed, without a word from the client. Returns whether others return behind it. */
+    boolean fail(long tag) {
         List<MergedTags.Stretch> named = new ArrayList<>();
         tags.take(tag, tag, named);
-        named.forEach(each -> MergedFrames.fail(each, followers(Outcome.REQUEUE, named)));
+        List<MergedTags.Stretch> followers = followers(Outcome.REQUEUE, named);
+        named.forEach(each -> MergedFrames.fail(each, followers));
+        return !followers.isEmpty();
     }
 
     /** A transaction has settled them. */

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
@@ -40,6 +41,15 @@ record PartitionedQueue(List<QueueRef> parts, QueueOptions options) {
     static boolean outlastsConsumers(SessionScope scope, QueueRef queue, SubscriptionSpec spec) {
         QueueView view = partView(scope.tenant(), queue);
         return view != null && declares(view.options(), spec);
+    }
+
+    /** Whether a consumer can end and subscribe again at once, and then has lost neither messages nor its place. */
+    static boolean allowsRestart(SessionScope scope, QueueRef queue, SubscriptionSpec spec) {
+        QueueView view = partView(scope.tenant(), queue);
+        return view != null
+                && (spec.durable() || declares(view.options(), spec))
+                && !spec.exclusive()
+                && view.options().get(QueueOption.CONSUMER_MODE) != ConsumerMode.EXCLUSIVE;
     }
 
     /** Null if the reference stands for one partition. */

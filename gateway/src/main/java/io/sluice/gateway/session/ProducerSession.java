@@ -502,6 +502,14 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         }
     }
 
+    boolean waitsForCredit() {
+        return takesCredit() && (room() <= 0 || scope.flow.publishPace.isAwaitedBy(grant));
+    }
+
+    boolean stalledSinceLastSample() {
+        return window.stalledSinceLastSample();
+    }
+
     private boolean takesCredit() {
         return (state == State.OPENING || state == State.OPEN) && scope.peer.writable() && paced.isEmpty();
     }

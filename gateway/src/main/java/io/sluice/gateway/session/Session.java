@@ -42,6 +42,7 @@ import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand.Kind;
+import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.tenantmanager.api.GroupView;
@@ -73,6 +74,8 @@ final class Session implements Operations {
     /** Consumers that people are shown of one connection. */
     private static final int MOST_SHOWN = 20;
 
+    final BackPressure backPressure;
+
     private final SessionScope scope;
     private final @Nullable Long earlierOrigin;
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
@@ -97,6 +100,7 @@ final class Session implements Operations {
     Session(SessionScope scope, @Nullable Long earlierOrigin) {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
+        this.backPressure = new BackPressure(scope, producers);
         this.pulls = new PullSession(scope);
         this.declarations = new DeclareSession(scope);
         this.browsing = new BrowseSession(scope);
@@ -340,8 +344,15 @@ final class Session implements Operations {
     public void settle(int handle, Nack.@Nullable Outcome outcome, long delayMs, Ranges tags) {
         ClientConsumer consumer = find(consumers::get, handle, outcome == null ? "ACK" : "NACK");
         if (consumer != null) {
-            consumer.settle(TransactionTarget.outcome(outcome), outcome == Nack.Outcome.REQUEUE ? delayMs : 0, tags);
+            consumer.settle(TransactionTarget.outcome(outcome), loggedDelay(outcome, delayMs), tags);
         }
+    }
+
+    private long loggedDelay(Nack.@Nullable Outcome outcome, long delayMs) {
+        if (outcome == Nack.Outcome.RELEASE && delayMs == Nack.QUEUE_BACKOFF && scope.wants(Features.OVERDUE_ACKS)) {
+            return SettleCommand.POSTPONED;
+        }
+        return outcome == Nack.Outcome.REQUEUE ? delayMs : 0;
     }
 
     @Override
@@ -471,6 +482,9 @@ final class Session implements Operations {
     void check(long nowNs) {
         scope.published.look(nowNs);
         scope.delivered.look(nowNs);
+        if (consumers.size() > 0) {
+            backPressure.sample(nowNs);
+        }
         if (hints != null) {
             hints.check(nowNs);
         }

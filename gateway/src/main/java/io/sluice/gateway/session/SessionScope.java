@@ -59,6 +59,9 @@ final class SessionScope {
     @Nullable
     BatchCredit batches;
 
+    /** Of the last consumer that lost a message to its ack timeout, since its client may subscribe again. */
+    AckTimeout.@Nullable Late late;
+
     private final long features;
     private int toldPublishEpisode;
     private int toldDeliverEpisode;

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.Standing;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.command.TimeOutCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,10 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         // Each ack under a shared prefetch may be what another consumer waits for.
         prefetches(change.shares() ? 0 : change.prefetchCount(), change.prefetchBytes());
         send(change.from(tenantId, queue.groupId(), origin, sender));
+    }
+
+    public void timeOut(TimeOutCommand late) {
+        send(late.from(tenantId, queue.groupId(), origin, sender));
     }
 
     private void prefetches(int count, long bytes) {

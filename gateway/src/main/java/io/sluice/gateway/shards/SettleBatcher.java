@@ -47,7 +47,7 @@ public final class SettleBatcher {
             List<Settlement> settlements,
             @Nullable List<ClientTags> sent) {}
 
-    private record Pending(long lastFrame, long acks, ShardCommand command) {}
+    private record Pending(long lastFrame, long acks, List<Settlement> settlements, ShardCommand command) {}
 
     private final Target target;
     private final int epoch;
@@ -91,6 +91,17 @@ public final class SettleBatcher {
     /** Messages that the client has settled and the shard has not. */
     public long openTags() {
         return openTags;
+    }
+
+    /** Whether the client has settled that tag, and the shard is not known to have applied it. */
+    public boolean isSettling(long tag) {
+        return covers(gathered, tag)
+                || unsent.stream().anyMatch(batch -> covers(batch.settlements, tag))
+                || pending.stream().anyMatch(sent -> covers(sent.settlements, tag));
+    }
+
+    private static boolean covers(List<Settlement> settlements, long tag) {
+        return settlements.stream().anyMatch(each -> each.firstTag() <= tag && tag <= each.lastTag());
     }
 
     boolean isIdle() {
@@ -171,7 +182,7 @@ public final class SettleBatcher {
         ShardCommand command = target.command(new SettleCommand(
                 epoch, batch.lastFrame, (int) (batch.lastFrame - sentFrames), batch.settlements, batch.sent));
         sentFrames = batch.lastFrame;
-        pending.addLast(new Pending(batch.lastFrame, batch.tags, command));
+        pending.addLast(new Pending(batch.lastFrame, batch.tags, batch.settlements, command));
         unappliedAcks += batch.tags;
         boolean mayWait = stays && unsent.isEmpty() && areAcks(batch.settlements) && target.mayWait(unappliedAcks);
         target.send(mayWait ? command.thatMayWait() : command);

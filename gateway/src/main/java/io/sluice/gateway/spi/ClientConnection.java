@@ -105,6 +105,9 @@ public interface ClientConnection {
     /** Only after the login. */
     StreamReader streams();
 
+    /** How long ago this node last held back the client's publishes or input; 0 if it does so now. */
+    long msSinceHeldBack();
+
     /** Empty once that consumer has ended. */
     Optional<ConsumerControl> consumer(int handle);
 

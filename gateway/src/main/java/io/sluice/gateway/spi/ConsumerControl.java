@@ -24,4 +24,10 @@ public interface ConsumerControl {
      * format version 4.
      */
     void failUnsettledAtEnd(LongSupplier lastTag);
+
+    /**
+     * For a protocol that may keep deliveries back: the client was sent the messages up to this tag. From the first
+     * call on, {@code ackTimeoutMs} does not run for later ones.
+     */
+    void written(long tag);
 }

@@ -57,6 +57,9 @@ public interface ConsumerListener {
     /** So many calls of {@link Operations#settle} are applied. Needs the feature {@code SETTLED}. */
     default void settled(int handle, long count) {}
 
+    /** The client is to return that message. Needs the feature {@code OVERDUE_ACKS}. */
+    default void ackOverdue(int handle, long tag) {}
+
     /** @param why {@code NOT_FOUND} after {@link Operations#unsubscribe} */
     default void consumerClosed(int handle, Refusal why) {}
 }

@@ -44,6 +44,9 @@ public interface Inflow {
     /** Charges what a protocol holds of whole messages; less than 0 gives back. */
     void hold(long bytes);
 
+    /** Whether anything is charged by {@link #hold} or {@link #postpone} now. */
+    boolean isHolding();
+
     /** Whether the tenant would stay within its share if so much more were held. */
     boolean hasRoomFor(long bytes);
 

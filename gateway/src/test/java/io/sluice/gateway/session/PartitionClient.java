@@ -48,10 +48,14 @@ final class PartitionClient {
     }
 
     PartitionClient(AdapterRig rig, byte[] resumeToken) {
+        this(rig, resumeToken, Features.SETTLED);
+    }
+
+    PartitionClient(AdapterRig rig, byte[] resumeToken, long features) {
         this.rig = rig;
         link.memory = rig.loop.openMemory();
         connection = rig.loop.connect(link);
-        connection.open(new Login(new Credential.Key("acme", AdapterRig.KEY), "", 0, Features.SETTLED, resumeToken));
+        connection.open(new Login(new Credential.Key("acme", AdapterRig.KEY), "", 0, features, resumeToken));
     }
 
     PartitionClient send(Frame frame) {

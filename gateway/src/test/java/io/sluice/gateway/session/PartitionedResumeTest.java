@@ -460,7 +460,8 @@ final class PartitionedResumeTest {
     void theTimeForAnAckRunsOnlyForTheOldestMessage(int partitions) {
         define("work", partitions, 1_000);
         fill(partitions, 0, 2);
-        PartitionClient client = client().subscribe(prefetch, NONE);
+        // Without features, since a client that can resume is closed when a message takes others along.
+        PartitionClient client = new PartitionClient(rig, new byte[0], 0).subscribe(prefetch, NONE);
         List<Got> held = client.read();
         for (Got got : held.subList(0, 6)) {
             rig.passEverywhere(800);

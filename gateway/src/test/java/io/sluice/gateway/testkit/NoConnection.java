@@ -113,6 +113,11 @@ public abstract class NoConnection implements ClientConnection {
     }
 
     @Override
+    public long msSinceHeldBack() {
+        return 0;
+    }
+
+    @Override
     public int firstPrefetch() {
         return 1;
     }

@@ -35,6 +35,7 @@ public sealed interface Frame
                 GroupPartitions,
                 Heartbeat,
                 LeaderHint,
+                AckOverdue,
                 Nack,
                 OpenProducer,
                 OpenReplies,

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
  * Client: these tags were not done. Counted by {@link Settled}.
  *
  * @param delayMs before the redelivery, {@link #QUEUE_BACKOFF} for the queue's own back-off; without meaning except for
- *     {@link Outcome#REQUEUE}
+ *     {@link Outcome#REQUEUE}, and for the release of a message that {@link AckOverdue} has named
  */
 public record Nack(int handle, Outcome outcome, long delayMs, Ranges tags) implements Frame {
     public static final long QUEUE_BACKOFF = -1;

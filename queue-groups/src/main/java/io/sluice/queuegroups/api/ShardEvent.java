@@ -94,8 +94,8 @@ public sealed interface ShardEvent extends Effect {
     }
 
     /**
-     * A part has had its oldest message for the queue's time for an ack. Only its gateway knows whether the client has
-     * an older one. This is repeated after each such time.
+     * A consumer has had its oldest message for the queue's {@code ackTimeoutMs}. Only its gateway knows how long the
+     * client has had it, and whether the client has an older one. This is repeated after each such time.
      */
     record AckOverdue(long sender, int epoch, long tag, long timeoutMs) implements ShardEvent {}
 

@@ -62,6 +62,7 @@ import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
+import io.sluice.queuegroups.api.command.TimeOutCommand;
 import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
@@ -142,6 +143,7 @@ public final class CommandCheck {
             case SUBSCRIBE -> SubscribeCommand.read(in);
             case UNSUBSCRIBE -> UnsubscribeCommand.read(in);
             case SETTLE -> SettleCommand.read(in);
+            case TIME_OUT -> TimeOutCommand.read(in);
             case SET_PREFETCH -> SetPrefetchCommand.read(in);
             case DETACH_CONSUMER -> DetachConsumerCommand.read(in);
             case ATTACH_CONSUMER -> AttachConsumerCommand.read(in);

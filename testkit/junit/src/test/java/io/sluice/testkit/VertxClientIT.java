@@ -29,9 +29,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -314,9 +312,16 @@ final class VertxClientIT {
                     seen.add(message.key());
                     return Promise.promise().future();
                 });
-        assertThat(rig.texts("g/out", 8)).containsOnly("a");
+        assertThat(rig.texts("g/out", 1)).containsExactly("a");
         rig.publish("g/keyed", List.of(Message.of("b").withKey("b")));
         assertThat(List.of(next(seen), next(seen))).containsExactly("a", "b");
+        BlockingQueue<String> others = new LinkedBlockingQueue<>();
+        await(rig.client.consumer("g/keyed")).process(message -> Future.succeededFuture(others.add(message.key())));
+        for (int i = 0; i < 7; i++) {
+            assertThat(next(others))
+                    .as("a job that never started has not failed")
+                    .isEqualTo("a");
+        }
     }
 
     @Test
@@ -332,17 +337,13 @@ final class VertxClientIT {
                         .toList());
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         AtomicBoolean first = new AtomicBoolean(true);
-        // Each timeout delivers all four again, and the consumer keeps ten of them.
         await(rig.client.consumer("g/keyed", ConsumerOptions.DEFAULT.withPrefetch(5, 0)))
                 .process(2, message -> {
                     seen.add(message.bodyAsString());
                     return first.getAndSet(false) ? vertx.timer(1_000) : Future.succeededFuture();
                 });
-        Set<String> order = new LinkedHashSet<>();
-        while (order.size() < 4) {
-            order.add(next(seen));
-        }
-        assertThat(order).containsExactly("0", "1", "2", "3");
+        assertThat(List.of(next(seen), next(seen), next(seen), next(seen), next(seen)))
+                .containsExactly("0", "0", "1", "2", "3");
     }
 
     @Test
@@ -369,7 +370,7 @@ final class VertxClientIT {
     }
 
     @Test
-    void aPausedConsumerWhoseMessagesTimeOutStopsTakingMoreAndGoesOnLater() throws Exception {
+    void aPausedConsumerGivesItsMessagesBackWithoutAFailureAndGoesOnLater() throws Exception {
         rig.tenant.createQueue(
                 "g/timed", "{\"ackTimeoutMs\": 100, \"maxDeliveries\": 1, \"deadLetterQueue\": \"out\"}");
         rig.publish("g/timed", VertxRig.numbers(0, 100));
@@ -378,12 +379,14 @@ final class VertxClientIT {
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         VertxConsumer consumer = await(rig.client.consumer("g/timed", ConsumerOptions.DEFAULT.withPrefetch(1, 0)));
         consumer.pause().process(message -> Future.succeededFuture(seen.add(message.bodyAsString())));
-        next(dead);
-        int timedOut = 1;
-        while (dead.poll(1, TimeUnit.SECONDS) != null) {
-            timedOut++;
-        }
-        assertThat(timedOut).isLessThan(100);
+        assertThat(dead.poll(1, TimeUnit.SECONDS)).isNull();
+        BlockingQueue<VertxDelivery> taken = new LinkedBlockingQueue<>();
+        VertxConsumer other = await(rig.client.consumer("g/timed", ConsumerOptions.DEFAULT.withPrefetch(1, 0)));
+        other.process(message -> {
+            taken.add(message);
+            return other.close(0);
+        });
+        assertThat(next(taken).bodyAsString()).isEqualTo("0");
         consumer.resume();
         for (String text : VertxRig.numbers(0, 100)) {
             assertThat(next(seen)).isEqualTo(text);

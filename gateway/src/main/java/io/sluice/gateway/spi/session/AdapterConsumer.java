@@ -41,6 +41,7 @@ public final class AdapterConsumer {
         this.handle = granted.handle();
         this.unackedBytes = new UnackedBytes(
                 granted.prefetchBytes(), bytes -> control().ifPresent(core -> core.widenPrefetch(bytes)));
+        control().ifPresent(core -> core.written(0));
     }
 
     /** @param onEnd told also after {@link #close} */
@@ -67,6 +68,7 @@ public final class AdapterConsumer {
      */
     public void written(DeliveryBuffer.Delivery<?> delivery, long unackedCount) {
         writtenTag = Math.max(writtenTag, delivery.tag());
+        control().ifPresent(core -> core.written(delivery.tag()));
         unackedBytes.written(delivery.sizeBytes(), unackedCount);
     }
 

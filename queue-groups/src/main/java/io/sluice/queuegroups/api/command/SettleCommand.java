@@ -32,6 +32,12 @@ public record SettleCommand(
      */
     public static final long UNSENT = -3;
 
+    /**
+     * In place of the delay of a {@code RELEASE}, with the feature {@code GATEWAY_ACK_TIMEOUTS}: the messages wait for
+     * their queue's {@code ackTimeoutMs}. Their consumer cannot start them, and would get them back at once.
+     */
+    public static final long POSTPONED = -6;
+
     private static final int HEAD_BYTES = 20;
     private static final int SETTLEMENT_BYTES = 25;
 

@@ -60,6 +60,7 @@ final class CommandHandlers {
             case SETTLE_RECEIPTS -> pulls.settle(command);
             case SUBSCRIBE -> subscribers.subscribe(command, this::nextEpoch);
             case UNSUBSCRIBE -> subscribers.unsubscribe(command);
+            case TIME_OUT -> subscribers.timeOut(command);
             case SET_PREFETCH -> subscribers.setPrefetch(command);
             case DETACH_CONSUMER -> subscribers.detach(command);
             case ATTACH_CONSUMER -> subscribers.attach(command, this::nextEpoch);

@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.command.TimeOutCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -232,6 +233,22 @@ final class SubscriberCommands {
         }
         consumers.touch(subscriber);
         return acked;
+    }
+
+    void timeOut(CommandReader command) {
+        TimeOutCommand late = TimeOutCommand.read(command.payload());
+        Subscriber subscriber = consumers.get(ClientKey.of(command));
+        if (subscriber == null || subscriber.epoch() != late.epoch()) {
+            return;
+        }
+        Subscription subscription = consumers.subscription(subscriber);
+        long returnedCount = subscription.settle(subscriber, Outcome.REQUEUE, -1, late.tag(), late.tag());
+        if (returnedCount > 1 && late.mayClose()) {
+            consumers.remove(subscriber);
+            subscription.announceClosed(subscriber, ErrorCode.UNAVAILABLE, TimeOutCommand.CLOSED);
+        } else {
+            consumers.touch(subscriber);
+        }
     }
 
     void detach(CommandReader command) {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -14,8 +15,9 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Since when each consumer has had the oldest of its messages as the oldest, for a queue that bounds that time. Of a
- * consumer that is gone for now nothing is kept: it gets the whole time again when it is back.
+ * Finds the consumers whose oldest unacked message has been the oldest for {@code ackTimeoutMs}. The timer restarts
+ * when another message becomes the oldest, or the consumer reconnects. Only the gateway knows how much of that time the
+ * client has had, so it is told, and decides.
  *
  * <p><em>Invariants:</em> in the order in which the times began; each attached consumer with messages is here, and no
  * other.
@@ -58,12 +60,12 @@ final class AckTimeouts {
         }
     }
 
-    /** @param fail takes a message back from its consumer */
+    /** @param fail takes a message back from its consumer, in formats whose gateways do not do that */
     void end(WorkBudget budget, ObjLongConsumer<Subscriber> fail) {
         while (nextDueMs() <= context.nowMs() && budget.take(1)) {
             Map.Entry<Subscriber, Oldest> first = all.entrySet().iterator().next();
             Subscriber late = first.getKey();
-            if (late.isPart()) {
+            if (late.isPart() || context.shard().has(FormatFeature.GATEWAY_ACK_TIMEOUTS)) {
                 all.remove(late);
                 changed(late);
                 context.emit(

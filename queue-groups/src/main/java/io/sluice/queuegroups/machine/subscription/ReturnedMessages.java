@@ -53,6 +53,8 @@ final class ReturnedMessages {
         } else if (lease.attempts().exhausted() && hasWayOut(run)) {
             // The dead-letter queue was set while a consumer had it.
             exhaust(run, lease.attempts(), 0);
+        } else if (delayMs == SettleCommand.POSTPONED && context.shard().has(FormatFeature.GATEWAY_ACK_TIMEOUTS)) {
+            comeBack(run, lease.attempts(), totals.definition().ackTimeoutMs());
         } else {
             Attempts attempts = isUnsent(outcome, delayMs) ? lease.attempts().unsent() : lease.attempts();
             redeliveries.add(new Waiting(totals.definition().ordering(run, context.shard()), attempts, 0));

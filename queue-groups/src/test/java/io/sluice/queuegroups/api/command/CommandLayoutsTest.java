@@ -303,6 +303,7 @@ class CommandLayoutsTest {
                 new GrantUnackedCommand(1, 2),
                 new DetachConsumerCommand(0, 2, true, false, 0, Standing.BEHIND, 0),
                 new DetachConsumerCommand(1, 2, false, false, 3, Standing.BEHIND, 4),
+                new TimeOutCommand(1, 2, true),
                 new UnsubscribeCommand(true, 3, 4));
     }
 

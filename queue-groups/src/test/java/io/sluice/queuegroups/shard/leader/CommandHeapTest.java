@@ -71,7 +71,7 @@ final class CommandHeapTest {
                     SUSPEND_GROUP,
                     GRANT_UNACKED,
                     HOLD_GROUP -> "It changes a fixed number of fields of something that is charged already.";
-            case SETTLE, SETTLE_RECEIPTS, DETACH_CONSUMER, ATTACH_CONSUMER, GATEWAY_LOST, TICK, FAN_OUT ->
+            case SETTLE, SETTLE_RECEIPTS, DETACH_CONSUMER, ATTACH_CONSUMER, TIME_OUT, GATEWAY_LOST, TICK, FAN_OUT ->
                 "It delivers or returns stored messages, within UnackedRunLimit. StateHeapTest measures those.";
             case REDRIVE, PICK_MESSAGES, RELOCATE, SORT_LANES, DROP ->
                 "It moves or drops messages that a PUBLISH was charged for.";

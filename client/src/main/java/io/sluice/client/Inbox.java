@@ -1,0 +1,19 @@
+package io.sluice.client;
+
+/**
+ * Keeps a consumer's prefetched messages until a handler is free, and then passes them to {@link Consumer#dispatch}.
+ *
+ * <p>The client's event loop calls these methods.
+ */
+interface Inbox {
+    void add(DeliveredRun run);
+
+    /** The consumer has a connection again, so handlers may start further messages. */
+    void attached();
+
+    /**
+     * No handler has been free for a whole ack timeout. Returns all waiting messages to their queue, and takes no more
+     * until a handler is free.
+     */
+    void giveBackWaiting();
+}

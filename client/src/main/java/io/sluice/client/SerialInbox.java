@@ -1,0 +1,62 @@
+package io.sluice.client;
+
+import io.sluice.protocol.frame.Nack.Outcome;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+
+/**
+ * The inbox of a consumer whose handler runs on a serial executor.
+ *
+ * <p><em>Invariants:</em> a run stays here until the handler is through with all of its messages. While the consumer
+ * has a connection, the executor has at least one task for each run.
+ */
+final class SerialInbox implements Inbox {
+    private final Consumer consumer;
+    private final ClientSession session;
+    private final HandlerRunner runner;
+    private final Executor executor;
+    private final Queue<DeliveredRun> runs = new ConcurrentLinkedQueue<>();
+    private final Runnable dispatchFirst = this::dispatchFirst;
+
+    SerialInbox(Consumer consumer, ClientSession session, HandlerRunner runner, Executor executor) {
+        this.consumer = consumer;
+        this.session = session;
+        this.runner = runner;
+        this.executor = executor;
+    }
+
+    @Override
+    public void add(DeliveredRun run) {
+        runs.add(run);
+        executor.execute(dispatchFirst);
+    }
+
+    private void dispatchFirst() {
+        DeliveredRun run = runs.peek();
+        boolean done = run != null;
+        try {
+            done = run != null && runner.dispatch(run);
+        } finally {
+            if (done) {
+                runs.remove();
+            }
+        }
+    }
+
+    @Override
+    public void attached() {
+        for (int left = runs.size(); left > 0; left--) {
+            executor.execute(dispatchFirst);
+        }
+    }
+
+    @Override
+    public void giveBackWaiting() {
+        consumer.channel().limit(0);
+        for (DeliveredRun rest : runner.withdraw(runs)) {
+            consumer.giveBackUndecided(new DeliveryBatch(consumer, rest), Outcome.RELEASE, 0);
+        }
+        executor.execute(() -> session.onLoop(() -> consumer.channel().limit(Integer.MAX_VALUE)));
+    }
+}

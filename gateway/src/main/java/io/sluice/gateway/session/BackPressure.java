@@ -1,0 +1,47 @@
+package io.sluice.gateway.session;
+
+/**
+ * Notes when the node last held one client back: its socket was not read, or its publishes waited for a rate, for
+ * memory or for a leader. A handler may be waiting for such a publish, and its ack may be stuck behind one.
+ *
+ * <p>It takes samples, so the message path pays nothing. <em>Confined to:</em> the connection's event loop.
+ */
+final class BackPressure {
+    private static final long LONG_AGO_NS = 1L << 60;
+
+    private final SessionScope scope;
+    private final Handles<ProducerSession> producers;
+    private long heldNs;
+
+    BackPressure(SessionScope scope, Handles<ProducerSession> producers) {
+        this.scope = scope;
+        this.producers = producers;
+        this.heldNs = scope.loop.timers().nowNs() - LONG_AGO_NS;
+    }
+
+    /** Call it about once a second. */
+    void sample(long nowNs) {
+        boolean stalled = false;
+        for (ProducerSession producer : producers.open()) {
+            stalled |= producer.stalledSinceLastSample();
+        }
+        if (stalled || holdsNow()) {
+            heldNs = nowNs;
+        }
+    }
+
+    long msSinceHeld() {
+        long nowNs = scope.loop.timers().nowNs();
+        if (holdsNow()) {
+            heldNs = nowNs;
+        }
+        return (nowNs - heldNs) / 1_000_000;
+    }
+
+    private boolean holdsNow() {
+        return !scope.peer.isRead()
+                || scope.peer.inflow().isHolding()
+                || !producers.opening().isEmpty()
+                || producers.open().stream().anyMatch(ProducerSession::waitsForCredit);
+    }
+}

@@ -1,0 +1,281 @@
+package io.sluice.gateway.session;
+
+import static io.sluice.gateway.session.PartitionClient.QUEUE;
+import static io.sluice.protocol.SubscriptionSpec.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.session.PartitionClient.Got;
+import io.sluice.gateway.spi.session.AckTimer;
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.frame.AckOverdue;
+import io.sluice.protocol.frame.Confirm;
+import io.sluice.protocol.frame.ConsumerClosed;
+import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Nack;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.Ranges;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.tenantmanager.api.ScopedLimit;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What counts for {@code ackTimeoutMs}, and what a timeout costs, with the real machine and the real rates. */
+final class AckTimeoutTest {
+    private static final int TIMEOUT_MS = 5_000;
+    private static final int STEP_MS = 250;
+
+    /** The features of a client that neither resumes nor hears of timeouts, as those of other protocols. */
+    private static final long PLAIN = 0;
+
+    private static final long OF_FORMAT_5 = Features.SETTLED;
+    private static final long CURRENT = Features.SETTLED | Features.OVERDUE_ACKS;
+
+    private final AdapterRig rig = new AdapterRig(true);
+
+    private PartitionClient client(long features) {
+        return new PartitionClient(rig, new byte[0], features);
+    }
+
+    private void define(long partitions, String... bodies) {
+        rig.admin.makeQueue(
+                QUEUE,
+                Map.of(
+                        "partitions",
+                        partitions,
+                        "orderByKey",
+                        true,
+                        "ackTimeoutMs",
+                        (long) TIMEOUT_MS,
+                        "redeliveryDelayMs",
+                        0L));
+        rig.time.run();
+        client(PLAIN).publish(0, bodies);
+    }
+
+    private static String[] ofOneKey(int count) {
+        return IntStream.range(0, count).mapToObj(n -> "k:" + n).toArray(String[]::new);
+    }
+
+    private static String[] ofOwnKeys(int count) {
+        return IntStream.range(0, count).mapToObj(n -> "k" + n + ":0").toArray(String[]::new);
+    }
+
+    private void limit(String queue, String rate) {
+        rig.tenants.rules(AdapterRig.ACME, new ScopedLimit("queue:" + queue, rate, 1, 1, false));
+    }
+
+    private static int mostFailures(PartitionClient... clients) {
+        return Stream.of(clients)
+                .flatMap(client -> client.link.all(Deliver.class).stream())
+                .mapToInt(Deliver::failureCount)
+                .max()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void theWaitForADeliveryRateDoesNotCount(int partitions) {
+        define(partitions, ofOwnKeys(40));
+        limit(QUEUE, "deliver.messagesPerSecond");
+        List<PartitionClient> workers = Stream.generate(() -> client(PLAIN).subscribe(1, NONE))
+                .limit(12)
+                .toList();
+        List<String> done = new ArrayList<>();
+        for (int ms = 0; ms < 60_000; ms += STEP_MS) {
+            rig.passEverywhere(STEP_MS);
+            workers.forEach(worker -> done.addAll(worker.drain()));
+        }
+        assertThat(done).containsExactlyInAnyOrder(ofOwnKeys(40));
+        assertThat(workers.stream().flatMap(worker -> worker.link.all(Deliver.class).stream()))
+                .allMatch(run -> run.failureCount() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aMessageThatHasWaitedForARateGetsItsWholeTimeAndNoMore(int partitions) {
+        define(partitions, ofOwnKeys(9));
+        limit(QUEUE, "deliver.messagesPerSecond");
+        Stream.generate(() -> client(PLAIN).subscribe(1, NONE)).limit(3).forEach(PartitionClient::read);
+        PartitionClient hung = client(CURRENT).subscribe(1, NONE);
+        while (hung.read().isEmpty()) {
+            rig.passEverywhere(STEP_MS);
+        }
+        rig.passEverywhere(TIMEOUT_MS - 2 * STEP_MS);
+        assertThat(hung.link.all(AckOverdue.class)).isEmpty();
+        rig.passEverywhere(4 * STEP_MS);
+        assertThat(hung.link.all(AckOverdue.class)).containsExactly(new AckOverdue(hung.handle, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void anAckThatDoesNotReachItsShardInTimeStillCounts(int partitions) {
+        define(partitions, "k:0");
+        PartitionClient worker = client(CURRENT).subscribe(1, NONE);
+        rig.shards.drop(CommandType.SETTLE, 1_000);
+        assertThat(worker.drain()).hasSize(1);
+        rig.passEverywhere(4 * TIMEOUT_MS);
+        rig.shards.drop(CommandType.SETTLE, 0);
+        rig.passEverywhere(4 * TIMEOUT_MS);
+
+        assertThat(worker.read()).isEmpty();
+        assertThat(worker.link.all(AckOverdue.class)).isEmpty();
+        assertThat(rig.stats(QUEUE).unacked()).isZero();
+    }
+
+    /** Publishes results, of which one a second is confirmed. */
+    private void publishResults(PartitionClient worker, int count) {
+        rig.admin.makeQueue("g/out", Map.of());
+        limit("g/out", "publish.messagesPerSecond");
+        int producer = worker.producerIn(0);
+        for (int i = 1; i <= count; i++) {
+            ByteBuffer message = MessageWriter.toBuffer(Message.of("r"));
+            worker.send(
+                    new Publish(producer, 0, i, List.of(new Publish.Section("out", 1, message.remaining())), message));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void theWaitOfAWorkerForItsPublishRateDoesNotCount(int partitions) {
+        define(partitions, "k:0");
+        PartitionClient worker = client(PLAIN).subscribe(1, NONE);
+        worker.read();
+        publishResults(worker, 20);
+        rig.passEverywhere(20_000);
+        assertThat(worker.link.all(Confirm.class)).hasSize(20);
+        assertThat(worker.read()).isEmpty();
+
+        rig.passEverywhere(TIMEOUT_MS + STEP_MS);
+        assertThat(worker.read()).as("then it hangs").hasSize(1);
+    }
+
+    @Test
+    void aHungHandlerTimesOutAlsoWhileItsConnectionStaysThrottled() {
+        define(1, "k:0");
+        PartitionClient worker = client(PLAIN).subscribe(1, NONE);
+        worker.read();
+        publishResults(worker, 200);
+        rig.passEverywhere(AckTimer.MIN_HELD_MS + TIMEOUT_MS - STEP_MS);
+        assertThat(worker.read()).isEmpty();
+        rig.passEverywhere(2 * STEP_MS);
+        assertThat(worker.read()).hasSize(1);
+    }
+
+    /** A worker with one thread, whose first job takes that long. Returns the bodies of its jobs. */
+    private List<String> work(PartitionClient worker, int firstMs) {
+        ArrayDeque<Got> prefetched = new ArrayDeque<>(worker.read());
+        List<String> calls = new ArrayList<>();
+        int closedCount = 0;
+        for (int jobMs = firstMs; !prefetched.isEmpty(); jobMs = STEP_MS) {
+            Got job = prefetched.remove();
+            calls.add(job.body());
+            for (int ms = 0; ms < jobMs; ms += STEP_MS) {
+                rig.passEverywhere(STEP_MS);
+                if (worker.link.all(ConsumerClosed.class).size() > closedCount) {
+                    closedCount++;
+                    prefetched.clear();
+                    worker.read();
+                    worker.subscribe(100, NONE);
+                }
+            }
+            if (job.run().handle() == worker.handle) {
+                worker.ack(job);
+            }
+            prefetched.addAll(worker.read());
+        }
+        return calls;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void staleCopiesInTheClientDoNotFailTheRedeliveries(int partitions) {
+        define(partitions, ofOneKey(80));
+        PartitionClient worker = client(PLAIN).subscribe(100, NONE);
+        List<String> calls = work(worker, 5 * TIMEOUT_MS);
+
+        assertThat(calls.subList(calls.size() - 80, calls.size())).containsExactly(ofOneKey(80));
+        assertThat(mostFailures(worker)).isEqualTo(1);
+        assertThat(worker.link.all(ConsumerClosed.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aLateJobCostsAReleasedClientOneRetry(int partitions) {
+        define(partitions, ofOneKey(80));
+        PartitionClient worker = client(OF_FORMAT_5).subscribe(100, NONE);
+        List<String> calls = work(worker, 5 * TIMEOUT_MS);
+
+        assertThat(calls.remove(0)).isEqualTo("k:0");
+        assertThat(calls).containsExactly(ofOneKey(80));
+        assertThat(mostFailures(worker)).isEqualTo(1);
+        assertThat(worker.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aReleasedClientKeepsItsConsumerIfItLosesNothingElse(int partitions) {
+        define(partitions, ofOwnKeys(5));
+        PartitionClient worker = client(OF_FORMAT_5).subscribe(100, NONE);
+
+        assertThat(work(worker, 2 * TIMEOUT_MS)).hasSize(6);
+        assertThat(worker.link.all(ConsumerClosed.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aClientThatSettlesNothingGetsOneGrace(int partitions) {
+        define(partitions, "k:0");
+        PartitionClient hung = client(PLAIN).subscribe(1, NONE);
+        rig.passEverywhere((1 + AckTimer.GRACE_TIMEOUTS) * TIMEOUT_MS - STEP_MS);
+        assertThat(mostFailures(hung)).isEqualTo(1);
+        rig.passEverywhere(TIMEOUT_MS + 4 * STEP_MS);
+        assertThat(mostFailures(hung)).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aClientThatIsAskedAndDoesNotRespondLosesTheMessage(int partitions) {
+        define(partitions, "k:0");
+        PartitionClient frozen = client(CURRENT).subscribe(1, NONE);
+        rig.passEverywhere(TIMEOUT_MS + AckTimeout.RESPONSE_WAIT_MS - STEP_MS);
+        assertThat(frozen.link.all(AckOverdue.class)).hasSize(1);
+        assertThat(mostFailures(frozen)).isZero();
+        rig.passEverywhere(3 * STEP_MS);
+        assertThat(mostFailures(frozen)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aPostponedMessageMakesRoomForOtherKeysAndDoesNotFail(int partitions) {
+        define(partitions, "k:0", "k:1", "other:0");
+        PartitionClient worker = client(CURRENT).subscribe(1, NONE);
+        worker.read();
+        worker.send(new Nack(worker.handle, Nack.Outcome.RELEASE, Nack.QUEUE_BACKOFF, Ranges.of(1, 1)));
+        rig.passEverywhere(TIMEOUT_MS - STEP_MS);
+        assertThat(worker.drain()).containsExactly("other:0");
+        rig.passEverywhere(2 * STEP_MS);
+        assertThat(worker.drain()).containsExactly("k:0", "k:1");
+        assertThat(mostFailures(worker)).isZero();
+    }
+
+    @Test
+    void aTimeoutThatIsLostOnTheBusIsRepeated() {
+        define(1, "k:0");
+        PartitionClient hung = client(PLAIN).subscribe(1, NONE);
+        rig.shards.drop(CommandType.TIME_OUT, 1);
+        rig.passEverywhere((2 + AckTimer.GRACE_TIMEOUTS) * TIMEOUT_MS - STEP_MS);
+        assertThat(mostFailures(hung)).isEqualTo(1);
+    }
+}

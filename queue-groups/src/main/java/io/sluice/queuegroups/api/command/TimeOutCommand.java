@@ -1,0 +1,41 @@
+package io.sluice.queuegroups.api.command;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.CommandType;
+
+/**
+ * A consumer's gateway has found that {@code ackTimeoutMs} has passed for a message, which therefore fails. The command
+ * has no response, and no effect unless the consumer still has the message.
+ *
+ * <p>Layout 6: {@code u32 epoch, u64 tag, u8 mayClose}.
+ *
+ * @param mayClose whether the consumer is closed if later messages of the key return too, so that its client drops them
+ */
+public record TimeOutCommand(int epoch, long tag, boolean mayClose) implements Payload {
+    /** The reason that such a closed consumer is given. */
+    public static final String CLOSED =
+            "a message outlasted ackTimeoutMs, and returned with the later ones of its key; subscribe again";
+
+    @Override
+    public CommandType type() {
+        return CommandType.TIME_OUT;
+    }
+
+    @Override
+    public int layout() {
+        return FormatFeature.GATEWAY_ACK_TIMEOUTS.since();
+    }
+
+    @Override
+    public void write(PayloadWriter out) {
+        out.i32(epoch).i64(tag).u8(mayClose ? 1 : 0);
+    }
+
+    public static TimeOutCommand read(PayloadReader in) {
+        TimeOutCommand read = in.whole(new TimeOutCommand(in.i32(), in.i64(), in.u8() != 0));
+        if (read.tag < 1 || read.tag == Long.MAX_VALUE) {
+            throw in.malformed("tag " + read.tag);
+        }
+        return read;
+    }
+}
