@@ -36,7 +36,7 @@ const MOST_REFUSALS = 7;
 const PUBLISH_OVERHEAD_BYTES = 200;
 /** An ack names at most 4,096 runs of tags. */
 const MAX_ACKS = 1_000;
-/** After UNREAD_MS without a delivery, a consumer lets the event loop run for CATCH_UP_MS before its next message. */
+/** After UNREAD_MS of work, a consumer lets the event loop run for CATCH_UP_MS before its next message. */
 const UNREAD_MS = 500;
 const CATCH_UP_MS = 5;
 /** What the server gives a consumer that names no prefetch. */
@@ -1624,7 +1624,7 @@ class Consumer {
       return;
     }
     this.lastTag = tag;
-    this.readMs = performance.now();
+    this.readMs = this.running ? this.readMs : performance.now();
     const { partition, partitionTag } = message;
     if (partitionTag && this.received.push({ tag, partition, partitionTag }) > MAX_TOLD_DELIVERIES) {
       this.received.shift();
@@ -1740,6 +1740,7 @@ class Consumer {
     if (delivery.settled || delivery.generation !== this.generation) {
       this.held.delete(delivery);
     }
+    this.catchesUp();
     this.pump();
     this.leaveWhenDone();
   }

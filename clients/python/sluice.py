@@ -88,7 +88,7 @@ _MOST_REFUSALS = 7
 PUBLISH_OVERHEAD_BYTES = 200
 # An ack names at most 4,096 runs of tags.
 MAX_ACKS = 1_000
-# After UNREAD_S without a delivery, a consumer lets the event loop run for CATCH_UP_S before it starts a message.
+# After UNREAD_S of work, a consumer lets the event loop run for CATCH_UP_S before it starts a message.
 UNREAD_S = 0.5
 CATCH_UP_S = 0.005
 MAX_REPLIES = 10_000
@@ -1982,7 +1982,8 @@ class Consumer:
         if fields["tag"] <= self._last_tag or self._renewing or self._leaving:
             return
         self._last_tag = fields["tag"]
-        self._read_s = time.monotonic()
+        if not self._running:
+            self._read_s = time.monotonic()
         if "partitionTag" in fields:
             self._received.append({name: fields.get(name, 0) for name in ("tag", "partition", "partitionTag")})
         if self._returned_keys:
@@ -2140,6 +2141,7 @@ class Consumer:
             self._busy_keys.discard(message.key)
         while message._after:
             message._after.pop()()
+        self._catches_up()
         self._pump()
         self._leave_when_done()
 

@@ -4,6 +4,7 @@ import { connect } from "../sluice.js";
 
 const { SLUICE_TENANT: tenant, SLUICE_KEY: key } = process.env;
 const say = (...words) => process.stdout.write(`${words.join(" ")}\n`);
+const BLOCK_MS = 6_000;
 const clients = new Map();
 /** For each worker with a message in hand, what takes the decision about it. */
 const waiting = new Map();
@@ -19,7 +20,10 @@ async function handle(id, message) {
   const decision = new Promise((decide) => waiting.set(id, decide));
   say(id, "got", message.text, message.deliveryCount);
   const action = await decision;
-  if (action !== "forget") {
+  if (action === "block") {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCK_MS);
+    message.ack();
+  } else if (action !== "forget") {
     message[action]();
   }
 }
@@ -35,7 +39,10 @@ const commands = {
     await client.consume(queue, (message) => handle(id, message), { prefetch: Number(prefetch), autoAck: false, ...of });
     say(id, "ready");
   },
-  publish: (id, queue, messageKey, body) => clients.get(id).publish(queue, body, { key: messageKey }),
+  async publish(id, queue, messageKey, body) {
+    await clients.get(id).publish(queue, body, { key: messageKey });
+    say(id, "stored");
+  },
   decide: async (id, action) => waiting.get(id)(action),
   close: async (id) => clients.get(id)?.close({ timeoutMs: 0 }),
 };

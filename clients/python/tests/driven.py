@@ -3,11 +3,13 @@
 import asyncio
 import os
 import sys
+import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parent.parent))
 import sluice
 
+BLOCK_S = 6
 clients = {}
 # For each worker with a message in hand, the future of the decision about it.
 waiting = {}
@@ -38,7 +40,10 @@ async def worker(name, port, queue, prefetch, *subscription):
         waiting[name] = asyncio.get_running_loop().create_future()
         say(name, "got", message.text, message.delivery_count)
         action = await waiting[name]
-        if action != "forget":
+        if action == "block":
+            time.sleep(BLOCK_S)
+            message.ack()
+        elif action != "forget":
             getattr(message, action)()
 
     of = {"subscription": subscription[0], "durable": subscription[1] == "true"} if subscription else {}
@@ -49,6 +54,7 @@ async def worker(name, port, queue, prefetch, *subscription):
 
 async def publish(name, queue, key, body):
     await clients[name].publish(queue, body, key=key)
+    say(name, "stored")
 
 
 async def decide(name, action):

@@ -78,13 +78,13 @@ public final class Consumer implements AutoCloseable {
     /** The message leaves the inbox. */
     void opened(Delivery delivery) {
         if (channel.ordersByKey()) {
-            open.add(delivery);
+            open.add(delivery, count -> channel.exceedsPrefetchTwice(count - 1, 0));
         }
     }
 
     void opened(DeliveryBatch batch) {
         if (channel.ordersByKey()) {
-            batch.forEach(open::add);
+            batch.forEach(this::opened);
         }
     }
 

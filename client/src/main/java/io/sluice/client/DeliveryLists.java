@@ -27,14 +27,21 @@ final class DeliveryLists {
         this.autoAck = autoAck;
     }
 
-    void add(Delivery delivery) {
-        // The messages of a list that failed come again one by one, so that the one at fault shows.
-        boolean alone = delivery.deliveryCount() > 1;
-        if (alone) {
+    /** The messages of a list that failed come again one by one, so that the one at fault shows. */
+    private static boolean goesAlone(Delivery delivery) {
+        return delivery.deliveryCount() > 1;
+    }
+
+    /** Call it before the message counts as begun, since it may run the handler. */
+    void makeWayFor(Delivery next) {
+        if (goesAlone(next)) {
             flush();
         }
+    }
+
+    void add(Delivery delivery) {
         gathered.add(delivery);
-        if (alone || gathered.size() == taker.maxCount()) {
+        if (goesAlone(delivery) || gathered.size() == taker.maxCount()) {
             flush();
         } else if (!flushIsDue) {
             flushIsDue = true;

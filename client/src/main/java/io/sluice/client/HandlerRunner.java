@@ -149,6 +149,9 @@ final class HandlerRunner {
             return start;
         }
         for (Delivery delivery : batch) {
+            if (lists != null) {
+                lists.makeWayFor(delivery);
+            }
             Start start = begin(run, delivery.tag());
             if (start != Start.NOW) {
                 return start;

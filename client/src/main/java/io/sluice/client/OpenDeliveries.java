@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import java.util.Iterator;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,19 +15,26 @@ final class OpenDeliveries {
     /** Read without the lock at each ack; most queues have no order by key. */
     private volatile boolean used;
 
-    synchronized void add(Delivery delivery) {
+    /** @param tooMany whether the server cannot hold so many for this consumer */
+    synchronized void add(Delivery delivery, IntPredicate tooMany) {
         if (delivery.generation() != generation) {
             byTag.clear();
             generation = delivery.generation();
         }
         used = true;
         byTag.put(delivery.tag(), delivery);
+        // An application need not settle the messages that returned behind another one of their key.
+        if (tooMany.test(byTag.size())) {
+            byTag.pollFirstEntry();
+        }
     }
 
     void settled(long ofGeneration, long firstTag, long lastTag) {
         if (used) {
             synchronized (this) {
-                if (ofGeneration == generation) {
+                if (ofGeneration == generation && firstTag == lastTag) {
+                    byTag.remove(firstTag);
+                } else if (ofGeneration == generation) {
                     byTag.subMap(firstTag, true, lastTag, true).clear();
                 }
             }

@@ -80,7 +80,7 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
     }
 
     private void expired(long tag) {
-        timer.beginGrace();
+        timer.beginGrace(false);
         client.parts().owed().forget(Objects.requireNonNull(unackedAddresses.get(tag)));
         conclude(tag, false);
     }

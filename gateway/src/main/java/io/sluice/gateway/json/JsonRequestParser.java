@@ -38,10 +38,10 @@ final class JsonRequestParser {
     private static final Set<String> RECEIVED_FIELDS = names("tag count partition partitionTag");
     private static final Set<String> REQUEST_FIELDS = names(
             OF_MESSAGE,
-            "op id tenant client heartbeatMs resumeToken durability partitions",
+            "op id tenant client heartbeatMs resumeToken durability partitions ackOverdue",
             "group producer seq overRate forget ack publish settle",
             "subscription filter where start expireAfterMs exclusive seek durable delete",
-            "consumer consumerId prefetch prefetchBytes lastTag received tags outcome requeue",
+            "consumer consumerId prefetch prefetchBytes lastTag received tags outcome requeue postpone",
             "maxMessages maxBytes waitMs leaseMs action receipts to count timeoutMs");
 
     /** A shared cache would retain thousands of names of 50,000 characters, also those of skipped fields. */

@@ -30,6 +30,8 @@ final class AckTimeout {
 
         SubscriptionSpec spec();
 
+        boolean ordersByKey();
+
         /**
          * Fails the message, and lets the timer watch the next one.
          *
@@ -72,12 +74,12 @@ final class AckTimeout {
             scope.link.ackOverdue(owner.handle(), tag);
             return;
         }
-        timer.beginGrace();
+        timer.beginGrace(owner.ordersByKey());
         // A client that can resume also subscribes again when its consumer is closed, and drops what it has prefetched.
         boolean mayClose = scope.has(Trait.RESUMABLE)
                 && scope.wants(Features.SETTLED)
                 && PartitionedQueue.allowsRestart(scope, queue, owner.spec());
-        if (mayClose) {
+        if (mayClose && owner.ordersByKey()) {
             scope.late = new Late(queue.address(), timer);
         }
         owner.takeBack(tag, mayClose);

@@ -385,6 +385,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         settles = new SettleBatcher(commands, subscribed.epoch());
         ordersByKey = subscribed.ordersByKey();
         handle = handles == null ? 1 : handles.opened(this);
+        PlainAckTimeout timeout = handles == null ? null : new PlainAckTimeout(scope, queue, this, handle, ordersByKey);
+        deliveries.open(handle, timeout, this::followPrefetch);
         long id = handles == null
                 ? 0
                 : scope.consumerIds.told(scope.shards.origin().pack(), queue, sender);
@@ -396,8 +398,6 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
                 subscribed.ordersByKey(),
                 subscribed.bounds(),
                 !resumed && PartitionedQueue.outlastsConsumers(scope, queue, spec)));
-        PlainAckTimeout timeout = handles == null ? null : new PlainAckTimeout(scope, queue, this, handle);
-        deliveries.open(handle, timeout, this::followPrefetch);
         if (resumed) {
             prefetch.send();
         }

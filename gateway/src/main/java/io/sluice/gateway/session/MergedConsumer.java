@@ -367,6 +367,11 @@ final class MergedConsumer implements ClientConsumer, AckTimeout.Owner {
     }
 
     @Override
+    public boolean ordersByKey() {
+        return settlements.ordersByKey;
+    }
+
+    @Override
     public void takeBack(long tag, boolean mayClose) {
         if (state == State.ACTIVE && settlements.fail(tag) && mayClose) {
             fail(ErrorCode.UNAVAILABLE, TimeOutCommand.CLOSED);

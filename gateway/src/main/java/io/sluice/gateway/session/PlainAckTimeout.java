@@ -16,12 +16,14 @@ import io.sluice.queuegroups.api.command.TimeOutCommand;
 final class PlainAckTimeout implements AckTimeout.Owner {
     private final ConsumerSession consumer;
     private final int handle;
+    private final boolean ordersByKey;
     private final UnackedShare unacked;
     private final AckTimeout timeout;
 
-    PlainAckTimeout(SessionScope scope, QueueRef queue, ConsumerSession consumer, int handle) {
+    PlainAckTimeout(SessionScope scope, QueueRef queue, ConsumerSession consumer, int handle, boolean ordersByKey) {
         this.consumer = consumer;
         this.handle = handle;
+        this.ordersByKey = ordersByKey;
         this.unacked = consumer.deliveries().unacked();
         this.timeout = new AckTimeout(scope, queue, this);
     }
@@ -63,6 +65,11 @@ final class PlainAckTimeout implements AckTimeout.Owner {
     @Override
     public SubscriptionSpec spec() {
         return consumer.spec();
+    }
+
+    @Override
+    public boolean ordersByKey() {
+        return ordersByKey;
     }
 
     /** If the command is lost, the shard's next notice names the same message. */

@@ -321,7 +321,10 @@ final class Session implements Operations {
             scope.require(Features.SUBSCRIPTION_OPTIONS, "SET_PREFETCH");
         }
         long others = prefetchBytes() - consumer.prefetchBytes();
-        consumer.setPrefetch(wish, Prefetch.bounded(wish.count(), wish.bytes(), others, scope.loop.settings()), answer);
+        // A worker that has paused after a timeout would stay at 0 if the quota refused its former prefetch.
+        boolean resumes = scope.wants(Features.OVERDUE_ACKS) && consumer.view().prefetch() == 0;
+        int count = resumes ? (int) Math.min(wish.count(), scope.flow.gate.maxUnacked()) : wish.count();
+        consumer.setPrefetch(wish, Prefetch.bounded(count, wish.bytes(), others, scope.loop.settings()), answer);
     }
 
     @Nullable

@@ -27,7 +27,7 @@ public interface ConsumerControl {
 
     /**
      * For a protocol that may keep deliveries back: the client was sent the messages up to this tag. From the first
-     * call on, {@code ackTimeoutMs} does not run for later ones.
+     * call on, later ones count as held back for their {@link io.sluice.gateway.spi.session.AckTimer}.
      */
     void written(long tag);
 }

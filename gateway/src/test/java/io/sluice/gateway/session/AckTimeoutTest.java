@@ -18,6 +18,7 @@ import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.tenantmanager.api.ScopedLimit;
 import java.nio.ByteBuffer;
@@ -42,7 +43,7 @@ final class AckTimeoutTest {
     private static final long OF_FORMAT_5 = Features.SETTLED;
     private static final long CURRENT = Features.SETTLED | Features.OVERDUE_ACKS;
 
-    private final AdapterRig rig = new AdapterRig(true);
+    private AdapterRig rig = new AdapterRig(true);
 
     private PartitionClient client(long features) {
         return new PartitionClient(rig, new byte[0], features);
@@ -268,6 +269,54 @@ final class AckTimeoutTest {
         rig.passEverywhere(2 * STEP_MS);
         assertThat(worker.drain()).containsExactly("k:0", "k:1");
         assertThat(mostFailures(worker)).isZero();
+    }
+
+    private static Nack nack(PartitionClient client, Nack.Outcome outcome, long tag) {
+        return new Nack(client.handle, outcome, 0, Ranges.of(tag, tag));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void theJobBehindALateOneGetsItsWholeTime(int partitions) {
+        define(partitions, "k:0", "k:1", "other:0");
+        PartitionClient worker = client(CURRENT).subscribe(3, NONE);
+        Got late = worker.read().get(0);
+        rig.passEverywhere(TIMEOUT_MS + STEP_MS);
+        worker.send(nack(worker, Nack.Outcome.REQUEUE, 1)).send(nack(worker, Nack.Outcome.RELEASE, 2));
+        rig.passEverywhere(TIMEOUT_MS - 4 * STEP_MS);
+        worker.ack(late);
+        rig.passEverywhere(TIMEOUT_MS - STEP_MS);
+
+        assertThat(worker.link.all(AckOverdue.class)).containsExactly(new AckOverdue(worker.handle, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aRedeliveryThatWaitsForItsKeyKeepsTheGraceWhileOtherKeysAreAcked(int partitions) {
+        define(partitions, "k:0");
+        PartitionClient worker = client(OF_FORMAT_5).subscribe(3, NONE);
+        rig.passEverywhere(TIMEOUT_MS + 2 * STEP_MS);
+        assertThat(worker.read()).hasSize(2);
+        client(PLAIN).publish(0, "other:0");
+        assertThat(worker.drain()).hasSize(1);
+        rig.passEverywhere(3 * TIMEOUT_MS);
+
+        assertThat(mostFailures(worker)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aPausedWorkerResumesWithinItsQuota(int partitions) {
+        rig = new AdapterRig();
+        define(partitions, "k:0");
+        PartitionClient worker = client(CURRENT).subscribe(10, NONE);
+        worker.read();
+        worker.send(new SetPrefetch(worker.handle, 0, 0)).send(nack(worker, Nack.Outcome.RELEASE, 1));
+        rig.tenants.gate(AdapterRig.ACME).maxUnacked = 5;
+        worker.send(new SetPrefetch(worker.handle, 10, 0));
+        rig.passEverywhere(STEP_MS);
+
+        assertThat(worker.drain()).containsExactly("k:0");
     }
 
     @Test

@@ -10,6 +10,9 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.TimeOutCommand;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Queues that are paused, and consumers that hold a message for too long. */
@@ -65,6 +68,29 @@ class HeldBackTest {
         assertThat(h.ids(again)).containsExactly(2L);
         assertThat(only(again, Effect.Deliver.class).get(0).deliveryCount()).isEqualTo(2);
         assertThat(h.stats(QUEUE).unacked()).isEqualTo(2);
+    }
+
+    @Test
+    void fromFormat6OnOnlyTheGatewayTakesAMessageBack() {
+        h.apply(new RaiseVersionCommand(6).forShard());
+        h.queue(QUEUE, TIMED);
+        int epoch = subscribe(1, 3);
+        clients.send(QUEUE, plain(1, 2));
+        for (int round = 0; round < 2; round++) {
+            var due = h.tick(1_000);
+            assertThat(h.ids(due)).isEmpty();
+            assertThat(only(due, ShardEvent.AckOverdue.class))
+                    .containsExactly(new ShardEvent.AckOverdue(1, epoch, 1, 1_000));
+            h.restart();
+        }
+        assertThat(timeOut(epoch + 1)).as("another epoch").isEmpty();
+        assertThat(timeOut(epoch)).containsExactly(1L);
+        assertThat(timeOut(epoch)).as("a repeat").isEmpty();
+    }
+
+    private List<Long> timeOut(int epoch) {
+        return h.ids(
+                h.apply(new TimeOutCommand(epoch, 1, true).from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 1)));
     }
 
     @Test

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
  *   <li>while the node holds the client back, for at most {@link #MAX_HELD_TIMEOUTS} timeouts or {@link #MIN_HELD_MS}.
  * </ul>
  *
- * <p>After a timeout the client may still be busy with the late message, so the next one has a <em>grace</em>. That
- * ends with the client's next settlement, and is given only once until then. <em>Confined to:</em> one event loop.
+ * <p>After a timeout the client may still be busy with the late message, so none expires during a <em>grace</em>.
+ * A client that settles nothing gets only one. <em>Confined to:</em> one event loop.
  */
 public final class AckTimer {
     public static final int GRACE_TIMEOUTS = 5;
@@ -37,7 +37,10 @@ public final class AckTimer {
 
     private long notBeforeMs = Long.MIN_VALUE;
     private long graceEndMs = NO_GRACE;
-    private long lastEarlierTag;
+    /** The message whose settlement ends the grace; 0 if any does. */
+    private long lateTag;
+
+    private boolean settledSinceGrace = true;
     private boolean armed;
 
     /**
@@ -87,24 +90,33 @@ public final class AckTimer {
 
     /** The client has settled these tags. Call it before {@link #watch}. */
     public void settled(long firstTag, long lastTag) {
-        graceEndMs = NO_GRACE;
-        long earlierTag = Math.min(lastTag, tag - 1);
-        if (firstTag <= earlierTag && earlierTag > lastEarlierTag) {
-            lastEarlierTag = earlierTag;
+        settledSinceGrace = true;
+        if (lateTag == 0 || (firstTag <= lateTag && lateTag <= lastTag)) {
+            graceEndMs = NO_GRACE;
+        }
+        if (firstTag < tag) {
             restart();
         }
     }
 
-    /** The expired message is taken from the client. Call it before {@link #watch}. */
-    public void beginGrace() {
-        if (graceEndMs == NO_GRACE) {
+    /**
+     * The expired message is taken from the client. Call it before {@link #watch}.
+     *
+     * @param holdsKey whether the late job can hold up further messages although the client settles others
+     */
+    public void beginGrace(boolean holdsKey) {
+        if (settledSinceGrace) {
+            settledSinceGrace = false;
             graceEndMs = nowMs() + GRACE_TIMEOUTS * timeoutMs;
+            lateTag = holdsKey ? tag : 0;
         }
     }
 
-    /** Continues the grace of the consumer that this one replaces. */
+    /** Continues the grace of the consumer that this one replaces. The late message can no longer be settled. */
     public void inheritGrace(AckTimer earlier) {
         graceEndMs = earlier.graceEndMs;
+        settledSinceGrace = earlier.settledSinceGrace;
+        lateTag = Long.MAX_VALUE;
     }
 
     private long dueMs() {

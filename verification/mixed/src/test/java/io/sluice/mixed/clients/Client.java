@@ -54,6 +54,9 @@ public interface Client {
         return true;
     }
 
+    /** For pull receives, in place of {@link #LEASE_SECONDS}. Call it before {@link #subscribe}. */
+    default void setLeaseSeconds(int seconds) {}
+
     /** Returns whether the protocol can change it. @param count 0 stops the deliveries */
     default boolean setPrefetch(int count, int bytes) throws Exception {
         return false;

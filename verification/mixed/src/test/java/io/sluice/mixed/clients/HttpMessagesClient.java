@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpMessagesClient implements Client {
     private final Door door;
     private JsonObject receive = new JsonObject();
+    private int leaseSeconds = LEASE_SECONDS;
 
     HttpMessagesClient(Door door) {
         this.door = door;
@@ -37,8 +38,13 @@ public final class HttpMessagesClient implements Client {
     }
 
     @Override
+    public void setLeaseSeconds(int seconds) {
+        leaseSeconds = seconds;
+    }
+
+    @Override
     public void subscribe(Target target, String subscription) {
-        receive = JsonObject.of("queue", target.toString(), "maxMessages", 1, "leaseMs", LEASE_SECONDS * 1000);
+        receive = JsonObject.of("queue", target.toString(), "maxMessages", 1, "leaseMs", leaseSeconds * 1000);
         if (!subscription.isEmpty()) {
             receive.put("subscription", subscription).put("filter", "#");
         }

@@ -29,6 +29,7 @@ public final class SqsHttpClient implements Client {
 
     private final Door door;
     private @Nullable Target source;
+    private int leaseSeconds = LEASE_SECONDS;
 
     SqsHttpClient(Door door) {
         this.door = door;
@@ -94,13 +95,18 @@ public final class SqsHttpClient implements Client {
     }
 
     @Override
+    public void setLeaseSeconds(int seconds) {
+        leaseSeconds = seconds;
+    }
+
+    @Override
     public void subscribe(Target target, String subscription) {
         source = target;
     }
 
     @Override
     public @Nullable Delivery next(int waitMs) throws GeneralSecurityException {
-        Reply reply = call("ReceiveMessage", source, JsonObject.of("VisibilityTimeout", LEASE_SECONDS));
+        Reply reply = call("ReceiveMessage", source, JsonObject.of("VisibilityTimeout", leaseSeconds));
         for (JsonObject got : Reply.rows(reply.json(), "Messages")) {
             JsonObject handle = JsonObject.of("ReceiptHandle", got.getString("ReceiptHandle"));
             return new Delivery(got.getString("Body"), "", how -> {

@@ -11,20 +11,20 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that all runs of a test share, and their HTTP ports. <em>Confined to:</em> the test's thread. */
+/** The nodes that all runs of a test share, and their HTTP ports. Each thread has its own HTTP links. */
 public final class Nodes implements AutoCloseable {
     public static final int SHARD_COUNT = 3;
 
     private final LocalCluster cluster;
     private final String operator;
     private final ErrorLog errors;
-    private final Map<String, HttpLink> links = new HashMap<>();
+    private final Map<String, HttpLink> links = new ConcurrentHashMap<>();
     private final HttpClient webSockets = HttpClient.newHttpClient();
 
     public Nodes(int count, Path data) throws IOException {
@@ -68,7 +68,9 @@ public final class Nodes implements AutoCloseable {
 
     /** Every request over HTTP passes here, so that no status 500 is missed. */
     public Reply send(int node, String method, String path, Map<String, String> headers, byte[] body) {
-        Reply reply = links.computeIfAbsent(node(node).http(), address -> new HttpLink(URI.create(address)))
+        URI address = URI.create(node(node).http());
+        Reply reply = links.computeIfAbsent(
+                        address + " " + Thread.currentThread().getName(), any -> new HttpLink(address))
                 .send(method, path, headers, body);
         if (reply.status() == 500) {
             throw new Finding(Finding.Rule.NODES, method + " " + path + " answers 500: " + reply.text());
