@@ -41,6 +41,7 @@ final class VertxWorker implements Client {
     public void subscribe(Target target, String subscription) {
         client.consumer(target.toString(), ConsumerOptions.DEFAULT.withPrefetch(PREFETCH, 0))
                 .await()
+                .setCloseWaitMs(0)
                 .handler(got -> deliveries.add(new Delivery(
                         got.bodyAsString(), "", how -> (how == Settlement.ACK ? got.ack() : got.nack()).await())));
     }
@@ -50,9 +51,8 @@ final class VertxWorker implements Client {
         return deliveries.poll(waitMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Without the wait for the messages that it has forgotten. */
     @Override
     public void close(boolean abruptly) {
-        client.unwrap().close();
+        client.close().await();
     }
 }
