@@ -142,6 +142,8 @@ public enum FormatFeature {
     OVER_RATE_RESET(5),
     /** A stream confirms a batch as a repeat only if its messages have the digest of the stored ones. */
     BATCH_DIGESTS(5),
+    /** The leader gives a batch in a sealed entry a digest under its tenant's storage key. */
+    KEYED_DIGESTS(6),
     /** A tenant can name its owner and its contact. */
     TENANT_OWNERS(5),
     /** Shards tell the last hour and the bindings of a queue, and the rates of exchanges. */
@@ -164,6 +166,8 @@ public enum FormatFeature {
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */
     KAFKA_TRANSACTIONS(5),
+    /** Waits that Sluice causes extend the timeout of such a transaction, and its producer can go on after one. */
+    TRANSACTION_EXTENSIONS(6),
     /** A deleted subscription is kept for a grace period. */
     KEPT_SUBSCRIPTIONS(5),
     /** Shards note when queues, subscriptions, exchanges and bindings were last used, and nodes do so for keys. */

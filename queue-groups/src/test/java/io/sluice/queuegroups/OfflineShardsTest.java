@@ -62,7 +62,8 @@ class OfflineShardsTest {
     }
 
     private void append(boolean encrypted, ShardCommand command) {
-        EntrySealer sealer = new EntrySealer(() -> encrypted, id -> new SecretKeySpec(new byte[32], "HmacSHA256"));
+        EntrySealer sealer =
+                new EntrySealer(() -> encrypted, id -> new SecretKeySpec(new byte[32], "HmacSHA256"), () -> 1);
         sealer.begin();
         assertThat(sealer.admits(command)).isTrue();
         ByteBuffer target = ByteBuffer.allocate(4096);

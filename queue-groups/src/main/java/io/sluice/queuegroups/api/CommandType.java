@@ -162,6 +162,7 @@ public enum CommandType {
                 : 0;
         known |= this == PUBLISH && FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0;
         known |= this == PUBLISH && FormatFeature.KAFKA_TRANSACTIONS.isIn(layout) ? ShardCommand.UNCOMMITTED : 0;
+        known |= this == PUBLISH && FormatFeature.KEYED_DIGESTS.isIn(layout) ? ShardCommand.KEYED_DIGEST : 0;
         known |= this == PUBLISH && FormatFeature.EARLY_CONFIRMS.isIn(layout) ? ShardCommand.EARLY_CONFIRM : 0;
         known |= this == FORWARD && FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0;
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;

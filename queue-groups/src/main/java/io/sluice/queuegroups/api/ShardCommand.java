@@ -67,6 +67,9 @@ public record ShardCommand(
     /** Of a PUBLISH with a stamp, from layout 5 on: the batch belongs to its producer's open transaction. */
     public static final int UNCOMMITTED = 0x100;
 
+    /** Of a PUBLISH with a stamp, from layout 6 on: the leader has added a digest under the tenant's storage key. */
+    public static final int KEYED_DIGEST = 0x8000;
+
     /** Of a PUBLISH, from layout 6 on: partition 0 confirms the messages that it forwards. */
     public static final int EARLY_CONFIRM = 0x200;
 

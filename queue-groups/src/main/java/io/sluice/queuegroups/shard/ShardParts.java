@@ -143,7 +143,8 @@ final class ShardParts {
         this.requests = new ShardRequests(context, replica, node, leader, internalAnswers, shardFigures);
         if (!ShardNumbers.isMemoryShard(shard)) {
             ShardMeters.watch(env.meters(), shard, machine);
-            leader.sealWith(new EntrySealer(env.tenants()::encrypts, env.tenants()::storageKey));
+            leader.sealWith(
+                    new EntrySealer(env.tenants()::encrypts, env.tenants()::storageKey, machine::machineVersion));
         }
     }
 

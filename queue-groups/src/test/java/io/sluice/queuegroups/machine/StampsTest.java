@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
@@ -11,6 +12,7 @@ import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
+import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
@@ -36,6 +38,7 @@ class StampsTest {
 
     private final TwoShards two = new TwoShards((shard, sent) -> {});
     private final long[] sequences = {0, 1, 1};
+    private int version = FormatFeature.KAFKA.since();
 
     StampsTest() {
         two.shards.forEach(shard -> shard.apply(new RaiseVersionCommand(FormatFeature.KAFKA.since()).forShard()));
@@ -82,8 +85,12 @@ class StampsTest {
     }
 
     private void keepDigests() {
-        two.shards.forEach(
-                shard -> shard.apply(new RaiseVersionCommand(FormatFeature.BATCH_DIGESTS.since()).forShard()));
+        raiseTo(FormatFeature.BATCH_DIGESTS);
+    }
+
+    private void raiseTo(FormatFeature feature) {
+        version = feature.since();
+        two.shards.forEach(shard -> shard.apply(new RaiseVersionCommand(version).forShard()));
     }
 
     private Object outcome(ShardCommand command) {
@@ -142,18 +149,84 @@ class StampsTest {
         assertThat(two.of(1).stats(QUEUE).ready()).isEqualTo(6);
     }
 
+    @Test
+    void otherEncryptedMessagesWithAKnownStampAreRefusedAlsoAfterARestart() {
+        raiseTo(FormatFeature.KEYED_DIGESTS);
+        ShardCommand stored = three(0, 0, same -> same);
+        assertThat(List.of(sealed(stored), sealed(stored))).containsOnly(1L);
+        for (Runnable change : List.<Runnable>of(() -> {}, () -> two.of(1).restart())) {
+            change.run();
+            assertThat(List.of(
+                            sealed(three(0, 0, first -> first.withKey("b"))),
+                            sealed(three(0, 1, middle -> middle.withBody(9)))))
+                    .containsOnly(ErrorCode.CONFLICT);
+            assertThat(sealed(three(0, 0, same -> same))).isEqualTo(1L);
+        }
+        assertThat(two.of(1).stats(QUEUE).ready()).isEqualTo(3);
+    }
+
+    @Test
+    void aRepeatIsRecognizedUnderAnotherStorageKeyAndAfterASwitch() {
+        raiseTo(FormatFeature.KEYED_DIGESTS);
+        assertThat(List.of(
+                        sealed(three(0, 0, same -> same)),
+                        sealed(three(0, 0, same -> same), "after an import"),
+                        outcome(three(0, 0, same -> same))))
+                .containsOnly(1L);
+        assertThat(List.of(outcome(three(3, 0, same -> same)), sealed(three(3, 0, same -> same))))
+                .containsOnly(4L);
+    }
+
+    @Test
+    void aKeyedDigestDependsOnTheKeyAndTheStampButNotOnTheWayOfItsCommand() {
+        raiseTo(FormatFeature.KEYED_DIGESTS);
+        ShardCommand local = three(0, 0, same -> same).placed();
+        ByteBuffer whole = ByteBuffer.allocate(local.sizeBytes() - ShardCommand.HEADER_BYTES)
+                .put(local.head().duplicate())
+                .put(local.tail().duplicate())
+                .flip();
+        ShardCommand remote = new ShardCommand(
+                local.type(), local.layout(), local.flags(), Harness.TENANT, 1, 1, 1, whole, ByteBuffer.allocate(0));
+
+        assertThat(keyedDigest(remote, "k")).isEqualTo(keyedDigest(local, "k"));
+        assertThat(List.of(
+                        keyedDigest(local, "k"), keyedDigest(local, "l"), keyedDigest(three(3, 0, same -> same), "k")))
+                .doesNotHaveDuplicates();
+    }
+
+    private int keyedDigest(ShardCommand command, String key) {
+        EntrySealer sealer = sealer(key);
+        sealer.begin();
+        ShardCommand logged = sealer.forEntry(command);
+        assertThat(CommandCheck.problem(logged)).isNull();
+        assertThat(logged.flags()).isEqualTo(command.flags() | ShardCommand.KEYED_DIGEST);
+        return (int) PublishCommand.read(new PayloadReader(logged)).keyedDigest();
+    }
+
     /** The outcome in an encrypted entry. */
     private Object sealed(ShardCommand command) {
-        EntrySealer sealer = new EntrySealer(() -> true, tenant -> new SecretKeySpec(new byte[32], "HmacSHA256"));
+        return sealed(command, "k");
+    }
+
+    private EntrySealer sealer(String key) {
+        return new EntrySealer(
+                () -> true, tenant -> new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"), () -> version);
+    }
+
+    private Object sealed(ShardCommand command, String key) {
+        EntrySealer sealer = sealer(key);
         ByteBuffer entry = ByteBuffer.allocate(10_000);
         ShardEntryWriter writer = new ShardEntryWriter(entry);
         sealer.begin();
-        assertThat(sealer.admits(command) && writer.tryAdd(command)).isTrue();
+        assertThat(sealer.admits(command) && writer.tryAdd(sealer.forEntry(command)))
+                .isTrue();
         int bytes = writer.finish(two.of(1).nowMs).remaining();
         ShardEvent event = Harness.only(
                         two.of(1).applyEntry(sealer.seal(entry.clear().position(bytes))), ShardEvent.class)
                 .get(0);
-        return event instanceof ShardEvent.Confirmed confirmed ? confirmed.firstOffset() : event;
+        return event instanceof ShardEvent.Confirmed confirmed
+                ? confirmed.firstOffset()
+                : ((ShardEvent.Rejected) event).code();
     }
 
     @Test

@@ -23,12 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Layout 4 has {@link ShardCommand#FENCED}: each section ends with {@code u64 presence}. With
  * {@link ShardCommand#STAMPED}, {@code u64 producerId, u32 epoch, u32 sequence, u8 leads} follow the only section.
- * Layout 5 has {@link ShardCommand#UNCOMMITTED}.
+ * Layout 5 has {@link ShardCommand#UNCOMMITTED}. In layout 6, {@code u64 digest} follows the stamp with
+ * {@link ShardCommand#KEYED_DIGEST}.
  *
  * @param atomic flag 1: all messages or none; otherwise those that fit are taken and the rest is rejected
  * @param acks without any, flag 2 is not set; with some, flag 1 is set too
  * @param messages those of all sections in wire form, each validated
  * @param transaction flag 4, with flag 1: the whole command has one sequence
+ * @param keyedDigest of a stamped batch in a sealed entry; else 0
  */
 public record PublishCommand(
         int epoch,
@@ -38,7 +40,8 @@ public record PublishCommand(
         List<Ack> acks,
         ByteBuffer messages,
         @Nullable TransactionParts transaction,
-        @Nullable Stamp stamp)
+        @Nullable Stamp stamp,
+        long keyedDigest)
         implements Payload {
 
     private static final int ATOMIC = 1;
@@ -74,6 +77,19 @@ public record PublishCommand(
 
     /** A pulled message that is done; see {@link SettleReceiptsCommand.Settlement}. */
     public record Ack(long groupId, long queueId, long subscriptionId, long tag, long position) {}
+
+    /** One as a gateway sends it. */
+    public PublishCommand(
+            int epoch,
+            long firstSequence,
+            boolean atomic,
+            List<Section> sections,
+            List<Ack> acks,
+            ByteBuffer messages,
+            @Nullable TransactionParts transaction,
+            @Nullable Stamp stamp) {
+        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, stamp, 0);
+    }
 
     /** One without a stamp. */
     public PublishCommand(
@@ -150,6 +166,9 @@ public record PublishCommand(
 
     @Override
     public int layout() {
+        if (keyedDigest != 0) {
+            return FormatFeature.KEYED_DIGESTS.since();
+        }
         if (stamp != null) {
             return (stamp.transactional() ? FormatFeature.KAFKA_TRANSACTIONS : FormatFeature.KAFKA).since();
         }
@@ -172,6 +191,7 @@ public record PublishCommand(
                 | (isFenced() ? ShardCommand.FENCED : 0)
                 | (stamp == null ? 0 : ShardCommand.STAMPED)
                 | (stamp != null && stamp.transactional() ? ShardCommand.UNCOMMITTED : 0)
+                | (keyedDigest == 0 ? 0 : ShardCommand.KEYED_DIGEST)
                 | (isRouted() ? ROUTED : 0);
     }
 
@@ -203,6 +223,27 @@ public record PublishCommand(
         if (stamp != null) {
             out.i64(stamp.producerId()).i32(stamp.epoch()).i32(stamp.sequence()).u8(stamp.leads() ? 1 : 0);
         }
+        if (keyedDigest != 0) {
+            out.i64(keyedDigest);
+        }
+    }
+
+    /** The same command with that digest. @param original that this was read from, whose flags stay */
+    public ShardCommand withKeyedDigest(ShardCommand original, long digest) {
+        ByteBuffer all = original.tail().hasRemaining() ? original.tail() : messages;
+        ShardCommand made = new PublishCommand(
+                        epoch, firstSequence, atomic, sections, acks, all, transaction, stamp, digest)
+                .from(original.tenantId(), original.groupId(), original.origin(), original.sender());
+        return new ShardCommand(
+                made.type(),
+                Math.max(made.layout(), original.layout()),
+                made.flags() | original.flags(),
+                made.tenantId(),
+                made.groupId(),
+                made.origin(),
+                made.sender(),
+                made.head(),
+                made.tail());
     }
 
     @Override
@@ -250,8 +291,9 @@ public record PublishCommand(
         List<Ack> acks = acks(in.flags()) ? readAcks(in) : List.of();
         TransactionParts transaction = isTransaction(in.flags()) ? TransactionParts.read(in, sectionCount) : null;
         Stamp stamp = (in.flags() & ShardCommand.STAMPED) == 0 ? null : readStamp(in, sectionCount);
-        return new PublishCommand(
-                epoch, firstSequence, (in.flags() & ATOMIC) != 0, sections, acks, in.rest(), transaction, stamp);
+        long digest = (in.flags() & ShardCommand.KEYED_DIGEST) == 0 ? 0 : in.i64();
+        boolean atomic = (in.flags() & ATOMIC) != 0;
+        return new PublishCommand(epoch, firstSequence, atomic, sections, acks, in.rest(), transaction, stamp, digest);
     }
 
     private static Stamp readStamp(PayloadReader in, int sectionCount) {

@@ -91,7 +91,7 @@ final class PublishCommands {
                         publish.sections().get(0).queueId(),
                         stamp,
                         known,
-                        producers.stamps.digestOf(publish.messages(), command.entry()));
+                        producers.stamps.digestOf(publish, command.entry()));
         repeat(client, producer, first, first + known - 1, knownOffset);
         if (first + known <= last) {
             Outcomes outcomes = new Outcomes(context, producers, client, producer, first + known);
@@ -116,7 +116,8 @@ final class PublishCommands {
         if (publish.atomic() && postponed > 0) {
             outcomes.overBudget(count, budget);
         } else if (stamp != null) {
-            batches.append(parts.get(0), stamp, publish.messages(), command.entry(), outcomes);
+            long digest = producers.stamps.digestOf(publish, command.entry());
+            batches.append(parts.get(0), stamp, digest, command.entry(), outcomes);
         } else if (publish.atomic() && context.shard().has(FormatFeature.SHARD_TRANSACTIONS)) {
             transact(client, acks, parts, command, outcomes);
         } else if (!publish.atomic() || canDoAll(acks, parts, command.entry(), outcomes)) {

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Stamp;
+import io.sluice.queuegroups.machine.entry.BatchDigest;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -12,9 +13,14 @@ import io.sluice.queuegroups.machine.state.StateWriter;
  * <p><em>Invariants:</em> their sequences have no gap, so each follows from the counts of the later ones.
  */
 final class StampHistory {
+    private static final int OFFSET_BITS = 56;
+
     final int epoch;
 
-    /** The newest first: {@link BatchDigest} and count in one number, then the offset. An unused place has zeros. */
+    /**
+     * The newest first: {@link BatchDigest} and count in one number, then the tag of the digest's key and the offset in
+     * another. An unused place has zeros.
+     */
     private final long[] batches = new long[2 * Stamp.REMEMBERED_BATCHES];
 
     private int nextSequence;
@@ -32,8 +38,17 @@ final class StampHistory {
         return (int) batches[place];
     }
 
-    private int digestAt(int place) {
-        return (int) (batches[place] >>> Integer.SIZE);
+    private long digestAt(int place) {
+        return BatchDigest.withKey((int) (batches[place + 1] >>> OFFSET_BITS), (int) (batches[place] >>> Integer.SIZE));
+    }
+
+    private long offsetAt(int place) {
+        return batches[place + 1] & (1L << OFFSET_BITS) - 1;
+    }
+
+    private void set(int place, int count, long digest, long firstOffset) {
+        batches[place] = pack((int) digest, count);
+        batches[place + 1] = (long) BatchDigest.keyTag(digest) << OFFSET_BITS | firstOffset;
     }
 
     long lastUsedMs() {
@@ -49,12 +64,10 @@ final class StampHistory {
         return placeOf(stamp, count) >= 0;
     }
 
-    /** The first offset of that batch, or 0 if it is not among these. Without a digest, the stamp decides. */
-    long offsetOf(Stamp stamp, int count, int digest) {
+    /** The first offset of that batch, or 0 if it is not among these. If digests cannot tell, the stamp decides. */
+    long offsetOf(Stamp stamp, int count, long digest) {
         int place = placeOf(stamp, count);
-        boolean same = place >= 0
-                && (digestAt(place) == digest || digestAt(place) == BatchDigest.NONE || digest == BatchDigest.NONE);
-        return same ? batches[place + 1] : 0;
+        return place < 0 || BatchDigest.differ(digestAt(place), digest) ? 0 : offsetAt(place);
     }
 
     private int placeOf(Stamp stamp, int count) {
@@ -68,17 +81,16 @@ final class StampHistory {
         return -1;
     }
 
-    void add(int sequence, int count, int digest, long firstOffset, long nowMs) {
+    void add(int sequence, int count, long digest, long firstOffset, long nowMs) {
         Check.that(batches[1] == 0 || sequence == nextSequence, "a batch leaves a gap in its producer's sequences");
         System.arraycopy(batches, 0, batches, 2, batches.length - 2);
-        batches[0] = pack(digest, count);
-        batches[1] = firstOffset;
+        set(0, count, digest, firstOffset);
         nextSequence = Stamp.next(sequence, count);
         lastUsedMs = nowMs;
     }
 
     void verify() {
-        Check.that(batches[1] > 0, "a stamp has no batch");
+        Check.that(offsetAt(0) > 0, "a stamp has no batch");
     }
 
     void write(StateWriter out) {
@@ -88,9 +100,12 @@ final class StampHistory {
         for (int i = 0; i < batches.length; i += 2) {
             sequence = Stamp.next(sequence, -countAt(i));
             out.varint(countAt(i) == 0 ? 0 : pack(sequence, countAt(i)));
-            out.varint(batches[i + 1]);
+            out.varint(offsetAt(i));
             if (countAt(i) != 0 && out.has(FormatFeature.BATCH_DIGESTS)) {
-                out.i32(digestAt(i));
+                out.i32((int) digestAt(i));
+            }
+            if (countAt(i) != 0 && out.has(FormatFeature.KEYED_DIGESTS)) {
+                out.u8(BatchDigest.keyTag(digestAt(i)));
             }
         }
     }
@@ -104,9 +119,10 @@ final class StampHistory {
             if (i == 0) {
                 history.nextSequence = Stamp.next((int) (sequenceAndCount >>> Integer.SIZE), count);
             }
-            history.batches[i + 1] = in.varint();
+            long firstOffset = in.varint();
             int digest = count != 0 && in.has(FormatFeature.BATCH_DIGESTS) ? in.i32() : BatchDigest.NONE;
-            history.batches[i] = pack(digest, count);
+            int keyTag = count != 0 && in.has(FormatFeature.KEYED_DIGESTS) ? in.u8() : 0;
+            history.set(i, count, BatchDigest.withKey(keyTag, digest), firstOffset);
         }
         return history;
     }

@@ -33,7 +33,7 @@ final class StampedBatches {
         this.stamps = group.producers().stamps;
     }
 
-    void append(PublishCommands.Part batch, Stamp stamp, ByteBuffer messages, ByteBuffer entry, Outcomes outcomes) {
+    void append(PublishCommands.Part batch, Stamp stamp, long digest, ByteBuffer entry, Outcomes outcomes) {
         Queue queue = batch.queue();
         int count = batch.count();
         if (queue == null) {
@@ -58,7 +58,6 @@ final class StampedBatches {
                     "the transaction is not open: it has timed out or was aborted, or another producer has its id");
             return;
         }
-        int digest = stamps.digestOf(messages, entry);
         long knownOffset = stamps.offsetOf(queueId, stamp, count, digest);
         // A match with a batch of an earlier transaction is no repeat: that batch may have been aborted.
         if (knownOffset != 0 && (branches == null || branches.includes(stamp, queueId, knownOffset))) {

@@ -2,7 +2,9 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Stamp;
+import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.entry.BatchDigest;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -76,20 +78,20 @@ final class Stamps implements IdleProducers {
         return Math.min(most, histories.size());
     }
 
-    /** A sealed entry has none: its checksums are encrypted, and differ in each attempt. */
-    int digestOf(ByteBuffer messages, ByteBuffer entry) {
+    /** In a sealed entry only the leader can give one: the checksums are encrypted, and differ in each attempt. */
+    long digestOf(PublishCommand batch, ByteBuffer entry) {
         return context.shard().has(FormatFeature.BATCH_DIGESTS) && !ShardEntry.isSealed(entry)
-                ? BatchDigest.of(messages)
-                : BatchDigest.NONE;
+                ? BatchDigest.withKey(0, BatchDigest.of(batch.messages()))
+                : batch.keyedDigest();
     }
 
     /** The first offset of a batch that is stored and remembered; else 0. */
-    long offsetOf(long queueId, Stamp stamp, int count, int digest) {
+    long offsetOf(long queueId, Stamp stamp, int count, long digest) {
         StampHistory history = find(queueId, stamp);
         return history == null ? 0 : history.offsetOf(stamp, count, digest);
     }
 
-    void stored(long queueId, Stamp stamp, int count, int digest, long firstOffset) {
+    void stored(long queueId, Stamp stamp, int count, long digest, long firstOffset) {
         Key key = new Key(queueId, stamp.producerId());
         StampHistory known = histories.remove(key);
         StampHistory history = known != null && known.epoch == stamp.epoch() ? known : new StampHistory(stamp.epoch());

@@ -309,16 +309,19 @@ public final class Proposer {
     private ByteBuffer pack(List<Pending> commands, long entryMs) {
         ShardCommand outage = outages.beginEntry(entryMs);
         int sizeBytes = ShardEntry.HEADER_BYTES + (outage == null ? 0 : outage.sizeBytes());
+        List<ShardCommand> logged = new ArrayList<>(commands.size());
         for (Pending pending : commands) {
-            sizeBytes += pending.command().sizeBytes();
+            ShardCommand command = sealer.forEntry(pending.command());
+            logged.add(command);
+            sizeBytes += command.sizeBytes();
         }
         ByteBuffer target = ByteBuffer.allocate(sizeBytes + sealer.trailerBytes());
         ShardEntryWriter writer = new ShardEntryWriter(target);
         if (outage != null) {
             add(writer, outage);
         }
-        for (Pending pending : commands) {
-            add(writer, pending.command());
+        for (ShardCommand command : logged) {
+            add(writer, command);
         }
         writer.finish(entryMs);
         return sealer.seal(target);

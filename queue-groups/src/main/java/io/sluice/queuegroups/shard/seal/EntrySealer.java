@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.seal;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.machine.entry.CommandReader;
@@ -14,15 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The one place where bodies are encrypted: in a packed entry, before the log gets it. For each entry call {@link
- * #begin}, {@link #admits} for each command, then {@link #seal}.
+ * #begin}, {@link #admits} and {@link #forEntry} for each command, then {@link #seal}.
  *
- * <p><em>Invariants:</em> no command or message changes its size or position, so a machine needs no key.
+ * <p><em>Invariants:</em> encryption changes no size or position, so a machine needs no key.
  * <em>Confined to:</em> the shard's context.
  */
 public final class EntrySealer {
@@ -30,12 +32,13 @@ public final class EntrySealer {
     private static final int LEAST_SPAN_BYTES = 16 << 10;
 
     private static final int MOST_SPANS_OF_COMMAND = 64;
-    /** The largest trailer of an entry with one command. */
+    /** The most that sealing adds to an entry with one command. */
     public static final int MOST_BYTES_FOR_ONE =
-            SealTrailer.FIXED_BYTES + MOST_SPANS_OF_COMMAND * SealTrailer.SPAN_BYTES;
+            SealTrailer.FIXED_BYTES + MOST_SPANS_OF_COMMAND * SealTrailer.SPAN_BYTES + KeyedDigests.BYTES;
 
     private final BooleanSupplier enabled;
     private final LongFunction<@Nullable SecretKey> tenantKeys;
+    private final IntSupplier version;
     private final SecureRandom random = new SecureRandom();
     private final byte[] salt = new byte[SealTrailer.SALT_BYTES];
     private final Map<Long, SecretKey> entryKeys = new HashMap<>();
@@ -43,19 +46,21 @@ public final class EntrySealer {
     private boolean seals;
     private int mostSpans;
 
-    public EntrySealer(BooleanSupplier enabled, LongFunction<@Nullable SecretKey> tenantKeys) {
+    /** @param version the format version in force in the shard */
+    public EntrySealer(BooleanSupplier enabled, LongFunction<@Nullable SecretKey> tenantKeys, IntSupplier version) {
+        this.version = version;
         this.enabled = enabled;
         this.tenantKeys = tenantKeys;
     }
 
     /** Leaves every entry as it is. */
     public static EntrySealer off() {
-        return new EntrySealer(() -> false, tenantId -> null);
+        return new EntrySealer(() -> false, tenantId -> null, () -> 1);
     }
 
-    /** How large a batch may be so that its trailer fits too, if each command counts as 256 bytes or more. */
+    /** How large a batch may be so that trailer and digests fit too, if each command counts as 256 bytes or more. */
     public static int mostBatchBytes(int maxEntryBytes) {
-        return maxEntryBytes / 8 * 7;
+        return maxEntryBytes / 7 * 6;
     }
 
     public void begin() {
@@ -81,6 +86,14 @@ public final class EntrySealer {
         }
         mostSpans += Math.min(MOST_SPANS_OF_COMMAND, 1 + command.sizeBytes() / LEAST_SPAN_BYTES);
         return true;
+    }
+
+    /** Returns an admitted command as it goes into the entry. */
+    public ShardCommand forEntry(ShardCommand command) {
+        SecretKey key = seals && KeyedDigests.needsOne(command) && FormatFeature.KEYED_DIGESTS.isIn(version.getAsInt())
+                ? tenantKeys.apply(command.tenantId())
+                : null;
+        return key == null ? command : KeyedDigests.add(command, key, cipher());
     }
 
     /** The room that {@link #seal} needs behind the admitted commands. */

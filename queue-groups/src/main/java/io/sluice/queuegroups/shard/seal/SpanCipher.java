@@ -40,9 +40,13 @@ final class SpanCipher {
 
     /** The key of one tenant for one entry. */
     SecretKey derive(SecretKey tenantKey, byte[] salt) {
+        return new SecretKeySpec(hmac(tenantKey, salt), "AES");
+    }
+
+    byte[] hmac(SecretKey tenantKey, byte[] input) {
         try {
             mac.init(tenantKey);
-            return new SecretKeySpec(mac.doFinal(salt), "AES");
+            return mac.doFinal(input);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("HMAC takes any key", e);
         }

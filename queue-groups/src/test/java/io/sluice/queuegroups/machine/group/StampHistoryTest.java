@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
+import io.sluice.queuegroups.machine.entry.BatchDigest;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

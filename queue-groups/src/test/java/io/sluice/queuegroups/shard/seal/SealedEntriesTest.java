@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 class SealedEntriesTest {
     private final Map<Long, SecretKey> keys = new HashMap<>(Map.of(1L, key("a"), 2L, key("b")));
-    private final EntrySealer sealer = new EntrySealer(() -> true, keys::get);
+    private final EntrySealer sealer = new EntrySealer(() -> true, keys::get, () -> 1);
 
     private static SecretKey key(String letter) {
         return new SecretKeySpec(letter.repeat(32).getBytes(StandardCharsets.US_ASCII), "HmacSHA256");
@@ -137,7 +137,7 @@ class SealedEntriesTest {
     void equalBodiesNeverLookTheSame() {
         ShardCommand command = publish(1, List.of(message("the same body")));
         Set<ByteBuffer> seen = new HashSet<>();
-        for (EntrySealer leader : List.of(sealer, sealer, new EntrySealer(() -> true, keys::get))) {
+        for (EntrySealer leader : List.of(sealer, sealer, new EntrySealer(() -> true, keys::get, () -> 1))) {
             EntryMessages raw = EntryMessages.of(pack(leader, command, command), (start, end) -> {});
             seen.addAll(List.of(raw.slice(0, 1), raw.slice(1, 1)));
         }

@@ -1,4 +1,4 @@
-package io.sluice.queuegroups.machine.group;
+package io.sluice.queuegroups.machine.entry;
 
 import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.MessageFormat;
@@ -9,10 +9,12 @@ import java.nio.ByteBuffer;
  *
  * <p>It covers the size and the body's checksum of each message, and the keys and headers of the first and the last.
  * It leaves out the timestamps of Kafka's records, which a client or the gateway may set anew for a retry.
+ *
+ * <p>As a {@code long}, a digest has 32 bits, and above them 8 that name its key. These are 0 for a plain digest.
  */
-final class BatchDigest {
-    /** Of a batch in a sealed entry, or from before digests were kept. No batch has this digest. */
-    static final int NONE = 0;
+public final class BatchDigest {
+    /** Of a batch from before digests were kept, or in a sealed entry before version 6. No batch has this digest. */
+    public static final int NONE = 0;
 
     /** Read of the fields before a record's timestamp, and again of those behind it. */
     private static final int MOST_FIELD_BYTES = 1_024;
@@ -20,7 +22,7 @@ final class BatchDigest {
     private BatchDigest() {}
 
     /** @param messages at least one, each validated; the buffer is not moved */
-    static int of(ByteBuffer messages) {
+    public static int of(ByteBuffer messages) {
         long hash = 0;
         int last = messages.position();
         for (int at = last; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
@@ -30,6 +32,20 @@ final class BatchDigest {
         hash = mixFields(hash, messages, messages.position());
         hash = last == messages.position() ? hash : mixFields(hash, messages, last);
         return (int) hash == NONE ? 1 : (int) hash;
+    }
+
+    /** @param keyTag from 1 to 255, or 0 for a plain digest */
+    public static long withKey(int keyTag, int digest) {
+        return (long) keyTag << Integer.SIZE | Integer.toUnsignedLong(digest);
+    }
+
+    public static int keyTag(long digest) {
+        return (int) (digest >>> Integer.SIZE);
+    }
+
+    /** Whether these are certainly of different batches. Digests under different keys cannot be compared. */
+    public static boolean differ(long one, long other) {
+        return one != other && one != NONE && other != NONE && keyTag(one) == keyTag(other);
     }
 
     private static long mixFields(long hash, ByteBuffer messages, int position) {
