@@ -41,8 +41,27 @@ final class OffsetSearch {
         @Nullable
         Place place;
 
+        @Nullable
+        GreatestTime greatest;
+
         Item(Search search) {
             this.search = search;
+        }
+
+        /** Begins anew, for a stream that was recreated too. */
+        void begin(long id) {
+            queueId = id;
+            offset = 0;
+            greatest = search.timeMs() == StreamRead.GREATEST_TIME ? new GreatestTime() : null;
+        }
+
+        long wantedMs() {
+            return greatest == null ? search.timeMs() : greatest.wantedMs();
+        }
+
+        void searched(Place found) {
+            place = greatest == null ? found : greatest.searched(found);
+            offset = greatest == null ? 0 : greatest.fromOffset();
         }
     }
 
@@ -76,8 +95,9 @@ final class OffsetSearch {
             item.place = Place.of(Status.NOT_FOUND);
             return;
         }
-        item.offset = item.queueId == queue.queueId() ? item.offset : 0;
-        item.queueId = queue.queueId();
+        if (item.queueId != queue.queueId()) {
+            item.begin(queue.queueId());
+        }
         byShard.computeIfAbsent(queue.shard(), any -> new LinkedHashMap<>())
                 .put(
                         item,
@@ -87,7 +107,7 @@ final class OffsetSearch {
                                 item.offset,
                                 0,
                                 0,
-                                item.search.timeMs(),
+                                item.wantedMs(),
                                 item.search.uncommitted() && scope.hasTransactions()));
     }
 
@@ -97,20 +117,21 @@ final class OffsetSearch {
             Item item = asked.get(i);
             Part part = parts.get(i);
             if (!part.isAway() && (part.timeMs() != StreamRead.NO_TIME || part.offset() == part.endOffset())) {
-                item.place = new Place(
+                item.searched(new Place(
                         Status.OK,
                         part.firstOffset(),
                         part.endOffset(),
                         part.offset(),
                         part.timeMs(),
                         part.unread().bytes(),
-                        part.stableOffset());
-            } else if (elapsedMs >= (part.isAway() ? AWAY_MS : LONGEST_MS)) {
-                item.place = Place.of(Status.UNAVAILABLE);
+                        part.stableOffset()));
             } else if (part.isAway()) {
                 retries = true;
             } else {
                 item.offset = part.offset();
+            }
+            if (item.place == null && elapsedMs >= (part.isAway() ? AWAY_MS : LONGEST_MS)) {
+                item.place = Place.of(Status.UNAVAILABLE);
             }
         }
         if (--openCount == 0) {

@@ -5,9 +5,11 @@ import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.StreamRead.Cursor;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * The first half of a poll: waits until its streams have enough. No messages travel, so it holds no memory for them,
@@ -24,6 +26,7 @@ final class PollWatch {
     private final List<PolledStream> streams;
     private final long minBytes;
     private final long deadlineMs;
+    private final LongConsumer held;
     private final Future<?> poll;
     /** Dropped at the end, since timers and waits at other shards must not keep the messages of the poll in memory. */
     private Runnable done;
@@ -32,17 +35,12 @@ final class PollWatch {
     private int openCount;
 
     /** @param poll the watch stops if this completes */
-    PollWatch(
-            ReadScope scope,
-            List<PolledStream> streams,
-            long minBytes,
-            long deadlineMs,
-            Future<?> poll,
-            Runnable done) {
+    PollWatch(ReadScope scope, List<PolledStream> streams, StreamPoll.Demand demand, Future<?> poll, Runnable done) {
         this.scope = scope;
         this.streams = streams;
-        this.minBytes = minBytes;
-        this.deadlineMs = deadlineMs;
+        this.minBytes = demand.minBytes();
+        this.deadlineMs = demand.deadlineMs();
+        this.held = demand.held();
         this.poll = poll;
         this.done = done;
     }
@@ -60,6 +58,7 @@ final class PollWatch {
             waitMs = stream.hiddenMs() > 0 ? Math.min(waitMs, stream.hiddenMs()) : waitMs;
             waitMs = round > 0 && stream.part.isAway() ? Math.min(waitMs, ReadScope.RETRY_MS) : waitMs;
         }
+        reportHold(byShard.values());
         if (round > 0 && readyBytes(streams) >= minBytes) {
             waitMs = 0;
         }
@@ -89,6 +88,19 @@ final class PollWatch {
                     cursors);
             scope.ask(shard, look, parts -> answered(asked, ofShard, parts));
         });
+    }
+
+    private void reportHold(Collection<List<PolledStream>> located) {
+        long heldMs = 0;
+        for (List<PolledStream> ofShard : located) {
+            for (PolledStream stream : ofShard) {
+                // A round with a stream that is away may wait twice: at the other shards, and before its retry.
+                heldMs = Math.max(heldMs, round > 0 && stream.part.isAway() ? 2L * ReadScope.RETRY_MS : stream.pauseMs);
+            }
+        }
+        if (heldMs > 0) {
+            held.accept(heldMs);
+        }
     }
 
     /** If no shard has answered, this node is the slow one. */

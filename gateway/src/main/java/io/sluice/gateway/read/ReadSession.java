@@ -9,6 +9,7 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** The reads by offset of one session. <em>Confined to:</em> the connection's event loop. */
@@ -21,6 +22,7 @@ public final class ReadSession implements StreamReader {
     private final ReadAhead ahead;
     private final Set<Promise<?>> open = new LinkedHashSet<>();
 
+    private LongConsumer held = ms -> {};
     private boolean ended;
 
     public ReadSession(ReadScope scope) {
@@ -31,11 +33,16 @@ public final class ReadSession implements StreamReader {
 
     @Override
     public Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks) {
-        StreamPoll.Demand demand = new StreamPoll.Demand(minBytes, maxBytes, scope.nowMs() + waitMs, sinks);
+        StreamPoll.Demand demand = new StreamPoll.Demand(minBytes, maxBytes, scope.nowMs() + waitMs, sinks, held);
         StreamPoll poll = new StreamPoll(scope, rotation, ahead, streams, demand);
         Future<Polled> polled = track(poll.result, streams.size());
         poll.begin();
         return polled;
+    }
+
+    @Override
+    public void whenHeld(LongConsumer listener) {
+        held = listener;
     }
 
     @Override
@@ -72,6 +79,11 @@ public final class ReadSession implements StreamReader {
             public Future<Polled> poll(
                     List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks) {
                 return Future.failedFuture(noSession());
+            }
+
+            @Override
+            public void whenHeld(LongConsumer listener) {
+                // No poll begins.
             }
 
             @Override

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ final class StreamPoll implements PageRead.Listener {
     private static final int FREE_AFTER_MS = 50;
 
     private static final int MOST_THROTTLE_MS = 1_000;
+    /** Longer than the pause before the next attempt to get memory. */
+    private static final int MEMORY_WAIT_MS = 20;
+
     private static final int SCARCE_BYTES = 16 << 10;
 
     final Promise<Polled> result = Promise.promise();
@@ -50,7 +54,8 @@ final class StreamPoll implements PageRead.Listener {
     /** Whether the read began before this poll, whose look is then the newer. */
     private boolean wasAhead;
 
-    record Demand(int minBytes, int maxBytes, long deadlineMs, Supplier<Sink> sinks) {}
+    /** @param held see {@link io.sluice.gateway.spi.StreamReader#whenHeld} */
+    record Demand(int minBytes, int maxBytes, long deadlineMs, Supplier<Sink> sinks, LongConsumer held) {}
 
     StreamPoll(ReadScope scope, StreamRotation rotation, ReadAhead ahead, List<From> wanted, Demand demand) {
         this.scope = scope;
@@ -69,7 +74,7 @@ final class StreamPoll implements PageRead.Listener {
     }
 
     private void watch() {
-        new PollWatch(scope, streams, demand.minBytes, demand.deadlineMs, result.future(), this::watched).ask();
+        new PollWatch(scope, streams, demand, result.future(), this::watched).ask();
     }
 
     private void watched() {
@@ -84,6 +89,9 @@ final class StreamPoll implements PageRead.Listener {
 
     /** Repeated until the read begins or the poll ends. */
     private void awaitTurn() {
+        if (scope.flow().deliverPace.paused()) {
+            demand.held.accept(scope.flow().deliverPace.waitMs());
+        }
         if (scope.nowMs() >= turnDeadlineMs) {
             finish((int) Math.min(MOST_THROTTLE_MS, scope.flow().deliverPace.waitMs()));
         } else if (scope.peer().writable()) {
@@ -129,6 +137,7 @@ final class StreamPoll implements PageRead.Listener {
         }
         // One copy is enough to be admitted: the budget is sure to hold the largest message only once.
         if (memory.mustDrainFor(plan.maxBytes()) || !memory.take(plan.maxBytes())) {
+            demand.held.accept(MEMORY_WAIT_MS);
             return null;
         }
         PageRead begun = new PageRead(scope, plan, demand.maxBytes, demand.sinks.get());

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.StreamRead;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ public interface StreamReader {
     /** As the time of a {@link Search}: only the first offset, the end offset and the size are wanted. */
     long NO_TIME = StreamRead.NO_TIME;
 
+    /** As the time of a {@link Search}: the first message with the stream's greatest timestamp is wanted. */
+    long GREATEST_TIME = StreamRead.GREATEST_TIME;
+
     /**
      * Waits until the streams have {@code minBytes}, and gives some of their messages to a sink. Streams take turns
      * from one call to the next. Only one call may be open. Needs the permission {@code consume}.
@@ -27,6 +31,13 @@ public interface StreamReader {
      *     depend on nothing else of this call
      */
     Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks);
+
+    /**
+     * Tells the listener whenever a poll is held back by a rate, by a lack of memory, or by a shard without a leader.
+     *
+     * @param listener gets about how many ms that will last at least; it replaces the former one
+     */
+    void whenHeld(LongConsumer listener);
 
     /**
      * Finds offsets, as of a moment after the call. The caller checks the permission, since its protocol may show

@@ -18,6 +18,12 @@ public record StreamRead(
     /** As the time of a search: only the first offset, the end offset and the size are wanted. */
     public static final long NO_TIME = Long.MIN_VALUE;
 
+    /**
+     * As the time of a search: the greatest time that the stream's index knows. Its message may be gone, and a node of
+     * format 5 finds the first message instead. So the result is only a guess.
+     */
+    public static final long GREATEST_TIME = NO_TIME + 1;
+
     public enum Kind {
         /** Says how much is unread. Waits until that is {@code minBytes}, or until a cursor cannot stay as it is. */
         LOOK,

@@ -39,6 +39,7 @@ public final class StreamLookup {
     private final LongConsumer watcher;
     private final List<Part> parts = new ArrayList<>();
     private final List<Found> runs = new ArrayList<>();
+    private final long[] searchedMs;
     private long foundBytes;
     private int work;
 
@@ -52,6 +53,8 @@ public final class StreamLookup {
     public StreamLookup(StreamRead request, LongConsumer watcher) {
         this.request = request;
         this.watcher = watcher;
+        this.searchedMs = new long
+                [request.kind() == StreamRead.Kind.SEARCH ? request.cursors().size() : 0];
     }
 
     public StreamRead request() {
@@ -66,6 +69,11 @@ public final class StreamLookup {
     /** By cursor, then by offset. */
     public List<Found> runs() {
         return runs;
+    }
+
+    /** The time that a search wants at that cursor, also for {@link StreamRead#GREATEST_TIME}. */
+    public long searchedMs(int cursor) {
+        return searchedMs[cursor];
     }
 
     public boolean isDone() {
@@ -140,8 +148,11 @@ public final class StreamLookup {
     }
 
     private long candidate(TopicLine stream, Cursor cursor) {
-        work += 8 * SEEK_WORK;
-        return stream.annex.candidate(cursor.offset(), cursor.timeMs());
+        boolean greatest = cursor.timeMs() == StreamRead.GREATEST_TIME;
+        work += (greatest ? 16 : 8) * SEEK_WORK;
+        long timeMs = greatest ? stream.annex.greatestMs() : cursor.timeMs();
+        searchedMs[parts.size()] = timeMs;
+        return stream.annex.candidate(cursor.offset(), timeMs);
     }
 
     private @Nullable Run from(Walk walk, long position) {

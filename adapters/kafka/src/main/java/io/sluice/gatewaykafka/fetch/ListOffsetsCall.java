@@ -22,13 +22,14 @@ public final class ListOffsetsCall {
     // The times with a meaning of their own. All records are local, and none is in a remote tier.
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
+    private static final long GREATEST = -3;
     private static final long EARLIEST_LOCAL = -4;
     private static final long LATEST_TIERED = -5;
     private static final long EARLIEST_PENDING_UPLOAD = -6;
 
-    /** The first version with each. The record with the greatest timestamp, -3, is not served. */
-    private static final Map<Long, Integer> SINCE =
-            Map.of(LATEST, 1, EARLIEST, 1, EARLIEST_LOCAL, 8, LATEST_TIERED, 9, EARLIEST_PENDING_UPLOAD, 11);
+    /** The first version with each. */
+    private static final Map<Long, Integer> SINCE = Map.of(
+            LATEST, 1, EARLIEST, 1, GREATEST, 7, EARLIEST_LOCAL, 8, LATEST_TIERED, 9, EARLIEST_PENDING_UPLOAD, 11);
 
     private final KafkaClient client;
     private final int version;
@@ -49,11 +50,18 @@ public final class ListOffsetsCall {
             wantedMs = in.int64("timestamp");
         }
 
+        /** As in Kafka, the greatest timestamp is that of all records. A reader that cannot reach it gets none. */
+        StreamReader.Search search(QueueAddress address, boolean uncommitted) {
+            return wantedMs == GREATEST
+                    ? new StreamReader.Search(address, StreamReader.GREATEST_TIME, true)
+                    : new StreamReader.Search(address, wantedMs < 0 ? StreamReader.NO_TIME : wantedMs, uncommitted);
+        }
+
         void found(StreamReader.Place place, boolean uncommitted) {
             error = ReadErrors.of(place.status());
-            if (error == KafkaError.NONE && wantedMs < 0) {
+            if (error == KafkaError.NONE && wantedMs < 0 && wantedMs != GREATEST) {
                 offset = (wantedMs == LATEST ? place.end(uncommitted) : place.firstOffset()) - 1;
-            } else if (place.timeMs() != StreamReader.NO_TIME) {
+            } else if (place.timeMs() != StreamReader.NO_TIME && place.offset() < place.end(uncommitted)) {
                 offset = place.offset() - 1;
                 timestampMs = place.timeMs();
             }
@@ -107,8 +115,7 @@ public final class ListOffsetsCall {
             // The client may go on at the offset that it learns here.
             FetchHistory.of(client).forget(address);
             searched.add(partition);
-            searches.add(new StreamReader.Search(
-                    address, partition.wantedMs < 0 ? StreamReader.NO_TIME : partition.wantedMs, uncommitted));
+            searches.add(partition.search(address, uncommitted));
         }
     }
 

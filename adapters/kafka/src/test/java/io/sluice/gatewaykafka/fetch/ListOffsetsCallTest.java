@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.command.TruncateCommand;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -33,7 +34,7 @@ class ListOffsetsCallTest {
         }
         assertThat(List.of(text(rig.list(-4, 8)), text(rig.list(-5, 9)), text(rig.list(-6, 11))))
                 .containsExactly("1@-1", "-1@-1", "-1@-1");
-        assertThat(List.of(rig.list(-3, 11), rig.list(-4, 7), rig.list(-5, 8), rig.list(-6, 10), rig.list(-7, 11)))
+        assertThat(List.of(rig.list(-3, 6), rig.list(-4, 7), rig.list(-5, 8), rig.list(-6, 10), rig.list(-7, 11)))
                 .allMatch(found -> found.errorCode() == Errors.UNSUPPORTED_VERSION.code());
     }
 
@@ -73,6 +74,53 @@ class ListOffsetsCallTest {
                             .orElse("-1@-1"));
             assertThat(steps).hasSizeLessThan(4);
         });
+    }
+
+    @Test
+    void theGreatestTimestampIsThatOfTheRecordsThatAreLeft() {
+        FetchRig rig = new FetchRig(Map.of("compact", true));
+        assertThat(text(rig.list(-3, 7))).isEqualTo("-1@-1");
+        Random random = new Random(2);
+        TreeMap<Long, Long> times = new TreeMap<>();
+        for (int batch = 0; batch < 100; batch++) {
+            long[] timesMs =
+                    random.longs(10, AdapterRig.NOW_MS, AdapterRig.NOW_MS + 400).toArray();
+            Arrays.stream(timesMs).forEach(ms -> times.put((long) times.size(), ms));
+            rig.produce(0, timesMs, 5_000);
+        }
+        for (int round = 0; round < 12; round++) {
+            long greatestMs = Collections.max(times.values());
+            long offset = times.keySet().stream()
+                    .filter(each -> times.get(each) == greatestMs)
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(text(rig.list(-3, 7 + round % 5))).isEqualTo(offset + "@" + greatestMs);
+            rig.drop(offset, offset + 1);
+            times.remove(offset);
+        }
+    }
+
+    @Test
+    void theGreatestTimestampOfALargeTopicTakesFewSteps() {
+        FetchRig rig = new FetchRig(Map.of());
+        for (long batch = 0; batch < 200; batch++) {
+            rig.produce(0, new long[] {batch, batch + 1}, 25_000);
+        }
+        List<StreamRead> steps = new ArrayList<>();
+        rig.node.reads.beforeEach = steps::add;
+        assertThat(text(rig.list(-3, 7))).isEqualTo("399@200");
+        assertThat(steps).hasSizeLessThan(4);
+    }
+
+    @Test
+    void theGreatestTimestampMayBeTheServersTime() {
+        FetchRig rig = new FetchRig(Map.of());
+        rig.publish(0, 1, TestClient.publish(1, 1, "t", "a").messages());
+        rig.node.passEverywhere(100);
+        rig.publish(0, 2, TestClient.publish(1, 1, "t", "b", "c").messages());
+        assertThat(text(rig.list(-3, 7))).isEqualTo("1@" + (AdapterRig.NOW_MS + 100));
+        rig.produce(0, new long[] {5, 7}, 1);
+        assertThat(text(rig.list(-3, 7))).isEqualTo("1@" + (AdapterRig.NOW_MS + 100));
     }
 
     private static String text(ListOffsetsPartitionResponse found) {

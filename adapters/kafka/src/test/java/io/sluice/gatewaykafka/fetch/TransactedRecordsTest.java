@@ -51,6 +51,7 @@ class TransactedRecordsTest {
                 .extracting("lastStableOffset", "highWatermark")
                 .containsExactly(0L, 2L);
         assertThat(List.of(list(-1, 0), list(-1, 1), list(1, 0), list(1, 1))).containsExactly(2L, 0L, 0L, -1L);
+        assertThat(List.of(list(-3, 0), list(-3, 1))).containsExactly(0L, -1L);
         assertThat(FetchRig.offsets(rig.fetch(committedFrom(1)), 0)).isEmpty();
 
         rig.consumer.send(committedFrom(0).setMaxWaitMs(30_000));

@@ -95,6 +95,16 @@ public final class TimeIndex {
         return position;
     }
 
+    /** The greatest known time in the blocks from that position on; {@link Long#MIN_VALUE} without any. */
+    public long greatestMs(long from) {
+        long greatestMs = Long.MIN_VALUE;
+        for (int i = blockOf(from); i < ends.size(); i++) {
+            long ms = latestMs.getLong(i);
+            greatestMs = ms == Long.MAX_VALUE ? greatestMs : Math.max(greatestMs, ms);
+        }
+        return greatestMs;
+    }
+
     public long heapBytes() {
         return 250 + 20L * ends.size();
     }

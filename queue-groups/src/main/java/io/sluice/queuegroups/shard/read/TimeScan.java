@@ -57,7 +57,7 @@ final class TimeScan implements StoredMessageReader.Receiver {
     }
 
     private boolean matches(int cursor, Run run, ByteBuffer messages) {
-        long wantedMs = lookup.request().cursors().get(cursor).timeMs();
+        long wantedMs = lookup.searchedMs(cursor);
         int position = 0;
         for (long offset = run.position(); offset < run.endPosition(); offset++) {
             long timeMs = KafkaOrigin.timestampMs(messages, position, run.publishedMs());

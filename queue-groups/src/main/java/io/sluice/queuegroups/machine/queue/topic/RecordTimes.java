@@ -4,6 +4,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.machine.store.Line;
+import io.sluice.queuegroups.machine.store.LineCursor;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.TimeIndex;
 import java.nio.ByteBuffer;
@@ -49,5 +50,14 @@ final class RecordTimes {
         }
         long entered = Math.max(position, line.positionAt(timeMs));
         return index == null || entered < index.start() ? entered : index.candidate(position, timeMs);
+    }
+
+    /** Guesses the greatest time without reading a message. It is exact unless messages were removed. */
+    static long greatestMs(@Nullable TimeIndex index, Line line) {
+        long indexedFrom = index == null ? line.end() : index.start();
+        Run last = indexedFrom > line.front() ? new LineCursor(line).at(indexedFrom - 1) : null;
+        return Math.max(
+                last == null || last.position() >= indexedFrom ? Long.MIN_VALUE : last.publishedMs(),
+                index == null ? Long.MIN_VALUE : index.greatestMs(line.front()));
     }
 }

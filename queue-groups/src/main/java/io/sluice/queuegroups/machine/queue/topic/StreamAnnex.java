@@ -48,6 +48,11 @@ public final class StreamAnnex {
         return RecordTimes.candidate(times, ready, from, timeMs);
     }
 
+    /** See {@link RecordTimes#greatestMs}. */
+    public long greatestMs() {
+        return RecordTimes.greatestMs(times, ready);
+    }
+
     public void noteTransaction(long firstOffset) {
         if (compaction == null && (transactedFrom == 0 || firstOffset < transactedFrom)) {
             transactedFrom = firstOffset;
