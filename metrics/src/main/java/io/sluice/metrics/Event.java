@@ -33,6 +33,8 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         CLIENT_REFUSED,
         /** A client's own timeout ended a wait that the node caused, as for a rate; counts such waits. */
         CLIENT_TIMED_OUT,
+        /** A transaction of Kafka was aborted after its timeout; counts transactions. */
+        TRANSACTION_TIMED_OUT,
         NODE_STARTED,
         /** A node does not report; counts seconds. */
         NODE_LOST,

@@ -5823,6 +5823,7 @@ components:
         - client-closed
         - client-refused
         - client-timed-out
+        - transaction-timed-out
         - node-started
         - node-lost
         - node-cut-off

@@ -40,6 +40,7 @@ final class AnswerLine {
         private final int correlationId;
         long heapBytes;
         int entryCount;
+        long beganNs;
         private @Nullable AsyncResult<KafkaAnswer> outcome;
 
         private Place(KafkaApi api, int version, int correlationId) {
@@ -69,6 +70,11 @@ final class AnswerLine {
     @Nullable
     KafkaApi awaited() {
         return open.isEmpty() ? null : open.getFirst().api;
+    }
+
+    @Nullable
+    Place oldest() {
+        return open.peekFirst();
     }
 
     Place add(KafkaApi api, int version, int correlationId) {

@@ -3,10 +3,14 @@ package io.sluice.gatewaykafka;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gatewaykafka.link.BodyPieces;
+import io.sluice.gatewaykafka.wire.KafkaApi;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the body of a connection's latest request to its {@link BodyPieces}: at once, or as it arrives. */
 final class ArrivingBody {
+    private static final int VERSION_AT = 6;
+    private static final int CLIENT_ID_AT = 12;
+
     private final Runnable stopInput;
     private ByteBuf arrived = Unpooled.EMPTY_BUFFER;
     private int leftBytes;
@@ -15,6 +19,16 @@ final class ArrivingBody {
     /** @param stopInput runs if the body is refused */
     ArrivingBody(Runnable stopInput) {
         this.stopInput = stopInput;
+    }
+
+    /** The body of a large Produce follows in pieces. No client sends tagged fields in its header. */
+    static int produceHeaderBytes(ByteBuf bytes) {
+        int at = bytes.readerIndex();
+        if (bytes.readableBytes() < CLIENT_ID_AT + Short.BYTES) {
+            return 0;
+        }
+        int tagBytes = KafkaApi.PRODUCE.layout.isFlexible(bytes.getShort(at + VERSION_AT)) ? 1 : 0;
+        return CLIENT_ID_AT + Short.BYTES + Math.max(0, bytes.getShort(at + CLIENT_ID_AT)) + tagBytes;
     }
 
     /** A handler is called. @param laterBytes of the body, if it has not come with its header */

@@ -54,8 +54,6 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     /** As Kafka's {@code socket.request.max.bytes}. */
     private static final int MOST_PRODUCE_BYTES = 100 << 20;
 
-    private static final int VERSION_AT = 6;
-    private static final int CLIENT_ID_AT = 12;
     private static final int MOST_SOFTWARE_CHARS = 32;
     private static final int TLS_HANDSHAKE = 0x1603;
     private static final int MOST_REQUESTS_BEFORE_LOGIN = 8;
@@ -73,6 +71,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
 
     private final KafkaLoop loop;
     private final AnswerLine line;
+    private final HeldRequests held;
     private final Backlog.Share share;
     private final KafkaLogin login = new KafkaLogin(this);
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(2);
@@ -96,6 +95,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         super(loop.services, wire, loop.meters, TRAITS);
         this.loop = loop;
         this.line = new AnswerLine(output, this);
+        this.held = new HeldRequests(this, loop, line);
         this.share = loop.services.backlog().share(wire.memory());
     }
 
@@ -119,7 +119,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         }
         if (gateway.isLoggedIn() && bytes.getShort(bytes.readerIndex() + Integer.BYTES) == KafkaApi.PRODUCE.key) {
             if (size > 0 && size <= MOST_PRODUCE_BYTES) {
-                return produceHeaderBytes(bytes);
+                return ArrivingBody.produceHeaderBytes(bytes);
             }
             disconnect("a Produce request has more than " + Math.max(most, MOST_PRODUCE_BYTES)
                     + " bytes: send less at once");
@@ -134,16 +134,6 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
             disconnect("it speaks another protocol, or its login has more than " + most + " bytes");
         }
         return 0;
-    }
-
-    /** The body of a large Produce follows in pieces. No client sends tagged fields in its header. */
-    private static int produceHeaderBytes(ByteBuf bytes) {
-        int at = bytes.readerIndex();
-        if (bytes.readableBytes() < CLIENT_ID_AT + Short.BYTES) {
-            return 0;
-        }
-        int tagBytes = KafkaApi.PRODUCE.layout.isFlexible(bytes.getShort(at + VERSION_AT)) ? 1 : 0;
-        return CLIENT_ID_AT + Short.BYTES + Math.max(0, bytes.getShort(at + CLIENT_ID_AT)) + tagBytes;
     }
 
     @Override
@@ -255,6 +245,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         // Records are charged as input, until they have their outcome.
         int keptBytes = place.api == KafkaApi.PRODUCE ? 0 : frame.readableBytes();
         long startNs = loop.services.timers().nowNs();
+        held.begins(place);
         Future<KafkaAnswer> answer = handle(place, version, frame, laterBytes);
         body.begun();
         if (!place.hasRecords()) {
@@ -337,7 +328,6 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
 
     @Override
     public void loggedIn() {
-
         wire.readToEnd();
         heap().add(TextHeap.bytes(clientId));
         login.granted();
@@ -454,6 +444,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     /** A producer with {@code acks=0} hangs up as soon as it has written. */
     @Override
     public boolean hungUp() {
+        held.hungUp();
         progressNs = loop.services.timers().nowNs();
         return gateway.isLoggedIn();
     }
@@ -564,6 +555,11 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     public void worked(int bytes) {
         share.admitAnyway();
         share.served(0, bytes);
+    }
+
+    @Override
+    public void heldBack(long fromNs, long untilNs) {
+        loop.heldTime.add(this, fromNs, untilNs);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.relay.GroupRelay;
 import io.sluice.gatewaykafka.relay.RelaySender;
+import io.sluice.gatewaykafka.transactions.HeldTime;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.FormatFeature;
@@ -28,6 +29,7 @@ final class KafkaLoop implements LoopProtocol {
     final LinkMeters meters;
     final Map<KafkaApi, KafkaHandler> handlers;
     final RelaySender relay;
+    final HeldTime heldTime;
     private final RefusalTexts texts;
 
     KafkaLoop(KafkaNode node, LoopServices services, Map<KafkaApi, KafkaHandler> handlers, GroupRelay relay) {
@@ -35,6 +37,7 @@ final class KafkaLoop implements LoopProtocol {
         this.services = services;
         this.meters = services.meters(KafkaProtocol.NAME);
         this.handlers = handlers;
+        this.heldTime = new HeldTime(services.timers());
         this.texts = new RefusalTexts(services.timers());
         this.relay = relay.open(services, handlers, this::report);
     }

@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka;
 
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** A producer with the transactional id {@code id} on a {@link KafkaRig}. It writes to partition 0 of {@code t}. */
+/** A producer with a transactional id on a {@link KafkaRig}. It writes to partition 0 of {@code t}. */
 public final class TransactingClient {
     public KafkaRig.Client link;
 
@@ -29,11 +30,17 @@ public final class TransactingClient {
 
     public long producerId;
     public short epoch;
+    private final String id;
     private int sequence;
 
     public TransactingClient(KafkaRig rig) {
+        this(rig, "id", 60_000);
+    }
+
+    public TransactingClient(KafkaRig rig, String id, int timeoutMs) {
+        this.id = id;
         link = rig.logIn();
-        init("id", 60_000);
+        init(id, timeoutMs);
     }
 
     private <T> T ask(ApiMessage request, Class<T> answer) {
@@ -52,7 +59,7 @@ public final class TransactingClient {
 
     public List<Errors> add(String... topics) {
         var request = new AddPartitionsToTxnRequestData()
-                .setV3AndBelowTransactionalId("id")
+                .setV3AndBelowTransactionalId(id)
                 .setV3AndBelowProducerId(producerId)
                 .setV3AndBelowProducerEpoch(epoch);
         for (String topic : topics) {
@@ -69,17 +76,29 @@ public final class TransactingClient {
     /** Adds the partition, and sends one record with the timestamp 5. */
     public ProduceResponseData.PartitionProduceResponse write() {
         add("t");
-        var records = MemoryRecords.withTransactionalRecords(
-                Compression.NONE, producerId, epoch, sequence++, new SimpleRecord(5, new byte[100]));
+        send(1);
+        return written();
+    }
+
+    /** Sends so many such records, and does not wait for the answer. */
+    public void send(int count) {
+        SimpleRecord[] all = new SimpleRecord[count];
+        Arrays.fill(all, new SimpleRecord(5, new byte[100]));
+        var records = MemoryRecords.withTransactionalRecords(Compression.NONE, producerId, epoch, sequence, all);
+        sequence += count;
         var request = new ProduceRequestData()
-                .setTransactionalId("id")
+                .setTransactionalId(id)
                 .setAcks((short) -1)
                 .setTimeoutMs(30_000);
         request.topicData()
                 .add(new ProduceRequestData.TopicProduceData()
                         .setName("t")
                         .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData().setRecords(records))));
-        return link.ask(request, 11, ProduceResponseData.class)
+        link.send(request, 11);
+    }
+
+    public ProduceResponseData.PartitionProduceResponse written() {
+        return link.answer(ProduceResponseData.class)
                 .responses()
                 .iterator()
                 .next()
@@ -90,7 +109,7 @@ public final class TransactingClient {
     public Errors addGroup() {
         return Errors.forCode(ask(
                         new AddOffsetsToTxnRequestData()
-                                .setTransactionalId("id")
+                                .setTransactionalId(id)
                                 .setProducerId(producerId)
                                 .setProducerEpoch(epoch)
                                 .setGroupId("g"),
@@ -101,7 +120,7 @@ public final class TransactingClient {
     public TxnOffsetCommitRequestData staging(long offset) {
         var partition = new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition().setCommittedOffset(offset);
         return new TxnOffsetCommitRequestData()
-                .setTransactionalId("id")
+                .setTransactionalId(id)
                 .setProducerId(producerId)
                 .setProducerEpoch(epoch)
                 .setGroupId("g")
@@ -121,7 +140,7 @@ public final class TransactingClient {
 
     public EndTxnRequestData ending(boolean commit) {
         return new EndTxnRequestData()
-                .setTransactionalId("id")
+                .setTransactionalId(id)
                 .setProducerId(producerId)
                 .setProducerEpoch(epoch)
                 .setCommitted(commit);

@@ -4,7 +4,6 @@ import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.shards.ShardCall;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.TransactCommand;
@@ -43,6 +42,10 @@ final class TransactSession {
         }
         check(home, step);
         int bytes = step.sizeBytes();
+        if (step.kind() == TransactionStep.Kind.EXTEND || step.kind() == TransactionStep.Kind.KEEP_ALIVE) {
+            // The adapter bounds its reports, and they must arrive while the tenant is over its rate of operations.
+            return requests.open(bytes, done -> call(home, step, done));
+        }
         scope.flow.operations.charge(step.kind() == TransactionStep.Kind.INIT ? 1 : 0);
         scope.flow.operations.settled(1 + step.partitions().size() + bytes / BYTES_PER_RANGE);
         return requests.open(bytes, done -> requests.afterPause(() -> call(home, step, done)));
@@ -52,12 +55,13 @@ final class TransactSession {
         Permissions permissions = scope.principal.permissions();
         boolean permitted = switch (step.kind()) {
             case STAGE, READ_OFFSETS -> StoredConsumerGroup.isCoordinator(scope.principal.keyName());
-            case INIT, ADD, COMMIT, ABORT -> permissions.mayTransactIn(home.name());
+            case INIT, ADD, COMMIT, ABORT, KEEP_ALIVE, RECHECK -> permissions.mayTransactIn(home.name());
+            case EXTEND -> permissions.mayTransactIn(home.name()) || permissions.mayConsumeIn(home.name());
             case FORCE_ABORT -> false;
         };
         if (!permitted) {
             throw Refusal.of(ErrorCode.FORBIDDEN, "the key needs the permission publish:" + home.name() + "/TOPIC");
-        } else if (!scope.allows(FormatFeature.KAFKA_TRANSACTIONS)) {
+        } else if (!scope.allows(step.kind().feature())) {
             throw Refusal.of(ErrorCode.FORBIDDEN, "not all nodes allow transactions yet: " + FormatVersion.REMEDY);
         } else if (ShardNumbers.isMemoryShard(home.shard())
                 && (step.kind() == TransactionStep.Kind.INIT || step.kind() == TransactionStep.Kind.ADD)) {

@@ -18,6 +18,7 @@ public sealed interface Effect
                 Effect.OutboxOpened,
                 Effect.QueueDeleted,
                 Effect.EndedUnused,
+                Effect.TransactionTimedOut,
                 Effect.Departed,
                 Effect.LanesWanted {
     /** 0 if the effect is for no producer, consumer or request. */
@@ -77,6 +78,14 @@ public sealed interface Effect
      * @param subscription empty for a queue, whose messages {@link QueueDeleted} counts
      */
     record EndedUnused(long tenantId, String queue, String subscription, long messages) implements Effect {}
+
+    /**
+     * One of Kafka's transactions was aborted after its timeout: for the node that leads.
+     *
+     * @param name the transactional id
+     * @param fullyExtended whether waits had extended the timeout as far as they can
+     */
+    record TransactionTimedOut(long tenantId, String name, int timeoutMs, boolean fullyExtended) implements Effect {}
 
     /** An outbox got its first messages: for the forwarder of the node that leads. */
     record OutboxOpened(OutboxId id) implements Effect {}

@@ -166,7 +166,7 @@ class KafkaTransactionsTest extends TransactedStreams {
     }
 
     @Test
-    void aTimeoutAbortsAndFences() {
+    void aTimeoutAbortsAndItsProducerCanGetANewEpoch() {
         a.writeBoth();
         pass(TIMEOUT_MS - 1);
         assertThat(two.of(SIBLING).machine.ledgers().usage(TENANT).storageBytes())
@@ -174,7 +174,7 @@ class KafkaTransactionsTest extends TransactedStreams {
         assertThat(figures(SIBLING)).containsKey("stableOffset");
         pass(1);
         assertBothHave();
-        assertThat(List.of(a.end(true), ask(a.adding(HOME)).status())).containsOnly(Status.FENCED);
+        assertThat(List.of(a.end(true), ask(a.adding(HOME)).status())).containsOnly(Status.TIMED_OUT);
         assertThat(ask(TransactionStep.init("a", a.writer, 1, 1)).writer().epoch())
                 .isEqualTo(1);
     }

@@ -39,13 +39,18 @@ abstract class TransactedStreams {
 
     final Map<Long, StepOutcome> answers = new HashMap<>();
     final Map<Long, List<Long>> delivered = new HashMap<>();
+    final List<Effect.TransactionTimedOut> timeouts = new ArrayList<>();
     final TwoShards two = new TwoShards(this::hear);
     long lastSender = 100;
     private final long[] sequences = {0, 1, 1};
     private final long[] ends = {0, 1, 1};
 
     TransactedStreams() {
-        two.raise(FormatVersion.NEWEST);
+        this(FormatVersion.NEWEST);
+    }
+
+    TransactedStreams(int version) {
+        two.raise(version);
         for (int group : List.of(HOME, SIBLING)) {
             two.group(group, group - 1);
             two.queue(group, QUEUE, STREAM);
@@ -55,6 +60,7 @@ abstract class TransactedStreams {
 
     private void hear(Harness shard, List<Harness.Sent> sent) {
         Harness.only(sent, ShardEvent.Transacted.class).forEach(each -> answers.put(each.sender(), each.outcome()));
+        timeouts.addAll(Harness.only(sent, Effect.TransactionTimedOut.class));
         Harness.only(sent, Effect.Deliver.class)
                 .forEach(each -> delivered.get(each.sender()).addAll(shard.ids(each)));
     }

@@ -25,8 +25,11 @@ public final class EventList {
             Event.Kind.CLIENT_REFUSED, Event.Kind.CLIENT_CLOSED, Event.Kind.NODE_UNHEALTHY, Event.Kind.NODE_CUT_OFF);
 
     /** The same for nodes of formats 4 and 5. */
-    private static final Map<Event.Kind, Event.Kind> IN_FORMAT_4 =
-            Map.of(Event.Kind.CLIENT_TIMED_OUT, Event.Kind.CLIENT_REFUSED);
+    private static final Map<Event.Kind, Event.Kind> IN_FORMAT_4 = Map.of(
+            Event.Kind.CLIENT_TIMED_OUT,
+            Event.Kind.CLIENT_REFUSED,
+            Event.Kind.TRANSACTION_TIMED_OUT,
+            Event.Kind.CLIENT_REFUSED);
 
     private final NodeLists lists;
 

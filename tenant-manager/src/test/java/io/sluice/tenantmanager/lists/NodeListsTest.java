@@ -152,6 +152,7 @@ class NodeListsTest {
     void aNodeOfFormat5GetsARelatedKindForATimeout(Vertx vertx) throws Exception {
         Events events = new Events(() -> 1);
         events.happened(Kind.CLIENT_TIMED_OUT, "acme", "client", "text", 1);
+        events.happened(Kind.TRANSACTION_TIMED_OUT, "acme", "id", "text", 1);
         try (NodeLists first = new NodeLists(vertx, new Members("n1"));
                 NodeLists second = new NodeLists(vertx, new Members("n2"))) {
             EventList asking = new EventList(first, new Events(() -> 1));
@@ -163,7 +164,7 @@ class NodeListsTest {
                     .containsOnly("client-closed client-refused");
             assertThat(asking.find(new EventList.Search("", "", "", 9, 9)).await(20, TimeUnit.SECONDS))
                     .extracting(event -> event.kind().label())
-                    .containsExactlyInAnyOrder("client-timed-out");
+                    .containsExactlyInAnyOrder("client-timed-out", "transaction-timed-out");
         }
     }
 }

@@ -44,7 +44,7 @@ class KafkaTransactionSimulationTest {
 
         cluster.assertNoViolation();
         assertThat(cluster.control.movedCount()).isGreaterThan(2);
-        assertThat(cluster.counts()).containsKeys("aborts", "fenced steps of twin", "fenced steps of slow");
+        assertThat(cluster.counts()).containsKeys("aborts", "fenced steps of twin", "timed out steps of slow");
         assertThat(cluster.counts()).containsKey("late ends that met a later transaction");
     }
 

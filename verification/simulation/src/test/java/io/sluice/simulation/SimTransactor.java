@@ -70,8 +70,10 @@ final class SimTransactor {
 
     private boolean goesOn(StepOutcome outcome) {
         if (outcome.status() != Status.DONE) {
-            judge.check(outcome.status() == Status.FENCED, "producer " + name + " gets the final error " + outcome);
-            judge.count("fenced steps of " + name);
+            judge.check(
+                    outcome.status() == Status.FENCED || outcome.status() == Status.TIMED_OUT,
+                    "producer " + name + " gets the final error " + outcome);
+            judge.count((outcome.status() == Status.FENCED ? "fenced" : "timed out") + " steps of " + name);
             world.after(world.drawNs(1_000, 4_000_000), () -> init(world.chance(0.3) ? writer : Writer.NONE));
         }
         return outcome.status() == Status.DONE;
@@ -79,7 +81,10 @@ final class SimTransactor {
 
     private Consumer<StepOutcome> then(Runnable next) {
         return outcome -> {
-            if (goesOn(outcome)) {
+            if (outcome.status() == Status.TIMED_OUT && world.chance(0.5)) {
+                judge.count("aborts after a timeout");
+                end(false, this::begin);
+            } else if (goesOn(outcome)) {
                 next.run();
             }
         };
@@ -121,11 +126,14 @@ final class SimTransactor {
                                 .toList());
     }
 
-    /** The abort must show that this producer is fenced. */
+    /** The next step must show that this producer is fenced, or that its transaction has timed out. */
     private void refused(Throwable cause) {
-        end(false, () -> {
-            world.violation("a batch of the open t" + attempt.id + " was refused: " + cause.getMessage());
-            init(writer);
+        TransactionStep step = TransactionStep.add(name, writer, List.of(), "");
+        link.call(told -> step, outcome -> {
+            if (goesOn(outcome)) {
+                world.violation("a batch of the open t" + attempt.id + " was refused: " + cause.getMessage());
+                init(writer);
+            }
         });
     }
 

@@ -14,12 +14,15 @@ import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.StreamRead;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * One Fetch. It opens no fetch session, so each request names all its partitions. <em>Confined to:</em> one event loop.
@@ -62,16 +65,24 @@ public final class FetchCall {
         byId.forEach((id, partitions) -> resolve(history.find(lookup, id), partitions));
         int waitMs = minBytes > 1 ? maxWaitMs : history.waitMs(maxWaitMs);
         Peer peer = client.peer();
-        return client.gateway()
-                .core
-                .streams()
-                .poll(
+        StreamReader reader = client.gateway().core.streams();
+        reader.whenHeld(reportingHoldsOf(client));
+        return reader.poll(
                         streams,
                         Math.min(minBytes, Math.max(1, maxBytes)),
                         maxBytes,
                         anyRefused ? 0 : waitMs,
                         () -> new FetchedRecords(peer, maxBytes))
                 .map(result -> answer(result, maxBytes));
+    }
+
+    /** The consumer's application may keep a transaction open while it waits for records. */
+    private static LongConsumer reportingHoldsOf(KafkaClient client) {
+        return heldMs -> {
+            long nowNs = client.services().timers().nowNs();
+            // A poll that is still held then says so again.
+            client.heldBack(nowNs, nowNs + TimeUnit.MILLISECONDS.toNanos(Math.min(heldMs, StreamRead.MAX_WAIT_MS)));
+        };
     }
 
     /** Of a partition that is named twice, the last mention counts. */

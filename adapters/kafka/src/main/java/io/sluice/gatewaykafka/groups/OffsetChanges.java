@@ -86,7 +86,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
             staged = coordinators.call(
                     client, groupId, group -> group.stage(sender, name, writer, who, generation, offsets));
         }
-        return staged.map(status -> StepErrors.of(client, status, KafkaError.INVALID_PRODUCER_EPOCH))
+        return staged.map(status -> StepErrors.ofStaging(client, status))
                 .recover(GroupRefusal.as(error -> error))
                 .map(error -> out -> write(out, topics, topic -> error));
     }

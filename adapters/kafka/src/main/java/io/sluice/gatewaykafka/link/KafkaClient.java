@@ -4,7 +4,9 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.RefusalTexts;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.function.Function;
@@ -42,6 +44,11 @@ public interface KafkaClient {
     @Nullable
     String software();
 
+    /** Whether all nodes know the feature. */
+    default boolean clusterHas(FormatFeature feature) {
+        return feature.isIn(node().directory().version());
+    }
+
     /** For what is kept beyond a request. It is given back when the connection ends. */
     default HeapCharge heap() {
         return gateway().core.heap();
@@ -70,6 +77,15 @@ public interface KafkaClient {
 
     /** Leaves an event for a refusal that no answer can explain. @param text the same for the same thing */
     void report(String text);
+
+    /** Leaves an event for a wait that the client's own timeout has ended. @param text one of a few, with the remedy */
+    default void reportTimeout(String text) {
+        String subject = RefusalTexts.printable(clientId().isEmpty() ? peer().remoteHost() : clientId());
+        services().reportTimeout(principal().tenant(), subject, "Kafka client: " + text + ".");
+    }
+
+    /** The node holds the client back between these times. They do not count for transactions of its queue group. */
+    default void heldBack(long fromNs, long untilNs) {}
 
     /** Reports why, begins no further request, and closes once the open ones are answered. */
     void disconnect(String reason);

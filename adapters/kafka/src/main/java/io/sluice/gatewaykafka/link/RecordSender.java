@@ -11,6 +11,11 @@ public interface RecordSender {
     /** The node sends the client away: its records get more credit, and any if the node stops. */
     default void hurry(boolean stops) {}
 
+    /** Whether the client was told to pause, and that time is not over. */
+    default boolean isToldToWait() {
+        return false;
+    }
+
     /** Whether its latest Produce had {@code acks=0}. Such a client repeats nothing that the node has left unread. */
     default boolean neverRepeats() {
         return false;

@@ -12,6 +12,8 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Stamp;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
+import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -50,6 +52,9 @@ final class PendingBatch {
 
     /** Whether an attempt has ended without a known outcome. */
     boolean inDoubt;
+
+    /** What the home group has said since a partition refused it as outside of a transaction; null before. */
+    StepOutcome.@Nullable Status rechecked;
 
     long appendTimeMs = RecordDecoder.CREATE_TIME;
 
@@ -98,6 +103,13 @@ final class PendingBatch {
 
     boolean isIdempotent() {
         return identity.stamp() != null;
+    }
+
+    /** The producer of a transactional batch; null for any other. */
+    @Nullable
+    Writer writer() {
+        Stamp own = identity.stamp();
+        return own != null && own.transactional() ? new Writer(own.producerId(), own.epoch()) : null;
     }
 
     boolean isDecoded() {

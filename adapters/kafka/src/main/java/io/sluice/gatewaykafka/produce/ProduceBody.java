@@ -33,6 +33,9 @@ final class ProduceBody implements BodyPieces {
     /** The place in the request's arrays, and the fields that were read on the way there. */
     private static final class Head {
 
+        @Nullable
+        String transactionalId;
+
         int acks;
         int timeoutMs;
 
@@ -102,8 +105,7 @@ final class ProduceBody implements BodyPieces {
         if (inTopic) {
             in.tags();
         } else {
-            // The transactional id adds nothing to the producer id in each batch.
-            in.nullableString();
+            head.transactionalId = in.nullableString();
             head.acks = in.int16();
             head.timeoutMs = in.int32();
             head.topicsLeft = counted(in, head);
@@ -164,7 +166,7 @@ final class ProduceBody implements BodyPieces {
         int from = bytes.readerIndex();
         Head head = next(bytes, leftBytes);
         if (last.topicsLeft < 0) {
-            call.begin(head.acks, head.timeoutMs);
+            call.begin(head.transactionalId, head.acks, head.timeoutMs);
             owner.begin(call);
         }
         last = head;

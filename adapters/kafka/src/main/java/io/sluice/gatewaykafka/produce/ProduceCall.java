@@ -6,6 +6,7 @@ import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ final class ProduceCall {
     /** Clients ask again after this time, and so notice a raised limit. */
     private static final int MOST_THROTTLE_MS = 10_000;
 
+    /** The greatest default pause of Java and librdkafka before they send a refused batch again. */
+    private static final int RETRY_BACKOFF_MS = 1_000;
+
     /** The rest of a request must be read before its refusal. So much is expected of a busy node and network. */
     private static final int SKIPPED_BYTES_PER_MS = 8_000;
 
@@ -33,6 +37,11 @@ final class ProduceCall {
     /** Of its body. */
     int unreadBytes;
 
+    /** Null without a valid one, and until the cluster can extend transactions. */
+    @Nullable
+    String transactionalId;
+
+    private final ProducingClient owner;
     private final KafkaClient client;
     private final List<List<PendingBatch>> topics = new ArrayList<>(1);
     private final Promise<Void> done = Promise.promise();
@@ -46,13 +55,16 @@ final class ProduceCall {
     private boolean arriving = true;
     private boolean cutOff;
 
-    ProduceCall(KafkaClient client, int version) {
-        this.client = client;
+    ProduceCall(ProducingClient owner, int version) {
+        this.owner = owner;
+        this.client = owner.client;
         this.version = version;
     }
 
-    void begin(int askedAcks, int askedTimeoutMs) {
-
+    void begin(@Nullable String name, int askedAcks, int askedTimeoutMs) {
+        if (name != null && TransactionStep.isName(name) && client.clusterHas(FormatFeature.TRANSACTION_EXTENSIONS)) {
+            transactionalId = name;
+        }
         acks = askedAcks;
         timeoutMs = askedTimeoutMs;
         patience = ClientPatience.of(client, timeoutMs);
@@ -60,7 +72,7 @@ final class ProduceCall {
 
     /** Returns by how much {@link #heapBytes} has grown. */
     long add(PendingBatch batch) {
-        long bytes = BATCH_BYTES;
+        long bytes = BATCH_BYTES + (topics.isEmpty() && transactionalId != null ? 2L * transactionalId.length() : 0);
         if (topics.isEmpty() || !topics.get(topics.size() - 1).get(0).key.sameTopic(batch.key)) {
             topics.add(new ArrayList<>(1));
             bytes += 2L * batch.key.topic().length();
@@ -84,8 +96,7 @@ final class ProduceCall {
         }
         return batch.stamp != null
                         && batch.stamp.transactional()
-                        && !FormatFeature.KAFKA_TRANSACTIONS.isIn(
-                                client.node().directory().version())
+                        && !client.clusterHas(FormatFeature.KAFKA_TRANSACTIONS)
                 ? BatchRefusal.TRANSACTION
                 : null;
     }
@@ -120,6 +131,11 @@ final class ProduceCall {
         long waitMs = patience.waitMs(timeoutMs, writing);
         waitMs -= Math.min(waitMs / 2, unreadBytes / SKIPPED_BYTES_PER_MS);
         return wantsAnswer() && nowNs - sinceNs >= TimeUnit.MILLISECONDS.toNanos(waitMs);
+    }
+
+    /** Whether some of its batches have no outcome yet, although it was sent before that time. */
+    boolean waitsSince(long ns) {
+        return openCount > 0 && sentNs - ns <= 0;
     }
 
     boolean isArriving() {
@@ -191,18 +207,20 @@ final class ProduceCall {
             out.list("partitionResponses", batches, batch -> write(batch, out));
         });
         long waitMs = 0;
+        boolean retries = false;
         for (List<PendingBatch> batches : topics) {
             for (PendingBatch batch : batches) {
                 if (batch.lane != null) {
                     batch.lane.answered(batch);
                     waitMs = Math.max(waitMs, batch.lane.rateWaitMs(claim));
+                    retries |= batch.refusal != null && !batch.refusal.isFinal() && !batch.refusal.lacksTopic();
                 }
             }
         }
         // Time that sarama waits by itself does not count for its timeouts.
-        out.put(
-                "throttleTimeMs",
-                Math.min(fearsRefusal() ? Claim.Urgency.OVERDUE.mostDebtMs : MOST_THROTTLE_MS, waitMs));
+        long throttleMs = Math.min(fearsRefusal() ? Claim.Urgency.OVERDUE.mostDebtMs : MOST_THROTTLE_MS, waitMs);
+        out.put("throttleTimeMs", throttleMs);
+        owner.toldToWait(Math.max(throttleMs, retries ? RETRY_BACKOFF_MS : 0));
     }
 
     /** Clients use the log's start only with {@code UNKNOWN_PRODUCER_ID}, which is never answered. */

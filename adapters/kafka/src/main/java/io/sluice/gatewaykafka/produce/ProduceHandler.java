@@ -23,7 +23,7 @@ public final class ProduceHandler implements KafkaHandler {
         // Clients have no negative ids.
         ProducingClient owner =
                 client.state(ProducingClient.class, same -> new ProducingClient(same, decoder, allowance, ~ids.next()));
-        ProduceCall call = new ProduceCall(client, request.version());
+        ProduceCall call = new ProduceCall(owner, request.version());
         client.readBody(new ProduceBody(owner, call, client.mostFrameBytes()));
         return call.answer();
     }

@@ -39,6 +39,10 @@ final class ProduceLane {
     private int sentCount;
     private int failureCount;
     private boolean backsOff;
+
+    /** Whether it waits for the answer to a {@link TransactionRecheck}. */
+    private boolean rechecks;
+
     private String lastFailure = "";
     private @Nullable QueueAddress address;
     private @Nullable RetryBarrier barrier;
@@ -142,6 +146,7 @@ final class ProduceLane {
     boolean wantsToSend() {
         return !waiting.isEmpty()
                 && !backsOff
+                && !rechecks
                 && returned.isEmpty()
                 && sentCount < (epoch == 0 && !next().isIdempotent() ? 1 : Stamp.REMEMBERED_BATCHES);
     }
@@ -293,11 +298,14 @@ final class ProduceLane {
             batch.inDoubt |= code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL;
             // A shard may hear of a new topic later than this node.
             boolean mayPass = code.retryable() || code == ErrorCode.INTERNAL || code == ErrorCode.NOT_FOUND;
-            if (mayPass || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
+            boolean asks = returned.isEmpty() && TransactionRecheck.isDue(batch, refusal);
+            if (mayPass || asks || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
                 returned.add(batch);
                 owner.holdRecords(batch.bytes());
                 if (mayPass) {
                     backOff(refusal.reason);
+                } else if (asks) {
+                    recheck(batch);
                 }
             } else if (batch.inDoubt) {
                 // Later batches may be stored too, so they must not get new stamps.
@@ -309,12 +317,32 @@ final class ProduceLane {
                 // After a gap librdkafka changes its epoch, which would double a missing batch that is in doubt.
                 refuse(
                         batch,
-                        code == ErrorCode.CONFLICT && mayFollowGap(batch)
-                                ? BatchRefusal.BEHIND
-                                : OversizedRecords.explain(owner.client, batch, BatchRefusal.of(refusal)));
+                        code == ErrorCode.CONFLICT && mayFollowGap(batch) ? BatchRefusal.BEHIND : explained(refusal));
             }
             attemptEnded();
         }
+
+        private BatchRefusal explained(Refusal refusal) {
+            BatchRefusal sized = OversizedRecords.explain(owner.client, batch, BatchRefusal.of(refusal));
+            return TransactionRecheck.explain(owner.client, batch, sized);
+        }
+    }
+
+    /** The batch is sent again whatever the answer is, and its next refusal is final. */
+    private void recheck(PendingBatch batch) {
+        KafkaTopic topic = find(owner.client.topics()).topic();
+        if (topic == null) {
+            backOff("its topic was deleted");
+            return;
+        }
+        rechecks = true;
+        TransactionRecheck.ask(owner.client, batch, topic).onComplete(answered -> {
+            rechecks = false;
+            if (batch.rechecked == null) {
+                backOff("the shard of its transaction lacks a leader or heap");
+            }
+            owner.sendSoon();
+        });
     }
 
     private void attemptEnded() {

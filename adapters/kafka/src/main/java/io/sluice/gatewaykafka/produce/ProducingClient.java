@@ -18,6 +18,7 @@ import io.sluice.protocol.KafkaNames;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
 import io.sluice.protocol.TextHeap;
+import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -59,6 +60,11 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
 
     private static final long LANE_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final String GIVEN_BACK =
+            "batches were refused just before their request timeout, since they still waited for a rate, for memory or"
+                    + " for a shard. Raise request.timeout.ms and delivery.timeout.ms, buffer fewer records, or have"
+                    + " the operator raise the tenant's publish rates";
+
     final AdapterAppender appender;
 
     /** For the stamps of batches that have none. */
@@ -85,6 +91,8 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private long underWayBytes;
     private int inflatedBytes;
     private long refuseUntilNs;
+    private long toldToWaitUntilNs;
+    private @Nullable TransactionWatch transactions;
     private long answeredNs;
     private boolean neverRepeats;
     private long pausedNs;
@@ -105,6 +113,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         this.refuseUntilNs = client.services().timers().nowNs();
         this.ages = new RequestAges(refuseUntilNs);
         this.answeredNs = refuseUntilNs;
+        this.toldToWaitUntilNs = refuseUntilNs;
         client.onClose(this::close);
         client.sendsRecords(this);
     }
@@ -128,6 +137,36 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         return neverRepeats;
     }
 
+    @Override
+    public boolean isToldToWait() {
+        return nowNs() - toldToWaitUntilNs < 0;
+    }
+
+    /** An answer makes the client pause for that time. */
+    void toldToWait(long ms) {
+        long untilNs = nowNs() + TimeUnit.MILLISECONDS.toNanos(ms);
+        toldToWaitUntilNs = untilNs - toldToWaitUntilNs > 0 ? untilNs : toldToWaitUntilNs;
+    }
+
+    /** Whether the client waits for this node now, for longer than a batch takes without back-pressure. */
+    private boolean isHeld() {
+        long sinceNs = nowNs() - TimeUnit.MILLISECONDS.toNanos(TransactionWatch.LOOK_MS);
+        // A socket is also left unread while its client does not read, which is the client's own fault.
+        return isToldToWait()
+                || !client.peer().isRead() && client.peer().writable()
+                || busy.stream().anyMatch(ProduceLane::wantsToSend)
+                || calls.stream().anyMatch(call -> call.waitsSince(sinceNs));
+    }
+
+    private void watchTransaction(PendingBatch batch) {
+        String name = batch.call.transactionalId;
+        Writer writer = name == null ? null : batch.writer();
+        if (name != null && writer != null) {
+            transactions = transactions == null ? new TransactionWatch(client, this::isHeld) : transactions;
+            transactions.arrived(name, writer);
+        }
+    }
+
     /** The first fields of a request have arrived. */
     void begin(ProduceCall call) {
         call.sentAt(ages.arrived(0, nowNs()));
@@ -143,6 +182,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         hold(batch.call.add(batch));
         try {
             if (lane != null) {
+                watchTransaction(batch);
                 busy.add(lane);
                 lane.add(batch);
                 sendAtOnce(lane, batch);
@@ -365,6 +405,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
             refuseUntilNs = paused || heldUp ? nowNs + RetryBarrier.RETRY_NS : nowNs;
             calls.getLast().givenBack = calls.getLast().wantsAnswer();
             List.copyOf(busy).forEach(ProduceLane::giveBack);
+            client.reportTimeout(GIVEN_BACK);
         }
         pauseIfFull();
         watching = false;

@@ -27,7 +27,7 @@ enum ShownTransactionState {
             case EMPTY -> row.unfinished() ? PREPARE_EPOCH_FENCE : EMPTY;
             case OPEN -> ONGOING;
             case COMMITTED -> row.unfinished() ? PREPARE_COMMIT : COMPLETE_COMMIT;
-            case ABORTED, FENCED -> row.unfinished() ? PREPARE_ABORT : COMPLETE_ABORT;
+            case ABORTED, FENCED, TIMED_OUT -> row.unfinished() ? PREPARE_ABORT : COMPLETE_ABORT;
         };
     }
 }

@@ -16,6 +16,8 @@ public final class StepErrors {
             case DONE -> KafkaError.NONE;
             case AGAIN -> KafkaError.CONCURRENT_TRANSACTIONS;
             case FENCED -> fenced;
+            // The one error after which Java, librdkafka and franz-go all abort and go on.
+            case TIMED_OUT -> isKafkaStreams(client) ? fenced : KafkaError.UNKNOWN_PRODUCER_ID;
             case UNKNOWN_PRODUCER -> KafkaError.INVALID_PRODUCER_ID_MAPPING;
             case WRONG_STATE -> KafkaError.INVALID_TXN_STATE;
             case DEPOSED -> KafkaError.NOT_COORDINATOR;
@@ -26,6 +28,18 @@ public final class StepErrors {
             case NO_HEAP ->
                 waits(client, "its tenant holds too much of a node's heap: have the operator raise SLUICE_HEAP");
         };
+    }
+
+    /** For TxnOffsetCommit. After a timeout, clients take it as a commit that has lost a rebalance, and abort. */
+    public static KafkaError ofStaging(KafkaClient client, StepOutcome.Status status) {
+        return status == StepOutcome.Status.TIMED_OUT
+                ? KafkaError.ILLEGAL_GENERATION
+                : of(client, status, KafkaError.INVALID_PRODUCER_EPOCH);
+    }
+
+    /** Kafka Streams replaces a fenced producer and goes on. Any other error of a commit ends its thread. */
+    private static boolean isKafkaStreams(KafkaClient client) {
+        return client.clientId().contains("-StreamThread-");
     }
 
     private static KafkaError waits(KafkaClient client, String reason) {

@@ -14,6 +14,7 @@ import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
 import io.vertx.core.Future;
@@ -22,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -30,6 +32,9 @@ public final class TransactionRequests {
     // The first versions that know PRODUCER_FENCED.
     private static final int INIT_NAMES_FENCING = 4;
     private static final int OTHERS_NAME_FENCING = 2;
+
+    /** About how long a client pauses before it repeats a step. */
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private record Stepped(KafkaError error, Writer writer) {
         static Future<Stepped> refused(KafkaError error) {
@@ -176,6 +181,10 @@ public final class TransactionRequests {
                 .askOnce(session -> session.transact(client.group(), step))
                 .map(outcome -> {
                     KnownTransactions.of(client).note(outcome);
+                    if (outcome.status() == StepOutcome.Status.NO_HEAP) {
+                        long nowNs = client.services().timers().nowNs();
+                        client.heldBack(nowNs, nowNs + RETRY_NS);
+                    }
                     return new Stepped(StepErrors.of(client, outcome.status(), fenced), outcome.writer());
                 })
                 .recover(cause -> cause instanceof Refusal refusal

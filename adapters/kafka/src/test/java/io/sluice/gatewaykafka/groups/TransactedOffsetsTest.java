@@ -77,7 +77,7 @@ class TransactedOffsetsTest {
         stage(5);
         node.passEverywhere(60_100);
         assertThat(List.of(stableFetch(), member.offset())).containsExactly(Errors.NONE, -1L);
-        assertThat(producer.stage(producer.staging(6))).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+        assertThat(producer.stage(producer.staging(6))).isEqualTo(Errors.ILLEGAL_GENERATION);
     }
 
     @Test
@@ -128,5 +128,16 @@ class TransactedOffsetsTest {
         assertThat(producer.stage(producer.staging(5).setMemberId("old").setGenerationId(7)))
                 .isEqualTo(Errors.ILLEGAL_GENERATION);
         assertThat(producer.stage(producer.staging(5))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    }
+
+    @Test
+    void offsetsForATransactionThatHasTimedOutFailAsAfterARebalance() {
+        producer.init("id", 1_000);
+        producer.addGroup();
+        node.passEverywhere(1_000);
+        assertThat(List.of(producer.stage(producer.staging(7)), producer.end(false)))
+                .containsExactly(Errors.ILLEGAL_GENERATION, Errors.NONE);
+        stage(8);
+        assertThat(List.of(producer.end(true), member.offset())).containsExactly(Errors.NONE, 8L);
     }
 }

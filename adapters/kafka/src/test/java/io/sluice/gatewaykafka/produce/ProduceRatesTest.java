@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaykafka.KafkaRig;
+import io.sluice.metrics.Event;
 import io.sluice.tenantmanager.api.Limits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -346,5 +347,32 @@ class ProduceRatesTest extends ProduceFixture {
         assertThat(partitions().get(0).baseOffset()).isEqualTo(2_000);
         client.answer(MetadataResponseData.class);
         assertThat(outcomes()).containsExactly(RETRY);
+    }
+
+    private List<String> timeoutEvents() {
+        return rig.node.meters.events().find("acme", event -> event.kind() == Event.Kind.CLIENT_TIMED_OUT, 9).stream()
+                .map(event -> event.subject() + ": " + event.text())
+                .toList();
+    }
+
+    @Test
+    void aRefusalJustBeforeTheClientsTimeoutLeavesAnEvent() {
+        limitToTheFreePlan();
+        send(PLAIN, 5_000, 0, 5_000);
+        assertThat(outcomesAfter(23_000)).containsExactly(0);
+        assertThat(timeoutEvents()).isEmpty();
+        assertThat(outcomesAfter(2_000)).containsExactly(RETRY);
+        assertThat(timeoutEvents()).singleElement().asString().contains("test: ", "Raise request.timeout.ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 2000, 1", "-1, 100, 0", "0, 2000, 0"})
+    void aClientThatGivesUpAWaitingRequestLeavesAnEvent(short acks, int waitMs, int eventCount) {
+        limitToTheFreePlan();
+        send(PLAIN, 1_000, 0);
+        client.send(request(records(PLAIN, 0, 0, 1_000)).setAcks(acks));
+        rig.node.time.pass(waitMs);
+        client.socket.close();
+        assertThat(timeoutEvents()).hasSize(eventCount).allMatch(text -> text.contains("request Produce waited"));
     }
 }

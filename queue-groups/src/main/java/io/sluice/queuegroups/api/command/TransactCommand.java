@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.api.command;
 
-import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
@@ -12,7 +11,7 @@ import java.util.List;
  *
  * <p>Layout 5: {@code u8 kind, string name, u64 producerId, u32 epoch, u64 number, u32 timeoutMs, u32 count}, for each
  * partition {@code string queue, u16 index, u64 groupId}, then {@code string consumerGroup, u32 count}, and for each
- * entry {@code string name, string value}.
+ * entry {@code string name, string value}. Layout 6 has further kinds.
  */
 public record TransactCommand(TransactionStep step) implements Payload {
 
@@ -23,7 +22,7 @@ public record TransactCommand(TransactionStep step) implements Payload {
 
     @Override
     public int layout() {
-        return FormatFeature.KAFKA_TRANSACTIONS.since();
+        return step.kind().feature().since();
     }
 
     @Override

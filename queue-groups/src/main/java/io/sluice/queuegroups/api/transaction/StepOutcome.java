@@ -5,7 +5,8 @@ import java.util.Map;
 /**
  * The answer to a {@link TransactionStep}. Immutable.
  *
- * @param number of the latest transaction in the writer's epoch, from 1
+ * @param number of the latest transaction in the writer's epoch, from 1, unless the step's factory method says
+ *     otherwise
  * @param entries only for {@link TransactionStep#readOffsets}
  */
 public record StepOutcome(Status status, TransactionStep.Writer writer, long number, Map<String, String> entries) {
@@ -26,10 +27,17 @@ public record StepOutcome(Status status, TransactionStep.Writer writer, long num
         TOO_MANY_OFFSETS,
         NO_HEAP,
         /** Another node coordinates the consumer group. */
-        DEPOSED
+        DEPOSED,
+        /** See {@link TransactionPhase#TIMED_OUT}. */
+        TIMED_OUT
     }
 
     public static StepOutcome of(Status status) {
         return new StepOutcome(status, TransactionStep.Writer.NONE, 0, Map.of());
+    }
+
+    /** For a step whose answer is only a number. */
+    public static StepOutcome done(long number) {
+        return new StepOutcome(Status.DONE, TransactionStep.Writer.NONE, number, Map.of());
     }
 }

@@ -7,6 +7,8 @@ public enum TransactionPhase {
     OPEN,
     COMMITTED,
     ABORTED,
-    /** A timeout, an operator or a restore has aborted it. Its producer needs a new epoch. */
-    FENCED
+    /** An operator, a restore, or a timeout before version 6 has aborted it. Its producer needs a new epoch. */
+    FENCED,
+    /** Its timeout has aborted it. Its producer must abort it too, or get a new epoch, before it goes on. */
+    TIMED_OUT
 }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api.transaction;
 
 import io.netty.buffer.ByteBufUtil;
+import io.sluice.protocol.FormatFeature;
 import java.util.List;
 import java.util.Map;
 
@@ -23,6 +24,12 @@ public record TransactionStep(
     public static final int MAX_NAME_BYTES = 1_000;
     public static final int MAX_TIMEOUT_MS = 900_000;
 
+    /** Waits extend a transaction's timeout by at most this time, since it holds readers back. */
+    public static final int MAX_EXTENSION_MS = 900_000;
+
+    /** However long other clients wait, a transaction ends when its producer has been silent for so many timeouts. */
+    public static final int MAX_SILENT_TIMEOUTS = 3;
+
     /** How long an unused transactional id is kept, unless its group lacks room. */
     public static final int ID_EXPIRY_MS = 7 * 86_400_000;
 
@@ -37,7 +44,15 @@ public record TransactionStep(
         COMMIT,
         ABORT,
         FORCE_ABORT,
-        READ_OFFSETS
+        READ_OFFSETS,
+        EXTEND,
+        KEEP_ALIVE,
+        RECHECK;
+
+        /** The feature that the cluster needs for it. */
+        public FormatFeature feature() {
+            return compareTo(EXTEND) < 0 ? FormatFeature.KAFKA_TRANSACTIONS : FormatFeature.TRANSACTION_EXTENSIONS;
+        }
     }
 
     /** One incarnation of a producer. */
@@ -73,7 +88,7 @@ public record TransactionStep(
         return new TransactionStep(commit ? Kind.COMMIT : Kind.ABORT, name, writer, number, 0, List.of(), "", Map.of());
     }
 
-    /** Ends exactly that transaction as its timeout would. It fails with {@code NOT_FOUND} unless that is open. */
+    /** Aborts exactly that transaction, and fences its epoch. It fails with {@code NOT_FOUND} unless that is open. */
     public static TransactionStep forceAbort(String name, Writer writer, long number) {
         return new TransactionStep(Kind.FORCE_ABORT, name, writer, number, 0, List.of(), "", Map.of());
     }
@@ -85,6 +100,27 @@ public record TransactionStep(
      */
     public static TransactionStep readOffsets(String consumerGroup, Map<String, String> names) {
         return new TransactionStep(Kind.READ_OFFSETS, "", Writer.NONE, 0, 0, List.of(), consumerGroup, names);
+    }
+
+    /**
+     * Reports that a gateway has held clients of the group back for that time. It extends the timeouts of all open
+     * transactions. The answer's number is that of the group's transactional ids.
+     */
+    public static TransactionStep extend(int heldMs) {
+        return new TransactionStep(Kind.EXTEND, "", Writer.NONE, 0, heldMs, List.of(), "", Map.of());
+    }
+
+    /** Reports that the producer writes, or waits to. The answer's number is its timeout in ms. */
+    public static TransactionStep keepAlive(String name, Writer writer) {
+        return new TransactionStep(Kind.KEEP_ALIVE, name, writer, 0, 0, List.of(), "", Map.of());
+    }
+
+    /**
+     * Asks why a partition has refused a batch as outside of a transaction. If the open transaction has added that
+     * partition, and its topic was recreated in another group since, the transaction goes on there.
+     */
+    public static TransactionStep recheck(String name, Writer writer, Partition partition) {
+        return new TransactionStep(Kind.RECHECK, name, writer, 0, 0, List.of(partition), "", Map.of());
     }
 
     public static boolean isName(String name) {

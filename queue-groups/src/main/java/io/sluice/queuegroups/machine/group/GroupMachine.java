@@ -181,6 +181,12 @@ public final class GroupMachine {
         return transactions;
     }
 
+    private void transact(CommandReader command) {
+        if (transactions != null || !GroupTransactions.answersWithoutState(context, command)) {
+            useTransactions().apply(command);
+        }
+    }
+
     /** Null unless markers of transactions are to be forwarded now. */
     public @Nullable MarkerOutboxes markers() {
         return transactions == null || transactions.markers().count() == 0 || isStill() || isKept()
@@ -255,7 +261,7 @@ public final class GroupMachine {
             case KEEP_DELETED -> keep(KeepDeletedCommand.read(command.payload()));
             case DELETE_GROUP -> delete(command);
             case SUSPEND_GROUP -> suspend(command);
-            case TRANSACT, MARK, MARKED -> useTransactions().apply(command);
+            case TRANSACT, MARK, MARKED -> transact(command);
             default -> handlers.apply(command, area, firstOrdinal, acks);
         }
         settleDue();

@@ -1,8 +1,12 @@
 package io.sluice.queuegroups.machine.transaction;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.command.MarkedCommand;
 import io.sluice.queuegroups.api.command.TransactCommand;
+import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.api.transaction.TransactionPhase;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
@@ -25,13 +29,14 @@ public final class GroupTransactions {
     private final Branches branches;
     private final MarkerOutboxes markers;
     private final TransactionRows rows;
+    private final HeldClock held = new HeldClock();
     private final TransactionCoordinator coordinator;
 
     public GroupTransactions(GroupContext context, UnstableStreams streams, OffsetStage offsets) {
         this.branches = new Branches(streams);
         this.markers = new MarkerOutboxes(context, branches);
         this.rows = new TransactionRows(context.idle());
-        this.coordinator = new TransactionCoordinator(context, rows, markers, offsets);
+        this.coordinator = new TransactionCoordinator(context, rows, markers, offsets, held);
     }
 
     public Branches branches() {
@@ -40,6 +45,20 @@ public final class GroupTransactions {
 
     public MarkerOutboxes markers() {
         return markers;
+    }
+
+    /**
+     * Answers a report of a wait for a group without transactions, so that a throttled consumer adds no state. Returns
+     * false for any other command.
+     */
+    public static boolean answersWithoutState(GroupContext context, CommandReader command) {
+        boolean reportsWait = command.type() == CommandType.TRANSACT
+                && context.shard().has(FormatFeature.TRANSACTION_EXTENSIONS)
+                && TransactCommand.read(command.payload()).step().kind() == TransactionStep.Kind.EXTEND;
+        if (reportsWait) {
+            context.emit(ClientKey.of(command), new ShardEvent.Transacted(command.sender(), StepOutcome.done(0)));
+        }
+        return reportsWait;
     }
 
     public void apply(CommandReader command) {
@@ -114,11 +133,13 @@ public final class GroupTransactions {
         rows.write(out);
         markers.write(out);
         branches.write(out);
+        held.write(out);
     }
 
     public void read(StateReader in) {
         rows.read(in);
         markers.read(in);
         branches.read(in);
+        held.read(in);
     }
 }

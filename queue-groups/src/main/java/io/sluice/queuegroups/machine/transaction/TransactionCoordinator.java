@@ -1,8 +1,10 @@
 package io.sluice.queuegroups.machine.transaction;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.command.MarkedCommand;
@@ -40,12 +42,15 @@ final class TransactionCoordinator {
     private final TransactionRows rows;
     private final MarkerOutboxes markers;
     private final OffsetStage offsets;
+    private final HeldClock held;
 
-    TransactionCoordinator(GroupContext context, TransactionRows rows, MarkerOutboxes markers, OffsetStage offsets) {
+    TransactionCoordinator(
+            GroupContext context, TransactionRows rows, MarkerOutboxes markers, OffsetStage offsets, HeldClock held) {
         this.context = context;
         this.rows = rows;
         this.markers = markers;
         this.offsets = offsets;
+        this.held = held;
     }
 
     void apply(ClientKey client, TransactionStep step) {
@@ -56,7 +61,33 @@ final class TransactionCoordinator {
             case ADD -> asWriter(client, step, this::add);
             case STAGE -> asWriter(client, step, this::stage);
             case COMMIT, ABORT -> asWriter(client, step, this::end);
+            case RECHECK -> asWriter(client, step, this::recheck);
+            case KEEP_ALIVE -> keepAlive(client, step);
+            case EXTEND -> {
+                held.add(step.timeoutMs(), context.idle().nowMs());
+                tell(client, StepOutcome.done(rows.count()));
+            }
         }
+    }
+
+    private void keepAlive(ClientKey client, TransactionStep step) {
+        TransactionRow row = rows.find(step.name());
+        if (row == null || !row.writer.equals(step.writer())) {
+            tell(client, StepOutcome.of(Status.FENCED));
+        } else {
+            hear(row);
+            tell(client, StepOutcome.done(row.timeoutMs));
+        }
+    }
+
+    private void hear(TransactionRow row) {
+        if (row.isOpen() && extendsTimeouts()) {
+            row.heardAfterMs = (int) Math.min(context.idle().nowMs() - row.phaseMs, TransactionStep.MAX_EXTENSION_MS);
+        }
+    }
+
+    private boolean extendsTimeouts() {
+        return context.shard().has(FormatFeature.TRANSACTION_EXTENSIONS);
     }
 
     private void init(ClientKey client, TransactionStep step) {
@@ -97,8 +128,11 @@ final class TransactionCoordinator {
             tell(client, StepOutcome.of(commits ? Status.WRONG_STATE : Status.UNKNOWN_PRODUCER));
         } else if (!row.writer.equals(step.writer()) || isFenced(row, step)) {
             tell(client, StepOutcome.of(Status.FENCED));
+        } else if (row.phase == TransactionPhase.TIMED_OUT && step.kind() != TransactionStep.Kind.ABORT) {
+            tell(client, row.outcome(Status.TIMED_OUT));
         } else {
             Status status = change.apply(row, step);
+            hear(row);
             rows.changed(row);
             if (status == Status.DONE
                     && step.partitions().stream().anyMatch(each -> each.groupId() != context.groupId())) {
@@ -136,6 +170,8 @@ final class TransactionCoordinator {
             row.number++;
             row.partitions.clear();
             row.beganMs = context.nowMs();
+            row.heldBeforeMs = held.totalMs();
+            row.extensionMs = 0;
         }
         // A consumer group beyond the limit is refused with its offsets, where clients know an error for that.
         if (!consumerGroup.isEmpty() && row.consumerGroups.size() < MAX_CONSUMER_GROUPS) {
@@ -145,9 +181,28 @@ final class TransactionCoordinator {
             row.partitions
                     .computeIfAbsent(partition.queue(), any -> new BitSet())
                     .set(partition.index());
-            if (row.groupIds.add(partition.groupId())) {
-                markers.send(row, MarkCommand.Kind.BEGIN, partition.groupId());
+            openBranch(row, partition.groupId());
+        }
+        return Status.DONE;
+    }
+
+    private void openBranch(TransactionRow row, long groupId) {
+        if (row.groupIds.add(groupId)) {
+            markers.send(row, MarkCommand.Kind.BEGIN, groupId);
+        }
+    }
+
+    /** A sibling group goes with its last topic, and returns under a new id. Clients do not add its partition again. */
+    private Status recheck(TransactionRow row, TransactionStep step) {
+        for (TransactionStep.Partition partition : step.partitions()) {
+            BitSet added = row.partitions.get(partition.queue());
+            if (!row.isOpen() || added == null || !added.get(partition.index())) {
+                return Status.WRONG_STATE;
             }
+            if (lacksHeap() && !row.groupIds.contains(partition.groupId())) {
+                return Status.NO_HEAP;
+            }
+            openBranch(row, partition.groupId());
         }
         return Status.DONE;
     }
@@ -168,12 +223,13 @@ final class TransactionCoordinator {
 
     /**
      * A request does not name its transaction, so a delayed one could end the next. Only a connection that was told the
-     * number may end it. Any other is told now, and a client that still uses that connection asks again.
+     * number may end it. Any other is told now, and a client that still uses that connection asks again. That
+     * also holds for the abort after a timeout: a delayed one would let the producer commit the rest of its records.
      */
     private Status end(TransactionRow row, TransactionStep step) {
         TransactionPhase wanted =
                 step.kind() == TransactionStep.Kind.COMMIT ? TransactionPhase.COMMITTED : TransactionPhase.ABORTED;
-        if (!row.isOpen()) {
+        if (!row.isOpen() && row.phase != TransactionPhase.TIMED_OUT) {
             return row.phase == wanted ? Status.DONE : Status.WRONG_STATE;
         }
         if (row.number > 1 && step.number() != row.number) {
@@ -230,10 +286,25 @@ final class TransactionCoordinator {
                         + row.groupIds.size()
                         + row.partitions.size()
                         + (int) row.stagedBytes / STAGED_BYTES_A_UNIT)) {
-            finish(row, TransactionPhase.FENCED);
+            extendOrAbort(row);
             row = rows.overdue();
         }
         rows.expire(budget);
+    }
+
+    private void extendOrAbort(TransactionRow row) {
+        int earnedMs = row.earnedExtensionMs(held.totalMs());
+        if (!extendsTimeouts()) {
+            finish(row, TransactionPhase.FENCED);
+        } else if (earnedMs > row.extensionMs) {
+            row.extensionMs = earnedMs;
+            rows.changed(row);
+        } else {
+            finish(row, TransactionPhase.TIMED_OUT);
+            boolean fullyExtended = earnedMs == TransactionStep.MAX_EXTENSION_MS;
+            Effect told = new Effect.TransactionTimedOut(context.tenantId(), row.name, row.timeoutMs, fullyExtended);
+            context.shard().emit(context.groupId(), 0, told);
+        }
     }
 
     void fenceAll() {

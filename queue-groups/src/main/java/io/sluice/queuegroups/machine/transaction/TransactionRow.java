@@ -1,9 +1,11 @@
 package io.sluice.queuegroups.machine.transaction;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.api.transaction.TransactionPhase;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -54,6 +56,15 @@ final class TransactionRow {
     /** When the phase began, on the group's idle clock. */
     long phaseMs;
 
+    /** What the group's {@link HeldClock} showed when the latest transaction began. */
+    long heldBeforeMs;
+
+    /** How long after its beginning its producer was last heard. */
+    int heardAfterMs;
+
+    /** Added to its timeout. It is raised only when the timeout is due, so a report of a wait changes no row. */
+    int extensionMs;
+
     long stagedBytes;
 
     /** Its markers that wait in outboxes. */
@@ -79,6 +90,17 @@ final class TransactionRow {
 
     boolean isOpen() {
         return phase == TransactionPhase.OPEN;
+    }
+
+    /** When the open transaction is due, on the group's idle clock. */
+    long deadlineMs() {
+        return phaseMs + timeoutMs + extensionMs;
+    }
+
+    /** The extension that the open transaction has earned when the {@link HeldClock} shows that time. */
+    int earnedExtensionMs(long heldMs) {
+        long whileSilentMs = heardAfterMs + (TransactionStep.MAX_SILENT_TIMEOUTS - 1L) * timeoutMs;
+        return (int) Math.min(heldMs - heldBeforeMs, Math.min(whileSilentMs, TransactionStep.MAX_EXTENSION_MS));
     }
 
     /** Whether it may hold readers back. */
@@ -129,6 +151,11 @@ final class TransactionRow {
             out.string(queue);
             out.bytes(indexes.toByteArray());
         });
+        if (out.has(FormatFeature.TRANSACTION_EXTENSIONS)) {
+            out.varint(heldBeforeMs);
+            out.i32(heardAfterMs);
+            out.i32(extensionMs);
+        }
     }
 
     static TransactionRow read(StateReader in) {
@@ -153,6 +180,11 @@ final class TransactionRow {
         }
         for (int left = in.count(); left > 0; left--) {
             row.partitions.put(in.string(), BitSet.valueOf(in.bytes(in.count())));
+        }
+        if (in.has(FormatFeature.TRANSACTION_EXTENSIONS)) {
+            row.heldBeforeMs = in.varint();
+            row.heardAfterMs = in.i32();
+            row.extensionMs = in.i32();
         }
         return row;
     }

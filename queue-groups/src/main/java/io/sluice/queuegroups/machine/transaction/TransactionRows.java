@@ -77,6 +77,10 @@ final class TransactionRows {
         return unfinished.size();
     }
 
+    int count() {
+        return byId.size();
+    }
+
     int openCount() {
         return open.size();
     }
@@ -111,7 +115,7 @@ final class TransactionRows {
         row.countedBytes = row.heapBytes();
         heapBytes += row.countedBytes;
         long expiryMs = row.isUnfinished() ? DueTimes.NEVER : row.phaseMs + EXPIRY_MS;
-        open.set(row.id, row.isOpen() ? row.phaseMs + row.timeoutMs : DueTimes.NEVER);
+        open.set(row.id, row.isOpen() ? row.deadlineMs() : DueTimes.NEVER);
         usedOnce.set(row.id, row.number <= 1 ? expiryMs : DueTimes.NEVER);
         usedOften.set(row.id, row.number > 1 ? expiryMs : DueTimes.NEVER);
     }

@@ -48,6 +48,10 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
             dropped.endedUnused(ended);
             return;
         }
+        if (effect instanceof Effect.TransactionTimedOut timedOut) {
+            dropped.timedOut(timedOut);
+            return;
+        }
         if (effect instanceof Effect.Departed departed) {
             departures.add(departed);
             return;

@@ -8,23 +8,27 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.MoveStatus.Stage;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.machine.ShardMachine;
 import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Counts the messages that left their queues without an ack, from the difference of the queues' counters between two
- * looks, and tells people; also when a group is quarantined, or a queue is held up.
+ * looks, and tells people; also when a group is quarantined, a queue is held up, or a transaction times out.
  *
  * <p><em>Confined to:</em> the user of the shard's machine.
  */
 public final class DroppedMessages {
     private static final Logger LOG = LoggerFactory.getLogger(DroppedMessages.class);
     private static final String MQTT_TOPICS = "mqtt/topics";
+    private static final int MAX_NAME_CHARS = 300;
+    private static final Pattern CONTROLS = Pattern.compile("\\p{Cc}");
 
     private final String shard;
     private final NodeFigures figures;
@@ -74,6 +78,19 @@ public final class DroppedMessages {
         String text = what + " was no longer used, and ended with its messages. To keep them, " + remedy
                 + ", and give it a longer expiry or none.";
         tell(Kind.MESSAGES_DROPPED, ended.tenantId(), ended.queue(), text, ended.messages());
+    }
+
+    public void timedOut(Effect.TransactionTimedOut transaction) {
+        String name = transaction.name();
+        String shown = CONTROLS.matcher(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))
+                .replaceAll(" ");
+        String remedy = transaction.fullyExtended()
+                ? " and " + TransactionStep.MAX_EXTENSION_MS / 60_000 + " minutes of waiting for Sluice."
+                        + " Write fewer records in a transaction, or have the operator raise the tenant's rates."
+                : ". Check whether its producer hangs or has stopped, commit sooner, or raise transaction.timeout.ms.";
+        String text = "The transaction of transactional id " + shown + " was aborted after its timeout of "
+                + transaction.timeoutMs() + " ms" + remedy;
+        tell(Kind.TRANSACTION_TIMED_OUT, transaction.tenantId(), shown, text, 1);
     }
 
     /** @param before null for a queue that was not here @return its new dead letters */

@@ -102,10 +102,10 @@ record HeapDemand(
     private static long stepBytes(TransactionStep step) {
         return switch (step.kind()) {
             case INIT -> (long) ROW_BYTES + TextHeap.bytes(step.name());
-            case ADD ->
+            case ADD, RECHECK ->
                 (long) ROW_BYTES * step.partitions().size() + ENTRY_BYTES + TextHeap.bytes(step.consumerGroup());
             case STAGE -> SMALL_THING_BYTES + ofEntries(step.entries()).bytes;
-            case COMMIT, ABORT, FORCE_ABORT, READ_OFFSETS -> 0;
+            case COMMIT, ABORT, FORCE_ABORT, READ_OFFSETS, EXTEND, KEEP_ALIVE -> 0;
         };
     }
 

@@ -77,7 +77,7 @@ public record TransactionHandlers(ControlState state, ChangeResponder changes, D
         String state = switch (row.phase()) {
             case OPEN -> "open";
             case COMMITTED -> "committing";
-            case ABORTED, FENCED -> "aborting";
+            case ABORTED, FENCED, TIMED_OUT -> "aborting";
             case EMPTY -> "ending";
         };
         return new JsonObject()

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * it is fenced or in doubt, its next write begins a new epoch.
  */
 final class Transactor {
-    private static final Set<Errors> FENCED = Set.of(Errors.PRODUCER_FENCED, Errors.INVALID_PRODUCER_ID_MAPPING);
+    /** The last one follows a timeout. */
+    private static final Set<Errors> FENCED =
+            Set.of(Errors.PRODUCER_FENCED, Errors.INVALID_PRODUCER_ID_MAPPING, Errors.UNKNOWN_PRODUCER_ID);
 
     private final Stage stage;
     private final Judge judge;
@@ -165,7 +167,7 @@ final class Transactor {
             throw new Finding(Finding.Rule.TRANSACTIONS, "the end of " + open + " gets the final error " + error);
         } else if (error == Errors.NONE && commit) {
             open.committed();
-        } else if (error == Errors.NONE || error == Errors.PRODUCER_FENCED) {
+        } else if (error == Errors.NONE || error == Errors.PRODUCER_FENCED || error == Errors.UNKNOWN_PRODUCER_ID) {
             open.ended();
         }
         return error == Errors.NONE;

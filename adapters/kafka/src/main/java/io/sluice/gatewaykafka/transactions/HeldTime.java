@@ -1,0 +1,110 @@
+package io.sluice.gatewaykafka.transactions;
+
+import io.sluice.gateway.spi.Timers;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells each queue group for how long one event loop has held its clients back, so that this time does not count for
+ * the timeouts of its transactions (docs/adr/0241).
+ *
+ * <p><em>Invariants:</em> a group has at most one report under way, however many of its clients wait. <em>Confined
+ * to:</em> the event loop.
+ */
+public final class HeldTime {
+    private static final int REPORT_MS = 250;
+
+    /** Between the reports to a group that has no transactional ids, or does not answer. */
+    private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Timers timers;
+    private final Map<Key, Reporter> reporters = new HashMap<>();
+
+    /** Tenants choose the names. Being comparable, keys with equal hashes still take logarithmic time. */
+    private record Key(long tenantId, String group) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return tenantId == other.tenantId ? group.compareTo(other.group) : Long.compare(tenantId, other.tenantId);
+        }
+    }
+
+    public HeldTime(Timers timers) {
+        this.timers = timers;
+    }
+
+    /** See {@link KafkaClient#heldBack}. */
+    public void add(KafkaClient client, long fromNs, long untilNs) {
+        if (!client.clusterHas(FormatFeature.TRANSACTION_EXTENSIONS)) {
+            return;
+        }
+        Key key = new Key(client.principal().tenantId(), client.group());
+        Reporter known = reporters.get(key);
+        Reporter reporter = known == null ? new Reporter(key, client, fromNs) : known;
+        reporter.add(client, fromNs, untilNs);
+        if (known == null) {
+            reporters.put(key, reporter);
+            timers.after(0, reporter::report);
+        }
+    }
+
+    /** Exists while a group's clients wait. It reports through the session of the latest one. */
+    private final class Reporter {
+        private final Key key;
+        private KafkaClient latest;
+        private KafkaClient asking;
+        private boolean awaitsAnswer;
+        private long countedUntilNs;
+        private long unreportedNs;
+        private long quietUntilNs;
+
+        Reporter(Key key, KafkaClient first, long fromNs) {
+            this.key = key;
+            this.latest = first;
+            this.asking = first;
+            this.countedUntilNs = fromNs;
+            this.quietUntilNs = timers.nowNs();
+        }
+
+        void add(KafkaClient client, long fromNs, long untilNs) {
+            latest = client;
+            if (untilNs - countedUntilNs > 0) {
+                unreportedNs += Math.min(untilNs - fromNs, untilNs - countedUntilNs);
+                countedUntilNs = untilNs;
+            }
+        }
+
+        void report() {
+            long nowNs = timers.nowNs();
+            // An ended session gives no answer.
+            boolean mayAsk = nowNs - quietUntilNs >= 0
+                    && (!awaitsAnswer || asking.gateway().hasEnded());
+            int heldMs = (int) Math.min(TimeUnit.NANOSECONDS.toMillis(unreportedNs), TransactionStep.MAX_EXTENSION_MS);
+            if (mayAsk && heldMs > 0 && !latest.gateway().hasEnded()) {
+                send(heldMs);
+            } else if (mayAsk && nowNs - countedUntilNs >= 0) {
+                reporters.remove(key);
+                return;
+            }
+            timers.after(REPORT_MS, this::report);
+        }
+
+        private void send(int heldMs) {
+            unreportedNs = 0;
+            awaitsAnswer = true;
+            asking = latest;
+            asking.gateway()
+                    .requests
+                    .askOnce(session -> session.transact(key.group, TransactionStep.extend(heldMs)))
+                    .onComplete(answer -> {
+                        awaitsAnswer = false;
+                        if (answer.failed() || answer.result().number() == 0) {
+                            quietUntilNs = timers.nowNs() + QUIET_NS;
+                        }
+                    });
+        }
+    }
+}
