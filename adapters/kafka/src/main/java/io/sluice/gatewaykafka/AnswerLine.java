@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.Timers;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnswerLine {
     static final int MAX_OPEN = 256;
+
+    final RetryPacer retries;
 
     private final FrameOutput output;
     private final Listener listener;
@@ -55,7 +58,8 @@ final class AnswerLine {
         }
     }
 
-    AnswerLine(FrameOutput output, Listener listener) {
+    AnswerLine(FrameOutput output, Timers timers, Listener listener) {
+        this.retries = new RetryPacer(timers);
         this.output = output;
         this.listener = listener;
     }
@@ -129,10 +133,12 @@ final class AnswerLine {
             if (layout.key != KafkaApi.API_VERSIONS.key && layout.isFlexible(version)) {
                 buffer.writeByte(0);
             }
+            int bodyAt = buffer.writerIndex();
             AnswerWriter out = new AnswerWriter(
                     buffer, layout, version, delivery ? Integer.MAX_VALUE : RequestCosts.MAX_ANSWER_BYTES);
             answer.write(out);
             out.finish();
+            retries.answered(layout.key, out.isRefusal() ? buffer.slice(bodyAt, buffer.writerIndex() - bodyAt) : null);
         } catch (RuntimeException e) {
             buffer.writerIndex(start).capacity(start);
             throw e;

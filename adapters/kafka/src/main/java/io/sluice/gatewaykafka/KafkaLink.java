@@ -65,7 +65,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private static final int LOGIN_STEPS = 6;
 
     private static final LinkTraits TRAITS = LinkTraits.of(KafkaProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
-            .withHeap(800, 0, 0)
+            .withHeap(1_200, 0, 0)
             .withLoginSteps(LOGIN_STEPS);
 
     /** The records of a client that has gone are given up when none has had an outcome for so long. */
@@ -86,7 +86,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     private int requestsBeforeLogin;
     private String clientId = "";
 
-    /** Whether the next request waits for earlier ones, or for the client to read. */
+    /** Whether the next request waits for earlier ones, for its back-off, or for the client to read. */
     private boolean blocked;
 
     private boolean finishing;
@@ -95,7 +95,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     KafkaLink(KafkaLoop loop, Wire wire) {
         super(loop.services, wire, loop.meters, TRAITS);
         this.loop = loop;
-        this.line = new AnswerLine(output, this);
+        this.line = new AnswerLine(output, loop.services.timers(), this);
         this.share = loop.services.backlog().share(wire.memory());
     }
 
@@ -157,11 +157,15 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
             return true;
         }
         boolean hasRoom = openBytes <= RequestCosts.FREE_BYTES || heap().hasRoomFor(0);
-        if (!blocked
-                && !(hasRoom && line.admits(bytes.getShort(bytes.readerIndex() + Integer.BYTES)) && wire.writable())) {
+        int apiKey = bytes.getShort(bytes.readerIndex() + Integer.BYTES);
+        long pauseMs = line.retries.pauseMs(apiKey);
+        if (!blocked && !(hasRoom && line.admits(apiKey) && wire.writable() && pauseMs == 0)) {
             blocked = true;
             sender.heldUp(line.awaited() == KafkaApi.PRODUCE);
             pause(true);
+            if (pauseMs > 0) {
+                gateway.after(pauseMs, this::unblock);
+            }
         }
         return !blocked;
     }

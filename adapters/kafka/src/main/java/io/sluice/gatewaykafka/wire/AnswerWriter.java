@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka.wire;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.Collection;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -12,13 +13,22 @@ import org.jspecify.annotations.Nullable;
  * written as empty. Throws {@link MalformedRequest} if the answer cannot be written.
  */
 public final class AnswerWriter {
+    /** A larger body of another node is not searched for errors. */
+    private static final int MAX_SEARCHED_BYTES = 16 * 1024;
+
+    private final CallLayout layout;
+    private final int version;
     private final KafkaWriter out;
     private final FieldCursor cursor;
     private final ByteBuf target;
     private boolean verbatim;
+    private boolean hasError;
+    private boolean hasRecords;
 
     /** @param maxBytes no string, array or field of bytes may begin beyond them */
     public AnswerWriter(ByteBuf buffer, CallLayout layout, int version, int maxBytes) {
+        this.layout = layout;
+        this.version = version;
         this.out = new KafkaWriter(buffer, layout.isFlexible(version), maxBytes);
         this.target = buffer;
         this.cursor = new FieldCursor(layout.answer, version, this::writeDefault);
@@ -42,6 +52,7 @@ public final class AnswerWriter {
     }
 
     public AnswerWriter put(String name, KafkaError error) {
+        hasError |= refuses(error.code);
         return put(name, error.code);
     }
 
@@ -108,6 +119,7 @@ public final class AnswerWriter {
         if (cursor.exists(cursor.seek(name))) {
             out.count(bytes);
             content.accept(target);
+            hasRecords |= bytes > 0;
         }
         return this;
     }
@@ -116,6 +128,18 @@ public final class AnswerWriter {
     public void verbatim(byte[] body) {
         verbatim = true;
         target.writeBytes(body);
+        hasError = body.length <= MAX_SEARCHED_BYTES
+                && RequestFields.hasError(Unpooled.wrappedBuffer(body), layout, version, AnswerWriter::refuses);
+    }
+
+    /** Whether what is written has an error, for the whole or for a part, and no records. */
+    public boolean isRefusal() {
+        return hasError && !hasRecords;
+    }
+
+    /** A producer meets the end of its former transaction in normal operation, and retries after a short back-off. */
+    private static boolean refuses(int code) {
+        return code != KafkaError.NONE.code && code != KafkaError.CONCURRENT_TRANSACTIONS.code;
     }
 
     /** Writes the defaults of the fields that are left. */

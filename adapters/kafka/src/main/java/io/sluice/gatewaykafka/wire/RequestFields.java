@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +20,23 @@ public final class RequestFields {
     private final KafkaReader in;
     private final FieldCursor cursor;
 
+    private final IntConsumer skippedErrors;
+
     public RequestFields(ByteBuf body, CallLayout layout, int version) {
+        this(body, layout, layout.request, version, code -> {});
+    }
+
+    private RequestFields(ByteBuf body, CallLayout layout, List<Field> fields, int version, IntConsumer skippedErrors) {
+        this.skippedErrors = skippedErrors;
         this.in = new KafkaReader(body, layout.isFlexible(version));
-        this.cursor = new FieldCursor(layout.request, version, this::skip);
+        this.cursor = new FieldCursor(fields, version, this::skip);
+    }
+
+    /** Whether the body of an answer has such an error code, for the whole or for a part. */
+    static boolean hasError(ByteBuf answer, CallLayout layout, int version, IntPredicate wanted) {
+        IntStream.Builder codes = IntStream.builder();
+        new RequestFields(answer, layout, layout.answer, version, codes).cursor.passRest();
+        return codes.build().anyMatch(wanted);
     }
 
     /** Checks a whole body, without moving its buffer. Returns the number of entries in all its arrays. */
@@ -145,6 +162,12 @@ public final class RequestFields {
                 case STRUCTURE -> {
                     cursor.within(field, () -> {});
                     in.tags();
+                }
+                case INT16 -> {
+                    int number = in.int16();
+                    if (field.name().equals("errorCode")) {
+                        skippedErrors.accept(number);
+                    }
                 }
                 default -> in.skip(field.type().bytes);
             }
