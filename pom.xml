@@ -87,6 +87,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <aws.version>2.59.7</aws.version>
     <lz4.version>1.13.0</lz4.version>
+    <re2j.version>1.8</re2j.version>
     <artemis.version>2.56.0</artemis.version>
     <rabbitmq-client.version>5.38.0</rabbitmq-client.version>
     <spring-rabbit.version>4.2.0</spring-rabbit.version>
@@ -759,6 +760,11 @@
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <!-- The reference for selectors, in tests only. -->
       <dependency>

@@ -158,6 +158,8 @@ public enum FormatFeature {
     ROOM_FOR_DELAYED(6),
     /** A survey can count the messages that have their own time to live. */
     OWN_TTL_SURVEY(6),
+    /** A member of a consumer group can subscribe with any pattern in RE2's syntax, which is stored with it. */
+    RE2_PATTERNS(6),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */

@@ -7,7 +7,6 @@ import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
-import io.sluice.protocol.NamePattern;
 import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.tenantmanager.api.GroupView;
 import io.vertx.core.Future;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListTransactionsCall {
     private static final int ROW_BYTES = 128;
-    private static final int PATTERN_STATE_BYTES = 96;
 
     /** Of the matcher in one turn of the event loop: about a millisecond. */
     private static final int MOST_STEPS = 200_000;
@@ -38,7 +36,7 @@ final class ListTransactionsCall {
     private final Set<Long> producerIds;
     private final long olderThanMs;
     private final Map<String, Listed> listed = new TreeMap<>();
-    private @Nullable NamePattern pattern;
+    private @Nullable TopicPattern pattern;
     private int unfinishedLeft = Integer.MAX_VALUE;
 
     private record Listed(long producerId, ShownTransactionState state) {}
@@ -70,7 +68,7 @@ final class ListTransactionsCall {
             end(KafkaError.INVALID_REGULAR_EXPRESSION);
             return;
         }
-        answer.keep(pattern == null ? 0 : (long) PATTERN_STATE_BYTES * pattern.stateCount());
+        answer.keep(pattern == null ? 0 : pattern.heapBytes());
         GroupView home = GroupCoordinators.listedHome(client);
         if (home == null || !client.principal().permissions().mayTransactIn(client.group())) {
             end(KafkaError.NONE);
@@ -126,8 +124,8 @@ final class ListTransactionsCall {
                 return;
             }
             String name = untried.remove();
-            steps += pattern.stateCount() * name.length();
-            if (!pattern.isFoundIn(name)) {
+            steps += pattern.stepCount(name);
+            if (!pattern.matches(name)) {
                 listed.remove(name);
                 answer.release(bytesOf(name));
             }

@@ -8,6 +8,7 @@ import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.brokers.Broker;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.relay.LossyBus;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ShardEvent;
 import java.util.List;
 import java.util.Map;
@@ -252,6 +253,22 @@ class EpochGroupsTest {
         tool.link.send(new DeleteTopicsRequestData().setTopicNames(List.of("t")), 5);
         a.beat();
         assertThat(a.owned()).hasSize(3);
+    }
+
+    @Test
+    void aPatternThatOnlyRe2TakesWaitsForTheClusterAndThenSurvivesAMove() {
+        a.request.setSubscribedTopicNames(null).setSubscribedTopicRegex("\\Qt\\E[[:digit:]]*");
+        node.tenants.version = FormatFeature.RE2_PATTERNS.since() - 1;
+        assertThat(a.ask().errorMessage()).contains("finish the upgrade");
+
+        node.tenants.version = FormatFeature.RE2_PATTERNS.since();
+        a.beat();
+        a.request.setSubscribedTopicRegex(null);
+        coordinateAt(3);
+        makeTopic("t2", 3);
+        a.beat();
+
+        assertThat(a.owned()).hasSize(7);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MappedNames;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
@@ -101,6 +102,11 @@ final class EpochSurroundings implements EpochHost {
     public long topicId(String name) {
         QueueView queue = queue(MappedNames.queue(name));
         return queue == null ? -1 : queue.lastingId();
+    }
+
+    @Override
+    public boolean allows(FormatFeature feature) {
+        return feature.isIn(node.directory().version());
     }
 
     @Override

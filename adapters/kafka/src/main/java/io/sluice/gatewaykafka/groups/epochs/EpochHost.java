@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.FormatFeature;
 import io.vertx.core.Future;
 import java.util.Map;
 
@@ -23,6 +24,9 @@ public interface EpochHost {
 
     /** -1 if there is no such topic. */
     long topicId(String name);
+
+    /** Whether all nodes know the feature, so that each can take the group over. */
+    boolean allows(FormatFeature feature);
 
     int sessionTimeoutMs();
 

@@ -6,6 +6,8 @@ import io.sluice.gatewaykafka.groups.members.GroupPhase;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -136,12 +138,11 @@ public final class EpochMembership implements GroupMembers {
     private BeatOutcome serve(MemberBeat beat, @Nullable EpochMember known, TopicCatalog catalog) {
         EpochMember former = beat.epoch() == MemberBeat.JOINS ? null : known;
         TopicInterest interest = interestOf(beat, former == null ? null : former.interest, catalog.access());
-        try {
-            interest.matcher();
-        } catch (IllegalArgumentException e) {
+        String problem = problemOfPattern(interest);
+        if (problem != null) {
             // librdkafka only tries again, and tells its application nothing.
             host.report("refuses a member whose pattern is invalid or unsupported: simplify the pattern");
-            return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, e.getMessage());
+            return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, problem);
         }
         if (known != null && interest.memberCount == 0) {
             interest.topics = known.interest.topics;
@@ -170,6 +171,18 @@ public final class EpochMembership implements GroupMembers {
         boolean waits = targetsOutdated || interest.isSearching() || !member.isSettled();
         int intervalMs = Math.min(host.heartbeatIntervalMs(), waits ? HURRIED_MS : Integer.MAX_VALUE);
         return new BeatOutcome(KafkaError.NONE, null, member.id(), member.epoch, intervalMs, member.assigned);
+    }
+
+    private @Nullable String problemOfPattern(TopicInterest interest) {
+        try {
+            interest.matcher();
+        } catch (IllegalArgumentException e) {
+            return e.getMessage();
+        }
+        boolean storable = interest.memberCount > 0
+                || host.allows(FormatFeature.RE2_PATTERNS)
+                || TopicPattern.ofFormat5(interest.pattern) != null;
+        return storable ? null : "not all nodes know the syntax of this pattern yet: " + FormatVersion.REMEDY;
     }
 
     private TopicInterest interestOf(MemberBeat beat, @Nullable TopicInterest former, String access) {

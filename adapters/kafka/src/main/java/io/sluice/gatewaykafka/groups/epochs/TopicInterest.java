@@ -1,7 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
 import io.sluice.protocol.MappedNames;
-import io.sluice.protocol.NamePattern;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -18,7 +17,6 @@ final class TopicInterest {
 
     private static final int BASE_BYTES = 600;
     private static final int NAME_BYTES = 56;
-    private static final int STATE_BYTES = 96;
     private static final int KEY_BYTES = 16;
 
     /** Of the matcher in one heartbeat: a few milliseconds. */
@@ -39,7 +37,7 @@ final class TopicInterest {
     boolean resolved;
 
     private final long textBytes;
-    private @Nullable NamePattern matcher;
+    private @Nullable TopicPattern matcher;
     private long revision = -1;
     private @Nullable Search search;
 
@@ -58,7 +56,7 @@ final class TopicInterest {
 
     /** Null without a pattern. @throws IllegalArgumentException if the pattern is not valid */
     @Nullable
-    NamePattern matcher() {
+    TopicPattern matcher() {
         if (matcher == null && !pattern.isEmpty()) {
             matcher = TopicPattern.compile(pattern);
         }
@@ -68,7 +66,7 @@ final class TopicInterest {
     /** Takes a bounded step of the search for its topics, if these may have changed. Returns them at its end. */
     @Nullable
     Map<Long, Integer> search(TopicCatalog catalog) {
-        NamePattern compiled = matcher();
+        TopicPattern compiled = matcher();
         if (search == null && revision != catalog.revision()) {
             revision = catalog.revision();
             search = new Search(
@@ -81,8 +79,8 @@ final class TopicInterest {
                 topic = catalog.find(open.names.next());
             } else if (compiled != null && open.others.hasNext()) {
                 TopicCatalog.Listed other = open.others.next();
-                steps += compiled.stateCount() * other.name().length();
-                topic = compiled.isFoundIn(other.name()) ? other : null;
+                steps += compiled.stepCount(other.name());
+                topic = compiled.matches(other.name()) ? other : null;
             } else {
                 search = null;
                 return open.found;
@@ -106,6 +104,6 @@ final class TopicInterest {
         return BASE_BYTES
                 + textBytes
                 + (long) TOPIC_BYTES * Math.max(topics.size(), search == null ? 0 : search.found.size())
-                + (matcher == null ? 0 : (long) STATE_BYTES * matcher.stateCount());
+                + (matcher == null ? 0 : matcher.heapBytes());
     }
 }

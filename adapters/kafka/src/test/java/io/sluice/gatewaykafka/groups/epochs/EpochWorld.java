@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.gatewaykafka.groups.members.GroupPhase;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -263,6 +264,11 @@ final class EpochWorld implements EpochHost, TopicCatalog {
     @Override
     public long topicId(String name) {
         return -1;
+    }
+
+    @Override
+    public boolean allows(FormatFeature feature) {
+        return true;
     }
 
     @Override
