@@ -160,6 +160,10 @@ public enum FormatFeature {
     OWN_TTL_SURVEY(6),
     /** A member of a consumer group can subscribe with any pattern in RE2's syntax, which is stored with it. */
     RE2_PATTERNS(6),
+    /** A member of a consumer group is stored with the epoch in which it got each of its partitions. */
+    GRANT_EPOCHS(6),
+    /** A node that relays requests tells the coordinator which connections it holds back. */
+    RELAYED_HOLDS(6),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */

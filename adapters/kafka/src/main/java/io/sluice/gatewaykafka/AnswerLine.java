@@ -27,6 +27,7 @@ final class AnswerLine {
     private final ArrayDeque<Place> open = new ArrayDeque<>(2);
     private boolean writing;
     private boolean closed;
+    private int answerCount;
 
     interface Listener {
         /** The request has left the line. */
@@ -73,6 +74,11 @@ final class AnswerLine {
     @Nullable
     KafkaApi awaited() {
         return open.isEmpty() ? null : open.getFirst().api;
+    }
+
+    /** Of the answers that were written. It may overflow. */
+    int answerCount() {
+        return answerCount;
     }
 
     Place add(KafkaApi api, int version, int correlationId) {
@@ -146,6 +152,7 @@ final class AnswerLine {
         int bytes = buffer.writerIndex() - start + answer.insertInto(output);
         buffer.setInt(start, bytes - Integer.BYTES);
         output.end(delivery);
+        answerCount++;
         return bytes;
     }
 

@@ -14,6 +14,7 @@ import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.WiredClient;
 import io.sluice.gatewaykafka.link.BodyPieces;
+import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
@@ -71,8 +72,9 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     /** The records of a client that has gone are given up when none has had an outcome for so long. */
     private static final long DRAIN_NS = TimeUnit.MINUTES.toNanos(10);
 
+    final AnswerLine line;
+
     private final KafkaLoop loop;
-    private final AnswerLine line;
     private final Backlog.Share share;
     private final KafkaLogin login = new KafkaLogin(this);
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(2);
@@ -547,6 +549,11 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
             departure.paused();
         }
         input.pause(on);
+    }
+
+    @Override
+    public ConnectionHold hold() {
+        return loop.holds.watch(this);
     }
 
     @Override

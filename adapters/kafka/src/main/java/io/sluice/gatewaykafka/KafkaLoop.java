@@ -28,6 +28,7 @@ final class KafkaLoop implements LoopProtocol {
     final LinkMeters meters;
     final Map<KafkaApi, KafkaHandler> handlers;
     final RelaySender relay;
+    final HoldWatcher holds;
     private final RefusalTexts texts;
 
     KafkaLoop(KafkaNode node, LoopServices services, Map<KafkaApi, KafkaHandler> handlers, GroupRelay relay) {
@@ -35,6 +36,7 @@ final class KafkaLoop implements LoopProtocol {
         this.services = services;
         this.meters = services.meters(KafkaProtocol.NAME);
         this.handlers = handlers;
+        this.holds = new HoldWatcher(services.timers());
         this.texts = new RefusalTexts(services.timers());
         this.relay = relay.open(services, handlers, this::report);
     }

@@ -379,6 +379,11 @@ final class Connection implements ClientConnection {
     }
 
     @Override
+    public long operationsPauseMs() {
+        return opened == null ? 0 : opened.flow().operations.waitMs();
+    }
+
+    @Override
     public int firstPrefetch() {
         long quota = Objects.requireNonNull(opened).flow().gate.maxUnacked();
         return (int) Math.max(1, Math.min(link.traits().usualPrefetch(), quota));

@@ -102,6 +102,9 @@ public interface ClientConnection {
     @Nullable
     BatchPace batchPace();
 
+    /** How long an operation that begins now waits for the tenant's rate; 0 without a session. */
+    long operationsPauseMs();
+
     /** Only after the login. */
     StreamReader streams();
 

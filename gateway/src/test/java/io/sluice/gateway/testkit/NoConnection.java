@@ -88,6 +88,11 @@ public abstract class NoConnection implements ClientConnection {
     }
 
     @Override
+    public long operationsPauseMs() {
+        return 0;
+    }
+
+    @Override
     public BatchPace batchPace() {
         return null;
     }

@@ -137,7 +137,7 @@ record EpochHeartbeats(GroupCoordinators coordinators) implements KafkaHandler {
     private Future<BeatOutcome> pass(KafkaClient client, String groupId, MemberBeat beat) {
         Permissions permissions = client.principal().permissions();
         return coordinators
-                .call(client, groupId, group -> {
+                .callAs(client, groupId, beat.who().memberId(), group -> {
                     long startNs = group.nowNs();
                     Future<BeatOutcome> answer = group.heartbeat(beat, permissions);
                     long elapsedNs = group.nowNs() - startNs;

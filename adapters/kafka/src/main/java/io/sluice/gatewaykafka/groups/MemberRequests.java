@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import io.sluice.gatewaykafka.groups.members.SyncOutcome;
+import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
@@ -46,9 +47,15 @@ record MemberRequests(GroupCoordinators coordinators) {
                 sessionMs,
                 rebalanceMs < 0 ? sessionMs : rebalanceMs,
                 readNamedBytes(in, "protocols", "name", "metadata"));
+        ConnectionHold hold = client.hold();
         Future<JoinOutcome> joined = profile.protocols().size() > MAX_PROTOCOLS
                 ? GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
-                : call(client, groupId, group -> group.join(who, type, profile, takesOffer));
+                : call(
+                        client,
+                        groupId,
+                        who.memberId(),
+                        group -> group.join(who, type, profile, takesOffer)
+                                .onSuccess(outcome -> group.heardOn(outcome.memberId(), hold)));
         return joined.recover(GroupRefusal.as(error -> JoinOutcome.refused(error, who.memberId())))
                 .map(outcome -> out -> write(out, outcome));
     }
@@ -91,6 +98,7 @@ record MemberRequests(GroupCoordinators coordinators) {
                 : call(
                         request.client(),
                         groupId,
+                        who.memberId(),
                         group -> group.members() instanceof GroupMembership classic
                                 ? classic.sync(who, generation, protocol, assignments)
                                 : GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID));
@@ -108,6 +116,7 @@ record MemberRequests(GroupCoordinators coordinators) {
         return call(
                         request.client(),
                         groupId,
+                        who.memberId(),
                         group -> Future.succeededFuture(group.heartbeat(client, who, generation)))
                 .recover(GroupRefusal.as(error -> error))
                 .map(error -> out -> out.put("errorCode", error));
@@ -119,7 +128,7 @@ record MemberRequests(GroupCoordinators coordinators) {
         List<MemberIdentity> leavers = in.has("members")
                 ? in.list("members", () -> GroupFields.readIdentity(in))
                 : List.of(new MemberIdentity(in.string("memberId"), null));
-        return call(request.client(), groupId, group -> group.members().remove(leavers))
+        return call(request.client(), groupId, "", group -> group.members().remove(leavers))
                 .<KafkaAnswer>map(errors -> out -> writeLeft(out, leavers, errors.iterator()))
                 .recover(GroupRefusal.as(error -> out -> out.put("errorCode", error)));
     }
@@ -135,9 +144,10 @@ record MemberRequests(GroupCoordinators coordinators) {
         }
     }
 
-    private <T> Future<T> call(KafkaClient client, String groupId, Function<CoordinatedGroup, Future<T>> call) {
+    private <T> Future<T> call(
+            KafkaClient client, String groupId, String memberId, Function<CoordinatedGroup, Future<T>> call) {
         return groupId.isEmpty()
                 ? GroupRefusal.of(KafkaError.INVALID_GROUP_ID)
-                : coordinators.call(client, groupId, call);
+                : coordinators.callAs(client, groupId, memberId, call);
     }
 }

@@ -55,7 +55,11 @@ record OffsetChanges(GroupCoordinators coordinators) {
         ClientName client = ClientName.of(request.client());
         Future<Void> stored = offsets.isEmpty()
                 ? Future.succeededFuture()
-                : coordinators.call(request.client(), groupId, group -> group.commit(client, who, generation, offsets));
+                : coordinators.callAs(
+                        request.client(),
+                        groupId,
+                        who.memberId(),
+                        group -> group.commit(client, who, generation, offsets));
         return stored.map(KafkaError.NONE)
                 .recover(GroupRefusal.as(error -> error == KafkaError.GROUP_ID_NOT_FOUND ? missing : error))
                 .map(error -> out -> write(out, topics, topic -> error));

@@ -56,6 +56,9 @@ public interface KafkaClient {
     /** Begins no further request. Each pause needs its own {@code pause(false)}. */
     void pause(boolean on);
 
+    /** For a member of a consumer group. The connection is watched from the first call on. */
+    ConnectionHold hold();
+
     /** There is one for each connection. */
     void sendsRecords(RecordSender sender);
 

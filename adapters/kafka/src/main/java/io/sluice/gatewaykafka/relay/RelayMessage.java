@@ -43,7 +43,9 @@ record RelayMessage(Kind kind, CallId call, int from, int totalBytes, byte[] bod
         /** Asks for a further piece of the request. */
         INCOMPLETE(false),
         /** Has that piece. */
-        MORE(true);
+        MORE(true),
+        /** Has a report of a {@link HoldReporter}, and belongs to no call. */
+        HOLDS(true);
 
         final boolean forCoordinator;
 

@@ -50,7 +50,7 @@ public final class RelaySender {
             KafkaApi.LIST_GROUPS,
             KafkaApi.DELETE_GROUPS);
 
-    private static final int NOBODY = 0;
+    static final int NOBODY = 0;
     private static final int TICK_MS = 100;
     private static final int POLL_MS = 500;
 
@@ -64,6 +64,7 @@ public final class RelaySender {
     private final Map<KafkaApi, KafkaHandler> handlers;
     private final NodeBus bus;
     private final int loopIndex;
+    private final HoldReporter holds;
     private final Map<CallId, Call> calls = new LinkedHashMap<>();
 
     /** By tenant, the calls that have something large to move. The first one is on the bus. */
@@ -122,6 +123,7 @@ public final class RelaySender {
         this.handlers = handlers;
         this.bus = bus;
         this.loopIndex = loopIndex;
+        this.holds = new HoldReporter(node, timers, bus, loopIndex);
     }
 
     /** Whether another node must serve that request of a client that has logged in. */
@@ -134,13 +136,18 @@ public final class RelaySender {
 
     /** As a {@link KafkaHandler}, for a request that this {@link #takes}. The caller charges the copy of the body. */
     public Future<KafkaAnswer> relay(KafkaClient client, KafkaApi api, int version, ByteBuf body) {
-        Call call = new Call(client, RelayedRequest.of(client, api, version, body));
+        Call call = new Call(client, RelayedRequest.of(client, api, version, body, holds.idOf(client, api)));
         attempt(call);
         planTick();
         return call.answer.future();
     }
 
     private int otherCoordinator(KafkaClient client) {
+        return otherCoordinator(node, client);
+    }
+
+    /** {@link #NOBODY} if this node serves the consumer groups of that client itself. */
+    static int otherCoordinator(KafkaNode node, KafkaClient client) {
         GroupView home = client.tenant().groups().get(client.group());
         int id = home == null || !node.cluster().relays()
                 ? NOBODY

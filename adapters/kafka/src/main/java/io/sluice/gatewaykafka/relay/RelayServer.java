@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
+import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
@@ -48,6 +49,9 @@ final class RelayServer {
     /** Each tenant may hold one large answer without room for it, so that its rebalances and readers go on. */
     private final Set<Long> overdrawnTenants = new HashSet<>();
 
+    /** By node and loop, with the number 0. */
+    private final Map<CallId, ReportedHolds> holds = new HashMap<>();
+
     private boolean ticking;
 
     private static final class Call {
@@ -87,7 +91,9 @@ final class RelayServer {
 
     void received(RelayMessage message) {
         Call call = calls.get(message.call());
-        if (call == null && message.kind() == Kind.ASK) {
+        if (message.kind() == Kind.HOLDS) {
+            holdsOfSender(message.call()).received(message.body());
+        } else if (call == null && message.kind() == Kind.ASK) {
             open(message.call(), RelayedRequest.decode(message.body()));
         } else if (message.kind() == Kind.CANCEL) {
             if (call != null) {
@@ -99,6 +105,11 @@ final class RelayServer {
             call.unpolledMs = 0;
             goOn(call, message);
         }
+    }
+
+    private ReportedHolds holdsOfSender(CallId id) {
+        return holds.computeIfAbsent(
+                new CallId(id.nodeId(), id.loopIndex(), 0), absent -> new ReportedHolds(services.timers()));
     }
 
     private void goOn(Call call, RelayMessage message) {
@@ -126,7 +137,10 @@ final class RelayServer {
             tell(id, Kind.DECLINED);
             return;
         }
-        RelayedClient client = new RelayedClient(node, services, request, events);
+        ConnectionHold hold = request.connectionId() == HoldReporter.NO_ID
+                ? ConnectionHold.NONE
+                : holdsOfSender(id).of(request.connectionId());
+        RelayedClient client = new RelayedClient(node, services, request, hold, events);
         if (!client.logIn() || GroupCoordinators.coordinatedHome(client) == null) {
             client.close();
             tell(id, Kind.UNKNOWN);

@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gatewaykafka.link.BodyPieces;
+import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.RecordSender;
@@ -38,16 +39,23 @@ final class RelayedClient implements KafkaClient, AdapterClient {
     private final KafkaNode node;
     private final LoopServices services;
     private final RelayedRequest request;
+    private final ConnectionHold hold;
     private final GroupRelay.Events events;
     private final AdapterSession gateway;
     private final Backlog.Share share;
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(1);
     private final List<Runnable> closeTasks = new ArrayList<>(1);
 
-    RelayedClient(KafkaNode node, LoopServices services, RelayedRequest request, GroupRelay.Events events) {
+    RelayedClient(
+            KafkaNode node,
+            LoopServices services,
+            RelayedRequest request,
+            ConnectionHold hold,
+            GroupRelay.Events events) {
         this.node = node;
         this.services = services;
         this.request = request;
+        this.hold = hold;
         this.events = events;
         this.gateway = new AdapterSession(services, services.peer(request.host()), TRAITS, this);
         this.share = services.backlog().share(gateway.peer.memory());
@@ -156,6 +164,11 @@ final class RelayedClient implements KafkaClient, AdapterClient {
     @Override
     public void pause(boolean on) {
         // No further request follows.
+    }
+
+    @Override
+    public ConnectionHold hold() {
+        return hold;
     }
 
     @Override

@@ -25,11 +25,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the queue group of the client's login
  * @param body as the client sent it, and well-formed
+ * @param connectionId from the {@link HoldReporter}; it is sent last, and only if there is one
  */
 record RelayedRequest(
-        Credential.Vouched login, String group, String clientId, String host, KafkaApi api, int version, byte[] body) {
+        Credential.Vouched login,
+        String group,
+        String clientId,
+        String host,
+        KafkaApi api,
+        int version,
+        byte[] body,
+        long connectionId) {
 
-    static RelayedRequest of(KafkaClient client, KafkaApi api, int version, ByteBuf body) {
+    static RelayedRequest of(KafkaClient client, KafkaApi api, int version, ByteBuf body, long connectionId) {
         Principal who = client.principal();
         return new RelayedRequest(
                 new Credential.Vouched(
@@ -42,7 +50,8 @@ record RelayedRequest(
                 client.peer().remoteHost(),
                 api,
                 version,
-                ByteBufUtil.getBytes(body));
+                ByteBufUtil.getBytes(body),
+                connectionId);
     }
 
     /** Gives the request to its handler on this node. */
@@ -71,7 +80,8 @@ record RelayedRequest(
         Stream.of(login.tenant(), login.keyName(), group, clientId, host).forEach(text -> write(out, text));
         out.writeInt(login.permissions().size());
         login.permissions().forEach(text -> write(out, text));
-        return ByteBufUtil.getBytes(out.writeInt(body.length).writeBytes(body, 0, firstPieceBytes()));
+        out.writeInt(body.length).writeBytes(body, 0, firstPieceBytes());
+        return ByteBufUtil.getBytes(connectionId == HoldReporter.NO_ID ? out : out.writeLong(connectionId));
     }
 
     /** The caller fills in the further pieces. Null for a request or a version that only a later release serves. */
@@ -91,9 +101,10 @@ record RelayedRequest(
         List<String> permissions =
                 Stream.generate(() -> text(in)).limit(in.readInt()).toList();
         Credential.Vouched login = new Credential.Vouched(tenantId, tenant, keyName, permissions);
-        RelayedRequest request = new RelayedRequest(login, group, clientId, host, api, version, new byte[in.readInt()]);
-        in.readBytes(request.body, 0, request.firstPieceBytes());
-        return request;
+        byte[] body = new byte[in.readInt()];
+        in.readBytes(body, 0, Math.min(body.length, RelayMessage.PIECE_BYTES));
+        long connectionId = in.isReadable() ? in.readLong() : HoldReporter.NO_ID;
+        return new RelayedRequest(login, group, clientId, host, api, version, body, connectionId);
     }
 
     private static void write(ByteBuf out, String text) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.config.HeapUse;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
+import io.sluice.gatewaykafka.TransactingClient;
 import io.sluice.gatewaykafka.brokers.Broker;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.relay.LossyBus;
@@ -23,6 +24,8 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code group.protocol=consumer} on three adapters over one shard. The clients use node 1, which relays. */
 class EpochGroupsTest {
@@ -121,18 +124,73 @@ class EpochGroupsTest {
     }
 
     @Test
-    void anOlderEpochCommitsOnlyUntilItsMemberHasReleasedPartitions() {
+    void anOlderEpochCommitsAnyPartitionOnlyUntilItsMemberHasReleasedOne() {
         a.beat();
         int first = a.shared.generation;
         makeTopic("t", 6);
         assertThat(a.ask().memberEpoch()).isGreaterThan(first);
         assertThat(List.of(a.shared.commit(1), a.fetchOffsets(first), a.beat())).containsOnly(Errors.NONE);
         assertThat(List.of(tool.commit(2), b.fetchOffsets(first))).containsOnly(Errors.UNKNOWN_MEMBER_ID);
+
         EpochClient.settle(b, a);
         a.shared.generation = first;
-        assertThat(List.of(a.shared.commit(3), a.fetchOffsets(first))).containsOnly(Errors.STALE_MEMBER_EPOCH);
+
+        assertThat(List.of(a.shared.commit("t", 6, 3, ""), a.fetchOffsets(first)))
+                .containsOnly(Errors.STALE_MEMBER_EPOCH);
         assertThat(a.beat(first)).isEqualTo(Errors.FENCED_MEMBER_EPOCH);
         assertThat(tool.offset()).isEqualTo(1);
+    }
+
+    /** The errors of an OffsetCommit and of a TxnOffsetCommit of {@link #a}. */
+    private List<Errors> commit(TransactingClient producer, int epoch, int partition) {
+        var plain = a.shared.commitRequest("t", 1, 5, "").setGenerationIdOrMemberEpoch(epoch);
+        plain.topics().get(0).partitions().get(0).setPartitionIndex(partition);
+        a.shared.link.send(plain);
+        var staged = producer.staging(5).setMemberId("a").setGenerationId(epoch);
+        staged.topics().get(0).partitions().get(0).setPartitionIndex(partition);
+        return List.of(a.shared.committed(), producer.stage(staged));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anOlderEpochCommitsOnlyThePartitionsThatItsMemberHasKeptSince(int nextCoordinator) {
+        TransactingClient producer = new TransactingClient(rig);
+        producer.addGroup();
+        List<Errors> refused = List.of(Errors.STALE_MEMBER_EPOCH, Errors.ILLEGAL_GENERATION);
+        EpochClient.settle(a);
+        int before = a.shared.generation;
+        EpochClient.settle(b, a);
+        int kept = a.owned().get(0);
+        int lost = b.owned().get(0);
+        assertThat(commit(producer, before, kept)).containsOnly(Errors.NONE);
+        assertThat(commit(producer, before, lost)).isEqualTo(refused);
+
+        b.beat(-1);
+        EpochClient.settle(a);
+        assertThat(a.owned()).contains(lost);
+        coordinateAt(nextCoordinator);
+
+        assertThat(commit(producer, before, kept)).containsOnly(Errors.NONE);
+        assertThat(commit(producer, before, lost)).as("lost and regained").isEqualTo(refused);
+        assertThat(commit(producer, before - 1, kept)).as("before the grant").isEqualTo(refused);
+        assertThat(commit(producer, a.shared.generation + 1, kept)).isEqualTo(refused);
+    }
+
+    @Test
+    void atFormat5OnlyTheCoordinatorThatMadeAGrantKnowsItsEpoch() {
+        node.tenants.version = FormatFeature.GRANT_EPOCHS.since() - 1;
+        TransactingClient producer = new TransactingClient(rig);
+        producer.addGroup();
+        EpochClient.settle(a);
+        int before = a.shared.generation;
+        EpochClient.settle(b, a);
+        int kept = a.owned().get(0);
+        assertThat(commit(producer, before, kept)).containsOnly(Errors.NONE);
+
+        coordinateAt(3);
+
+        assertThat(commit(producer, before, kept)).doesNotContain(Errors.NONE);
+        assertThat(commit(producer, a.shared.generation, kept)).containsOnly(Errors.NONE);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.groups.members.GroupPhase;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
+import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
@@ -45,6 +46,8 @@ public final class CoordinatedGroup {
     /** A group without members stays loaded so long after a commit, since the next one is likely. */
     private static final int LINGER_MS = 10_000;
 
+    private static final int HOLD_BYTES = 160;
+
     private static final int OUTDATED_CLIENT_MS = 10_000;
 
     /** The default of {@code max.poll.interval.ms}: an application notices the loss only when it polls. */
@@ -60,6 +63,9 @@ public final class CoordinatedGroup {
     private final HeapCharge membersHeap;
     private final OutdatedClients<ClientName> outdated = new OutdatedClients<>(OUTDATED_CLIENT_MS);
     private final OutdatedClients<String> lostMembers = new OutdatedClients<>(LOST_MEMBER_MS);
+
+    /** By member id, for the connection on which each was last heard. */
+    private final Map<String, ConnectionHold> holds = new HashMap<>();
 
     /** Replaced only while it is idle, when a member of the other protocol joins. */
     private GroupMembers members;
@@ -93,6 +99,13 @@ public final class CoordinatedGroup {
     /** A clock for timing work on the group's loop. */
     public long nowNs() {
         return presence.nowNs();
+    }
+
+    /** Notes the connection of a member, so that its timeouts stand still while that is held back. */
+    public void heardOn(String memberId, ConnectionHold hold) {
+        if (members.has(memberId)) {
+            holds.put(memberId, hold);
+        }
     }
 
     /** Serves JoinGroup. A consumer waits until the members of the other protocol have left. */
@@ -167,7 +180,7 @@ public final class CoordinatedGroup {
         if (isOutdated(client, who, generation)) {
             return GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID);
         }
-        KafkaError error = admit(who, generation);
+        KafkaError error = admit(who, generation, offsets);
         if (error != KafkaError.NONE) {
             return GroupRefusal.of(error);
         }
@@ -186,7 +199,7 @@ public final class CoordinatedGroup {
         if (isOutdated(client, who, generation)) {
             return GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID);
         }
-        KafkaError error = anonymous ? KafkaError.NONE : admit(who, generation);
+        KafkaError error = anonymous ? KafkaError.NONE : admit(who, generation, offsets);
         return switch (error) {
             case NONE, REBALANCE_IN_PROGRESS ->
                 changesFor(offsets).compose(changes -> transacted.stage(name, writer, changes));
@@ -201,8 +214,10 @@ public final class CoordinatedGroup {
         return generation < 0 && (outdated.contains(client) || lostMembers.contains(who.memberId()));
     }
 
-    private KafkaError admit(MemberIdentity who, int generation) {
-        return generation >= 0 && !exists() ? KafkaError.GROUP_ID_NOT_FOUND : members.admitCommit(who, generation);
+    private KafkaError admit(MemberIdentity who, int generation, List<CommittedOffset> offsets) {
+        return generation >= 0 && !exists()
+                ? KafkaError.GROUP_ID_NOT_FOUND
+                : members.admitCommit(who, generation, offsets);
     }
 
     /** Completes at once. */
@@ -230,7 +245,7 @@ public final class CoordinatedGroup {
     /** Checks the member that an OffsetFetch names. Clients that are no members have a negative epoch. */
     public Future<Void> admitFetch(String memberId, int epoch) {
         KafkaError error = epoch >= 0 && members instanceof EpochMembership
-                ? members.admitCommit(new MemberIdentity(memberId, null), epoch)
+                ? members.admitCommit(new MemberIdentity(memberId, null), epoch, List.of())
                 : KafkaError.NONE;
         return error == KafkaError.NONE ? Future.succeededFuture() : GroupRefusal.of(error);
     }
@@ -299,10 +314,15 @@ public final class CoordinatedGroup {
     }
 
     void pass(long elapsedMs) {
-        members.pass(elapsedMs);
+        members.pass(
+                elapsedMs, id -> holds.getOrDefault(id, ConnectionHold.NONE).isHeld());
+        holds.keySet().removeIf(id -> !members.has(id));
         outdated.pass(elapsedMs);
         lostMembers.pass(elapsedMs);
-        membersHeap.set(members.heapBytes() + outdated.heapBytes() + lostMembers.heapBytes());
+        membersHeap.set(members.heapBytes()
+                + (long) HOLD_BYTES * holds.size()
+                + outdated.heapBytes()
+                + lostMembers.heapBytes());
         lingerMs -= elapsedMs;
         mayPrune = true;
         if (members.isIdle() && lingerMs <= 0 && outdated.isEmpty() && lostMembers.isEmpty() && !presence.isBusy()) {

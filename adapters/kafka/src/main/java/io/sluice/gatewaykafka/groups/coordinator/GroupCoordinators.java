@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.brokers.Broker;
 import io.sluice.gatewaykafka.brokers.KafkaCluster;
+import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaError;
@@ -78,6 +79,17 @@ public final class GroupCoordinators {
         LoopCoordinator loop = loops.get(Math.floorMod(key.hashCode(), loops.size()));
         String remoteHost = client.peer().remoteHost();
         return visit(client.services(), loop, () -> loop.load(key, remoteHost).compose(call));
+    }
+
+    /** A {@link #call} that names a member, or none by an empty id. The group notes the client's connection. */
+    public <T> Future<T> callAs(
+            KafkaClient client, String groupId, String memberId, Function<CoordinatedGroup, Future<T>> call) {
+        ConnectionHold hold = memberId.isEmpty() ? ConnectionHold.NONE : client.hold();
+        return call(client, groupId, group -> {
+            Future<T> answer = call.apply(group);
+            group.heardOn(memberId, hold);
+            return answer;
+        });
     }
 
     /** The groups that this node has loaded. They include all that have live members. */

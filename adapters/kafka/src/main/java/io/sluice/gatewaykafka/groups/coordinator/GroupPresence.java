@@ -10,6 +10,7 @@ import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.RefusalTexts;
+import io.sluice.gatewaykafka.groups.members.Deadline;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
@@ -67,7 +68,10 @@ final class GroupPresence implements AdapterClient {
     private Map<String, String> fence = Map.of();
 
     private boolean asking = true;
-    private long waitedMs;
+
+    /** For the answer to the claim or change that is under way. */
+    private final Deadline patience = new Deadline();
+
     private long offsetBytes;
     private int readCount;
     private boolean exact = true;
@@ -111,7 +115,13 @@ final class GroupPresence implements AdapterClient {
                         close();
                     }
                 });
+        awaitAnswer();
         return claimed.future();
+    }
+
+    /** The request has been charged, so its wait for the tenant's rate is known. That is no silence of the shard. */
+    private void awaitAnswer() {
+        patience.start(PATIENCE_MS + Math.min(Deadline.MAX_HELD_MS, gateway.core.operationsPauseMs()));
     }
 
     StoredConsumerGroup stored() {
@@ -203,10 +213,10 @@ final class GroupPresence implements AdapterClient {
         int sentCount = count;
         singleCount = Math.max(0, singleCount - 1);
         asking = true;
-        waitedMs = 0;
         gateway.requests
                 .askOnce(session -> session.changePresence(key.home(), PresenceChange.set(merged)))
                 .onComplete(answer -> answered(sentCount, answer));
+        awaitAnswer();
     }
 
     private void answered(int count, AsyncResult<Void> answer) {
@@ -312,8 +322,8 @@ final class GroupPresence implements AdapterClient {
 
     /** Ends if the shard is silent for long, so that clients look for their coordinator again. */
     void pass(long elapsedMs) {
-        waitedMs += elapsedMs;
-        if (asking && waitedMs > PATIENCE_MS) {
+        patience.pass(elapsedMs, false);
+        if (asking && patience.hasExpired()) {
             close();
         }
     }

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * "e:" ID   text subscriptionKey, text? instanceId, text clientId, text clientHost, text? rackId,
  *           i32 rebalanceTimeoutMs, text? assignor, i32 epoch, i32 previousEpoch, i32 commitEpoch, u8 paused,
- *           partitions assigned, partitions revoking
+ *           partitions assigned, partitions revoking;
+ *           from format 6 on: i32 grantEpoch, [i32 otherGrantEpoch, partitions]
  * "s:" KEY  [text name], text pattern, text access, u8 resolved, [i64 topicId, i16 partitionCount]
  * </pre>
  *
@@ -44,7 +47,9 @@ final class EpochEntries {
     private EpochEntries() {}
 
     /** The entries of these members and subscriptions, made on demand. Those that are gone have an empty value. */
-    static Map<String, Supplier<String>> of(EpochRoster roster, Set<String> memberIds, Set<String> interestKeys) {
+    static Map<String, Supplier<String>> of(
+            EpochHost host, EpochRoster roster, Set<String> memberIds, Set<String> interestKeys) {
+        boolean extended = host.allows(FormatFeature.GRANT_EPOCHS);
         Map<String, Supplier<String>> entries = new LinkedHashMap<>();
         for (String key : interestKeys) {
             TopicInterest interest = roster.interests.get(key);
@@ -52,7 +57,9 @@ final class EpochEntries {
         }
         for (String id : memberIds) {
             EpochMember member = roster.byId.get(id);
-            entries.put(StoredConsumerGroup.memberName(MEMBER + id), () -> member == null ? "" : encode(member));
+            entries.put(
+                    StoredConsumerGroup.memberName(MEMBER + id),
+                    () -> member == null ? "" : encode(member, roster, extended));
         }
         return entries;
     }
@@ -70,6 +77,7 @@ final class EpochEntries {
                 found.hasUnknownOwners = true;
             } else {
                 found.add(member);
+                readGrantEpochs(member, found, in);
                 found.epoch = Math.max(found.epoch, member.epoch);
             }
         });
@@ -106,7 +114,7 @@ final class EpochEntries {
         return Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(out));
     }
 
-    private static String encode(EpochMember member) {
+    private static String encode(EpochMember member, EpochRoster roster, boolean extended) {
         MemberDetails details = member.details;
         ServerAssignor assignor = details.assignor();
         ByteBuf out = Unpooled.buffer();
@@ -123,7 +131,37 @@ final class EpochEntries {
                 .writeBoolean(member.paused);
         putPartitions(out, member.assigned);
         putPartitions(out, member.revoking);
+        if (extended) {
+            putGrantEpochs(out, member, roster);
+        }
         return Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(out));
+    }
+
+    /** The partitions of the largest grant are not listed again. */
+    private static void putGrantEpochs(ByteBuf out, EpochMember member, EpochRoster roster) {
+        Map<Integer, Set<AssignedPartition>> grants = Stream.concat(member.assigned.stream(), member.revoking.stream())
+                .collect(Collectors.groupingBy(
+                        each -> roster.held.getOrDefault(each, member.epoch), TreeMap::new, Collectors.toSet()));
+        int largest = grants.entrySet().stream()
+                .max(Comparator.comparingInt(grant -> grant.getValue().size()))
+                .map(Map.Entry::getKey)
+                .orElse(member.epoch);
+        grants.remove(largest);
+        out.writeInt(largest).writeInt(grants.size());
+        grants.forEach((epoch, partitions) -> putPartitions(out.writeInt(epoch), partitions));
+    }
+
+    private static void readGrantEpochs(EpochMember member, EpochRoster roster, ByteBuf in) {
+        if (!in.isReadable()) {
+            return;
+        }
+        int largest = in.readInt();
+        roster.hold(member.assigned, largest);
+        roster.hold(member.revoking, largest);
+        for (int left = in.readInt(); left > 0; left--) {
+            int epoch = in.readInt();
+            roster.hold(partitions(in), epoch);
+        }
     }
 
     private static TopicInterest decodeInterest(ByteBuf in) {

@@ -1,14 +1,16 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
+import io.sluice.gatewaykafka.groups.members.Deadline;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.protocol.TextHeap;
+import io.vertx.core.Future;
 import java.util.Collections;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One member. Its sets are replaced and never changed, so answers can share them. */
 final class EpochMember {
-    private static final int HEAP_BYTES = 800;
+    private static final int HEAP_BYTES = 950;
 
     final MemberIdentity identity;
     MemberDetails details;
@@ -41,8 +43,13 @@ final class EpochMember {
     /** This coordinator has had a heartbeat of it. Otherwise it may have stopped long ago. */
     boolean heard;
 
-    long sessionEndMs;
-    long revocationEndMs;
+    /** What the answer to its latest request waits for. */
+    Future<Void> awaited = Future.succeededFuture();
+
+    final Deadline session = new Deadline();
+
+    /** Counts only while it has something to release. */
+    final Deadline revocation = new Deadline();
 
     EpochMember(MemberIdentity identity, MemberDetails details, TopicInterest interest) {
         this.identity = identity;
@@ -65,8 +72,14 @@ final class EpochMember {
         return revoking.isEmpty() && assigned.equals(target);
     }
 
-    boolean isOverdue(long nowMs) {
-        return nowMs > sessionEndMs || !revoking.isEmpty() && nowMs > revocationEndMs;
+    void pass(long elapsedMs, boolean connectionHeld) {
+        boolean held = connectionHeld || !awaited.isComplete();
+        session.pass(elapsedMs, held);
+        revocation.pass(elapsedMs, held);
+    }
+
+    boolean isOverdue() {
+        return session.hasExpired() || !revoking.isEmpty() && revocation.hasExpired();
     }
 
     /** Without its partitions and its subscription. */

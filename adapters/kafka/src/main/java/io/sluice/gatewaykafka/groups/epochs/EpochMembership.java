@@ -6,6 +6,7 @@ import io.sluice.gatewaykafka.groups.members.GroupPhase;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EpochMembership implements GroupMembers {
     private static final int MAX_BYTES = 8 << 20;
-    private static final int PARTITION_BYTES = 200;
+    private static final int PARTITION_BYTES = 220;
 
     /** The interval of a member that waits for partitions. */
     private static final int HURRIED_MS = 500;
@@ -58,8 +60,8 @@ public final class EpochMembership implements GroupMembers {
         this.writer = new RosterWriter(host, roster);
         this.inheritedEndMs = (long) host.sessionTimeoutMs() + RosterWriter.LEASE_MS;
         for (EpochMember member : roster.all()) {
-            member.sessionEndMs = inheritedEndMs;
-            member.revocationEndMs = (long) member.details.rebalanceTimeoutMs() + host.heartbeatIntervalMs();
+            member.session.start(inheritedEndMs);
+            member.revocation.start((long) member.details.rebalanceTimeoutMs() + host.heartbeatIntervalMs());
         }
         targetsOutdated = true;
         assignIfDue();
@@ -91,7 +93,17 @@ public final class EpochMembership implements GroupMembers {
         if (outcome == null) {
             outcome = known != null && beat.epoch() < 0 ? depart(beat, known) : serve(beat, known, catalog);
         }
-        return writer.stored().map(outcome);
+        return afterStoring(beat.who().memberId(), outcome);
+    }
+
+    /** The member's time stands still until it has the answer. */
+    private <T> Future<T> afterStoring(String memberId, T answer) {
+        Future<Void> stored = writer.stored();
+        EpochMember member = roster.byId.get(memberId);
+        if (member != null) {
+            member.awaited = stored;
+        }
+        return stored.map(answer);
     }
 
     /** Null if the heartbeat may take effect. */
@@ -123,7 +135,7 @@ public final class EpochMembership implements GroupMembers {
             expel(member);
         } else if (!member.paused) {
             member.paused = true;
-            member.sessionEndMs = nowMs + host.sessionTimeoutMs();
+            member.session.start(host.sessionTimeoutMs());
             roster.release(member);
         }
         return BeatOutcome.left(beat);
@@ -160,7 +172,7 @@ public final class EpochMembership implements GroupMembers {
                 || known.details.assignor() != asked.details.assignor();
         boolean enters = known == null || known.paused;
         EpochMember member = known == null || enters ? admit(asked, known) : update(known, asked);
-        member.sessionEndMs = nowMs + host.sessionTimeoutMs();
+        member.session.start(host.sessionTimeoutMs());
         member.heard = true;
         resolve(interest, catalog);
         assignIfDue();
@@ -223,9 +235,9 @@ public final class EpochMembership implements GroupMembers {
             member.assigned = paused.assigned;
             member.target = paused.target;
         }
-        roster.add(member);
         roster.raiseEpoch(member);
         member.commitEpoch = member.epoch;
+        roster.add(member);
         return member;
     }
 
@@ -282,7 +294,7 @@ public final class EpochMembership implements GroupMembers {
         }
         // After a release, further ones wait until the client has the new epoch: only then do its reports count.
         if (member.revoking.isEmpty() && member.epoch == epochBefore && roster.revoke(member)) {
-            member.revocationEndMs = nowMs + member.details.rebalanceTimeoutMs();
+            member.revocation.start(member.details.rebalanceTimeoutMs());
             // If librdkafka has not taken up these partitions, it sees no change, and reports nothing more.
             member.noteReport(beat.owned());
         } else if (member.revoking.isEmpty() && member.interest.resolved) {
@@ -293,16 +305,19 @@ public final class EpochMembership implements GroupMembers {
         }
     }
 
-    /** An older epoch passes if the member has released nothing since, because commits race with heartbeats. */
+    /** Commits race with heartbeats. So an older epoch passes if the member has lost none of the partitions since. */
     @Override
-    public KafkaError admitCommit(MemberIdentity who, int epoch) {
+    public KafkaError admitCommit(MemberIdentity who, int epoch, List<CommittedOffset> offsets) {
         EpochMember member = roster.byId.get(who.memberId());
         if (member == null) {
             return epoch < 0 && head().memberCount() == 0 ? KafkaError.NONE : KafkaError.UNKNOWN_MEMBER_ID;
         }
-        return !member.paused && epoch >= member.commitEpoch && epoch <= member.epoch
-                ? KafkaError.NONE
-                : KafkaError.STALE_MEMBER_EPOCH;
+        boolean kept = epoch >= member.commitEpoch
+                || !offsets.isEmpty()
+                        && offsets.stream()
+                                .map(offset -> new AssignedPartition(offset.topicId(), offset.partition()))
+                                .allMatch(partition -> roster.holdsSince(member, partition, epoch));
+        return !member.paused && epoch <= member.epoch && kept ? KafkaError.NONE : KafkaError.STALE_MEMBER_EPOCH;
     }
 
     @Override
@@ -323,10 +338,16 @@ public final class EpochMembership implements GroupMembers {
     }
 
     @Override
-    public void pass(long elapsedMs) {
+    public boolean has(String memberId) {
+        return roster.byId.containsKey(memberId);
+    }
+
+    @Override
+    public void pass(long elapsedMs, Predicate<String> held) {
         nowMs += elapsedMs;
+        roster.all().forEach(member -> member.pass(elapsedMs, held.test(member.id())));
         roster.hasUnknownOwners &= nowMs <= inheritedEndMs;
-        roster.all().stream().filter(each -> each.isOverdue(nowMs)).toList().forEach(this::expel);
+        roster.all().stream().filter(EpochMember::isOverdue).toList().forEach(this::expel);
         assignIfDue();
         writer.pass(elapsedMs);
     }

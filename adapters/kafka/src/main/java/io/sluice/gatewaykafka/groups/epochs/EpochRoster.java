@@ -27,7 +27,9 @@ final class EpochRoster {
 
     final Map<String, EpochMember> byId = new LinkedHashMap<>();
     final Map<String, TopicInterest> interests = new LinkedHashMap<>();
-    final Set<AssignedPartition> held = new HashSet<>();
+
+    /** Each with the epoch in which its member got it, or with a later one if that is unknown. */
+    final Map<AssignedPartition, Integer> held = new HashMap<>();
 
     /** The ids and keys of the members and subscriptions that differ from the stored ones. */
     final Set<String> changedMembers = new LinkedHashSet<>();
@@ -51,10 +53,20 @@ final class EpochRoster {
         if (member.identity.instanceId() != null) {
             byInstance.put(member.identity.instanceId(), member);
         }
-        held.addAll(member.assigned);
-        held.addAll(member.revoking);
+        hold(member.assigned, member.commitEpoch);
+        hold(member.revoking, member.commitEpoch);
         retain(member.interest);
         changedMembers.add(member.id());
+    }
+
+    void hold(Set<AssignedPartition> partitions, int grantEpoch) {
+        partitions.forEach(each -> held.put(each, grantEpoch));
+    }
+
+    /** Whether the member has held the partition without a break since that epoch. */
+    boolean holdsSince(EpochMember member, AssignedPartition partition, int sinceEpoch) {
+        return (member.assigned.contains(partition) || member.revoking.contains(partition))
+                && held.getOrDefault(partition, member.epoch) <= sinceEpoch;
     }
 
     void remove(EpochMember member) {
@@ -115,12 +127,12 @@ final class EpochRoster {
     /** Gives the member the free partitions of its target, which may be older than its subscription. */
     void grant(EpochMember member) {
         Set<AssignedPartition> granted = those(
-                member.target, each -> !held.contains(each) && member.interest.topics.containsKey(each.topicId()));
+                member.target, each -> !held.containsKey(each) && member.interest.topics.containsKey(each.topicId()));
         if (!granted.isEmpty() && !hasUnknownOwners) {
-            held.addAll(granted);
+            raiseEpoch(member);
+            hold(granted, member.epoch);
             granted.addAll(member.assigned);
             member.assigned = granted;
-            raiseEpoch(member);
         }
     }
 

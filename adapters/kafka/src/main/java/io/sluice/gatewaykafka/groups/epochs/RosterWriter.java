@@ -106,8 +106,8 @@ final class RosterWriter {
         }
         Map<String, String> entries = encode(
                 before == Content.MEMBERS
-                        ? EpochEntries.of(roster, roster.changedMembers, roster.changedInterests)
-                        : EpochEntries.of(roster, roster.byId.keySet(), roster.interests.keySet()));
+                        ? EpochEntries.of(host, roster, roster.changedMembers, roster.changedInterests)
+                        : EpochEntries.of(host, roster, roster.byId.keySet(), roster.interests.keySet()));
         roster.forgetChanges();
         if (entries == null) {
             return writeOnlyHead(head);

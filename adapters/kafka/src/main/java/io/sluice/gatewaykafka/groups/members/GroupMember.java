@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** One member, with the requests that it has open. */
 final class GroupMember {
     /** With its id, which has a bounded length. */
-    static final int HEAP_BYTES = 700;
+    static final int HEAP_BYTES = 750;
 
     final MemberIdentity identity;
     MemberProfile profile;
     ByteBuffer assignment = ByteBuffer.allocate(0);
-    long heardMs;
+    final Deadline session = new Deadline();
 
     /** It has not asked for the assignment of this generation yet. */
     boolean owesSync;
@@ -32,15 +32,20 @@ final class GroupMember {
     GroupMember(MemberIdentity identity, MemberProfile profile) {
         this.identity = identity;
         this.profile = profile;
+        renewSession();
     }
 
     String id() {
         return identity.memberId();
     }
 
-    void hear(long nowMs) {
-        heardMs = nowMs;
+    void hear() {
+        renewSession();
         inherited = false;
+    }
+
+    private void renewSession() {
+        session.start(profile.sessionTimeoutMs());
     }
 
     boolean isJoining() {
@@ -48,43 +53,43 @@ final class GroupMember {
     }
 
     /** A client sends no heartbeats while it waits for an answer. */
-    boolean hasTimedOut(long nowMs) {
-        return joining == null && syncing == null && nowMs - heardMs > profile.sessionTimeoutMs();
+    boolean hasTimedOut() {
+        return joining == null && syncing == null && session.hasExpired();
     }
 
     Future<JoinOutcome> awaitJoin() {
-        answer(JoinOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS, id()), heardMs);
+        answer(JoinOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS, id()));
         joining = Promise.promise();
         return joining.future();
     }
 
     Future<SyncOutcome> awaitSync() {
-        answer(SyncOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS), heardMs);
+        answer(SyncOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS));
         syncing = Promise.promise();
         return syncing.future();
     }
 
-    void answer(JoinOutcome outcome, long nowMs) {
+    void answer(JoinOutcome outcome) {
         Promise<JoinOutcome> open = joining;
         if (open != null) {
             joining = null;
-            heardMs = nowMs;
+            renewSession();
             open.complete(outcome);
         }
     }
 
-    void answer(SyncOutcome outcome, long nowMs) {
+    void answer(SyncOutcome outcome) {
         Promise<SyncOutcome> open = syncing;
         if (open != null) {
             syncing = null;
-            heardMs = nowMs;
+            renewSession();
             open.complete(outcome);
         }
     }
 
     void dismiss(KafkaError error) {
-        answer(JoinOutcome.refused(error, id()), heardMs);
-        answer(SyncOutcome.refused(error), heardMs);
+        answer(JoinOutcome.refused(error, id()));
+        answer(SyncOutcome.refused(error));
     }
 
     /** @param protocol null to leave out the metadata */

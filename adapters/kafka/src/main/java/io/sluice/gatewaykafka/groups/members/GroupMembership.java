@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.groups.members;
 
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,7 @@ public final class GroupMembership implements GroupMembers {
     private long nowMs;
 
     /** By when members must have joined, or asked for their assignments. */
-    private long deadlineMs;
+    private final Deadline deadline = new Deadline();
 
     private long gatherUntilMs;
     private boolean assigned;
@@ -66,7 +68,7 @@ public final class GroupMembership implements GroupMembers {
     public GroupMembership(Host host, StoredConsumerGroup stored) {
         this.host = host;
         this.table = MemberEntries.read(stored);
-        this.deadlineMs = table.rebalanceTimeoutMs();
+        deadline.start(table.rebalanceTimeoutMs());
     }
 
     /** @param takesOffer whether the client understands {@code MEMBER_ID_REQUIRED} */
@@ -144,7 +146,7 @@ public final class GroupMembership implements GroupMembers {
                         || table.phase == GroupPhase.STABLE && !member.id().equals(table.leaderId));
         member.profile = profile;
         member.lacksMetadata = false;
-        member.hear(nowMs);
+        member.hear();
         return missedAnswer ? Future.succeededFuture(table.outcomeFor(member)) : joinRebalance(member);
     }
 
@@ -163,7 +165,7 @@ public final class GroupMembership implements GroupMembers {
             return joinRebalance(member);
         }
         Future<JoinOutcome> answer = member.awaitJoin();
-        storeThen(() -> member.answer(table.outcomeFor(member), nowMs));
+        storeThen(() -> member.answer(table.outcomeFor(member)));
         return answer;
     }
 
@@ -177,23 +179,23 @@ public final class GroupMembership implements GroupMembers {
         if (table.phase != GroupPhase.JOINING) {
             interrupted = table.phase == GroupPhase.ASSIGNING;
             table.phase = GroupPhase.JOINING;
-            deadlineMs = nowMs + table.rebalanceTimeoutMs();
+            deadline.start(table.rebalanceTimeoutMs());
             for (GroupMember member : table.all()) {
                 member.owesSync = false;
-                member.answer(SyncOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS), nowMs);
+                member.answer(SyncOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS));
             }
         }
         endJoiningIfDue();
     }
 
     private void endJoiningIfDue() {
-        if (table.phase != GroupPhase.JOINING || nowMs <= deadlineMs && !haveAllJoined()) {
+        if (table.phase != GroupPhase.JOINING || !deadline.hasExpired() && !haveAllJoined()) {
             return;
         }
         // A static member keeps its place until its session ends.
         table.expel(member -> !member.isJoining() && (member.identity.instanceId() == null || member.lacksMetadata));
         gatherUntilMs = 0;
-        deadlineMs = nowMs + table.rebalanceTimeoutMs();
+        deadline.start(table.rebalanceTimeoutMs());
         if (table.size() == 0) {
             table.generation++;
             table.phase = GroupPhase.EMPTY;
@@ -205,7 +207,7 @@ public final class GroupMembership implements GroupMembers {
             assigned = false;
             for (GroupMember member : table.all()) {
                 member.owesSync = true;
-                member.answer(table.outcomeFor(member), nowMs);
+                member.answer(table.outcomeFor(member));
             }
         }
     }
@@ -256,7 +258,7 @@ public final class GroupMembership implements GroupMembers {
             table.all().forEach(each -> each.assignment = assignments.getOrDefault(each.id(), ByteBuffer.allocate(0)));
             storeThen(() -> {
                 table.phase = GroupPhase.STABLE;
-                table.all().forEach(each -> each.answer(table.assignmentOf(each), nowMs));
+                table.all().forEach(each -> each.answer(table.assignmentOf(each)));
             });
         }
         return answer;
@@ -278,7 +280,7 @@ public final class GroupMembership implements GroupMembers {
 
     /** Members may commit until the next generation begins. Other clients may while there are no members. */
     @Override
-    public KafkaError admitCommit(MemberIdentity who, int generation) {
+    public KafkaError admitCommit(MemberIdentity who, int generation, List<CommittedOffset> offsets) {
         return generation < 0 && table.size() == 0 ? KafkaError.NONE : hear(who, generation, GroupPhase.ASSIGNING);
     }
 
@@ -287,7 +289,7 @@ public final class GroupMembership implements GroupMembers {
         if (error != KafkaError.NONE) {
             return error;
         }
-        table.get(who).hear(nowMs);
+        table.get(who).hear();
         return table.phase == refusedIn ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE;
     }
 
@@ -316,10 +318,22 @@ public final class GroupMembership implements GroupMembers {
     }
 
     @Override
-    public void pass(long elapsedMs) {
+    public boolean has(String memberId) {
+        return table.find(new MemberIdentity(memberId, null)) != null;
+    }
+
+    @Override
+    public void pass(long elapsedMs, Predicate<String> held) {
         nowMs += elapsedMs;
+        boolean awaitsHeldMember = false;
+        for (GroupMember member : table.all()) {
+            boolean isHeld = held.test(member.id());
+            member.session.pass(elapsedMs, isHeld);
+            awaitsHeldMember |= isHeld && (table.phase == GroupPhase.JOINING ? !member.isJoining() : member.owesSync);
+        }
+        deadline.pass(elapsedMs, awaitsHeldMember);
         offeredIds.values().removeIf(untilMs -> nowMs > untilMs);
-        if (table.expel(member -> member.hasTimedOut(nowMs) || member.owesSync && nowMs > deadlineMs)) {
+        if (table.expel(member -> member.hasTimedOut() || member.owesSync && deadline.hasExpired())) {
             rebalance();
         } else {
             endJoiningIfDue();

@@ -186,7 +186,7 @@ final class EpochWorld implements EpochHost, TopicCatalog {
         readers.stream()
                 .filter(each -> each.epoch > 0 && nowMs - each.confirmedMs >= SESSION_MS)
                 .forEach(Reader::loseAll);
-        group.pass(TICK_MS);
+        group.pass(TICK_MS, id -> false);
     }
 
     private void disturb(Reader reader) {

@@ -62,7 +62,7 @@ class GroupMembershipSeedTest implements GroupMembership.Host {
                 .doesNotHaveDuplicates()
                 .allMatch(share -> share < actors.length);
         assertThat(requests).allMatch(Future::succeeded);
-        group.pass(7_000);
+        group.pass(7_000, id -> false);
         assertThat(group.isIdle()).isTrue();
         assertThat(group.heapBytes()).isZero();
     }
@@ -95,7 +95,7 @@ class GroupMembershipSeedTest implements GroupMembership.Host {
         if (!writes.isEmpty()) {
             writes.remove().run();
         }
-        group.pass(100);
+        group.pass(100, id -> false);
     }
 
     @Override
@@ -173,7 +173,7 @@ class GroupMembershipSeedTest implements GroupMembership.Host {
         }
 
         private void work() {
-            if (group.admitCommit(who, generation) == KafkaError.NONE) {
+            if (group.admitCommit(who, generation, List.of()) == KafkaError.NONE) {
                 assertThat(plan)
                         .as("the assignment of a member that may commit")
                         .isEqualTo(newestPlan);

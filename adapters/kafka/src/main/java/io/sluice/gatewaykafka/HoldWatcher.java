@@ -1,0 +1,72 @@
+package io.sluice.gatewaykafka;
+
+import io.sluice.gateway.spi.Timers;
+import io.sluice.gatewaykafka.link.ConnectionHold;
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Samples which connections of members are held back on one event loop (ADR 0245). <em>Confined to:</em> the loop.
+ */
+final class HoldWatcher {
+    private static final int SAMPLE_MS = 250;
+    private static final int REPORT_AFTER_MS = 10_000;
+
+    private final Timers timers;
+    private final Map<KafkaLink, Watched> watched = new LinkedHashMap<>();
+
+    /** A coordinator may keep it for long, so it does not refer to the connection. */
+    private static final class Watched implements ConnectionHold {
+        volatile boolean held;
+        int answerCount;
+        int stalledMs;
+
+        @Override
+        public boolean isHeld() {
+            return held;
+        }
+    }
+
+    HoldWatcher(Timers timers) {
+        this.timers = timers;
+    }
+
+    ConnectionHold watch(KafkaLink link) {
+        if (watched.isEmpty()) {
+            timers.after(SAMPLE_MS, this::sampleAll);
+        }
+        return watched.computeIfAbsent(link, absent -> new Watched());
+    }
+
+    private void sampleAll() {
+        watched.forEach(HoldWatcher::sample);
+        watched.keySet().removeIf(link -> link.gateway.hasEnded());
+        if (!watched.isEmpty()) {
+            timers.after(SAMPLE_MS, this::sampleAll);
+        }
+    }
+
+    /** The wait of a Fetch is the client's choice, and so is the wait until it reads its responses. */
+    private static void sample(KafkaLink link, Watched state) {
+        KafkaApi awaited = link.line.awaited();
+        boolean unread = !link.wire.isRead();
+        state.held = !link.gateway.hasEnded()
+                && link.wire.writable()
+                && (unread || awaited != null && awaited != KafkaApi.FETCH);
+        boolean stalled = state.held
+                && (unread || state.answerCount == link.line.answerCount())
+                && awaited != KafkaApi.FETCH
+                && awaited != KafkaApi.JOIN_GROUP
+                && awaited != KafkaApi.SYNC_GROUP;
+        state.answerCount = link.line.answerCount();
+        state.stalledMs = stalled ? state.stalledMs + SAMPLE_MS : 0;
+        if (state.stalledMs > REPORT_AFTER_MS) {
+            state.stalledMs = 0;
+            link.report(
+                    "the requests of a consumer have waited for over 10 s for a rate, for memory or for their shard,"
+                            + " so its own timeouts may expire: commit less often, raise the tenant's operations.perSecond,"
+                            + " or raise session.timeout.ms and request.timeout.ms");
+        }
+    }
+}
