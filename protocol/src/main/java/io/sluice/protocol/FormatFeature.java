@@ -164,6 +164,8 @@ public enum FormatFeature {
     GRANT_EPOCHS(6),
     /** A node that relays requests tells the coordinator which connections it holds back. */
     RELAYED_HOLDS(6),
+    /** A consumer group with member epochs can have classic members too. */
+    MIXED_GROUPS(6),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves ConsumerGroupDescribe. After {@code GROUP_ID_NOT_FOUND}, clients try DescribeGroups. */
 record EpochDescriptions(GroupCoordinators coordinators) implements KafkaHandler {
-    /** Kafka's number for a member that does not speak the classic protocol. */
-    private static final int MEMBER_TYPE = 1;
+    private static final int CLASSIC_MEMBER = 0;
+    private static final int CONSUMER_MEMBER = 1;
 
     private record Described(
             String id, KafkaError error, @Nullable EpochGroupView view) {}
@@ -90,7 +90,7 @@ record EpochDescriptions(GroupCoordinators coordinators) implements KafkaHandler
                 .put("subscribedTopicRegex", member.pattern())
                 .list("assignment", List.of(member.assigned()), all -> writePartitions(out, all, lookup))
                 .list("targetAssignment", List.of(member.target()), all -> writePartitions(out, all, lookup))
-                .put("memberType", MEMBER_TYPE);
+                .put("memberType", member.classic() ? CLASSIC_MEMBER : CONSUMER_MEMBER);
     }
 
     private static boolean maySee(EpochGroupView view, TopicLookup lookup) {

@@ -4,7 +4,6 @@ import io.sluice.gatewaykafka.groups.coordinator.ClientName;
 import io.sluice.gatewaykafka.groups.coordinator.CoordinatedGroup;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
-import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupProtocol;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
@@ -17,6 +16,7 @@ import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
+import io.sluice.tenantmanager.api.Permissions;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -47,6 +47,7 @@ record MemberRequests(GroupCoordinators coordinators) {
                 sessionMs,
                 rebalanceMs < 0 ? sessionMs : rebalanceMs,
                 readNamedBytes(in, "protocols", "name", "metadata"));
+        Permissions permissions = client.principal().permissions();
         ConnectionHold hold = client.hold();
         Future<JoinOutcome> joined = profile.protocols().size() > MAX_PROTOCOLS
                 ? GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
@@ -54,7 +55,7 @@ record MemberRequests(GroupCoordinators coordinators) {
                         client,
                         groupId,
                         who.memberId(),
-                        group -> group.join(who, type, profile, takesOffer)
+                        group -> group.join(who, type, profile, takesOffer, permissions)
                                 .onSuccess(outcome -> group.heardOn(outcome.memberId(), hold)));
         return joined.recover(GroupRefusal.as(error -> JoinOutcome.refused(error, who.memberId())))
                 .map(outcome -> out -> write(out, outcome));
@@ -99,9 +100,7 @@ record MemberRequests(GroupCoordinators coordinators) {
                         request.client(),
                         groupId,
                         who.memberId(),
-                        group -> group.members() instanceof GroupMembership classic
-                                ? classic.sync(who, generation, protocol, assignments)
-                                : GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID));
+                        group -> group.sync(who, generation, protocol, assignments));
         return synced.recover(GroupRefusal.as(SyncOutcome::refused))
                 .map(outcome -> out -> write(out.put("errorCode", outcome.error()), outcome.protocol())
                         .put("assignment", outcome.assignment().array()));
@@ -113,11 +112,12 @@ record MemberRequests(GroupCoordinators coordinators) {
         int generation = in.int32("generationId");
         MemberIdentity who = GroupFields.readIdentity(in);
         ClientName client = ClientName.of(request.client());
+        Permissions permissions = request.client().principal().permissions();
         return call(
                         request.client(),
                         groupId,
                         who.memberId(),
-                        group -> Future.succeededFuture(group.heartbeat(client, who, generation)))
+                        group -> group.heartbeat(client, who, generation, permissions))
                 .recover(GroupRefusal.as(error -> error))
                 .map(error -> out -> out.put("errorCode", error));
     }

@@ -354,7 +354,8 @@ class EpochGroupsTest {
     }
 
     @Test
-    void membersOfTheOtherProtocolWaitAndThenTakeOverWithTheOffsets() {
+    void atFormat5MembersOfTheOtherProtocolWaitAndThenTakeOverWithTheOffsets() {
+        node.tenants.version = FormatFeature.MIXED_GROUPS.since() - 1;
         GroupClient.settle(tool);
         tool.commit(5);
         assertThat(a.beat()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
@@ -372,7 +373,8 @@ class EpochGroupsTest {
         GroupClient.settle(back);
         coordinateAt(3);
         assertThat(back.commit(6)).isEqualTo(Errors.NONE);
-        assertThat(rig.events()).contains("with group.protocol=classic", "with group.protocol=consumer");
+        assertThat(rig.events())
+                .contains("with group.protocol=classic", "with group.protocol=consumer", "finish the upgrade");
     }
 
     @Test

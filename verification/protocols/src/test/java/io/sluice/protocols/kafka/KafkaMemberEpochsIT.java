@@ -42,12 +42,11 @@ class KafkaMemberEpochsIT {
                     .all()
                     .get();
             hurryHeartbeats(admin);
-            try (var classic = member(account)) {
+            try (var classic = member(account, "heartbeat.interval.ms=100")) {
                 classic.subscribe(List.of("t"));
                 shareAndRead(producer, List.of(classic));
                 first.subscribe(List.of("t"));
-                Account.eventually(() -> first.poll(Duration.ofMillis(50)).isEmpty()
-                        && account.admin("GET", "/events", "").encode().contains("group.protocol=classic"));
+                shareAndRead(producer, List.of(classic, first));
             }
             shareAndRead(producer, List.of(first));
             second.subscribe(new SubscriptionPattern("t.*"));
@@ -66,10 +65,10 @@ class KafkaMemberEpochsIT {
             first.unsubscribe();
             shareAndRead(producer, List.of(second));
         }
-        assertThat(read).hasSize(4 * PARTITIONS).doesNotHaveDuplicates();
+        assertThat(read).hasSize(5 * PARTITIONS).doesNotHaveDuplicates();
     }
 
-    private static void hurryHeartbeats(Admin admin) throws Exception {
+    static void hurryHeartbeats(Admin admin) throws Exception {
         var change = new AlterConfigOp(
                 new ConfigEntry("group.consumer.heartbeat.interval.ms", "100"), AlterConfigOp.OpType.SET);
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(change)))

@@ -4,12 +4,15 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gatewaykafka.groups.epochs.BeatOutcome;
 import io.sluice.gatewaykafka.groups.epochs.EpochMembership;
 import io.sluice.gatewaykafka.groups.epochs.MemberBeat;
+import io.sluice.gatewaykafka.groups.epochs.ProtocolSwitch;
 import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupPhase;
+import io.sluice.gatewaykafka.groups.members.GroupProtocol;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
+import io.sluice.gatewaykafka.groups.members.SyncOutcome;
 import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaError;
@@ -22,6 +25,7 @@ import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.vertx.core.Future;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,15 +64,13 @@ public final class CoordinatedGroup {
     private final StoredConsumerGroup stored;
     private final MemberStore store = new MemberStore();
     private final EpochSurroundings surroundings;
+    private final ProtocolSwitch protocols;
     private final HeapCharge membersHeap;
     private final OutdatedClients<ClientName> outdated = new OutdatedClients<>(OUTDATED_CLIENT_MS);
     private final OutdatedClients<String> lostMembers = new OutdatedClients<>(LOST_MEMBER_MS);
 
     /** By member id, for the connection on which each was last heard. */
     private final Map<String, ConnectionHold> holds = new HashMap<>();
-
-    /** Replaced only while it is idle, when a member of the other protocol joins. */
-    private GroupMembers members;
 
     private long lingerMs;
     private boolean deleted;
@@ -83,17 +85,16 @@ public final class CoordinatedGroup {
         this.transacted = new TransactedOffsets(key, presence);
         this.stored = presence.stored();
         this.surroundings = new EpochSurroundings(key, node, presence, store::reserve);
-        EpochMembership withEpochs = EpochMembership.load(surroundings, stored);
-        this.members = withEpochs == null ? new GroupMembership(store, stored) : withEpochs;
-        this.membersHeap = presence.heap().part(members.heapBytes());
+        this.protocols = new ProtocolSwitch(store, surroundings, stored);
+        this.membersHeap = presence.heap().part(protocols.members().heapBytes());
     }
 
     public GroupMembers members() {
-        return members;
+        return protocols.members();
     }
 
     public boolean exists() {
-        return !members.isIdle() || stored.head() != null;
+        return !members().isIdle() || stored.head() != null;
     }
 
     /** A clock for timing work on the group's loop. */
@@ -103,36 +104,26 @@ public final class CoordinatedGroup {
 
     /** Notes the connection of a member, so that its timeouts stand still while that is held back. */
     public void heardOn(String memberId, ConnectionHold hold) {
-        if (members.has(memberId)) {
+        if (members().has(memberId)) {
             holds.put(memberId, hold);
         }
     }
 
-    /** Serves JoinGroup. A consumer waits until the members of the other protocol have left. */
-    public Future<JoinOutcome> join(MemberIdentity who, String type, MemberProfile profile, boolean takesOffer) {
-        if (members instanceof GroupMembership classic) {
-            return classic.join(who, type, profile, takesOffer);
-        } else if (members.isIdle()) {
-            GroupMembership classic = new GroupMembership(store, stored);
-            Future<JoinOutcome> answer = classic.join(who, type, profile, takesOffer);
-            members = classic.isIdle() ? members : classic;
-            return answer;
-        } else if (!type.equals(ConsumerGroupEntries.CONSUMER_TYPE)) {
-            return GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL);
-        }
-        presence.reportOfGroup(otherProtocolWaits());
-        return GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
+    /** Serves JoinGroup. */
+    public Future<JoinOutcome> join(
+            MemberIdentity who, String type, MemberProfile profile, boolean takesOffer, Permissions permissions) {
+        return protocols.join(who, type, profile, takesOffer, () -> surroundings.catalog(permissions));
     }
 
-    private String otherProtocolWaits() {
-        return "has members with group.protocol="
-                + ConsumerGroupEntries.groupProtocol(members.head().protocolType())
-                + ", so those with the other protocol get no partitions until these have left";
+    /** Serves SyncGroup. */
+    public Future<SyncOutcome> sync(
+            MemberIdentity who, int generation, GroupProtocol protocol, Map<String, ByteBuffer> assignments) {
+        return protocols.sync(who, generation, protocol, assignments);
     }
 
-    /** Serves ConsumerGroupHeartbeat. A member waits until the classic consumers have left. */
+    /** Serves ConsumerGroupHeartbeat. */
     public Future<BeatOutcome> heartbeat(MemberBeat beat, Permissions permissions) {
-        return serve(beat, permissions).andThen(answer -> {
+        return protocols.heartbeat(beat, surroundings.catalog(permissions)).andThen(answer -> {
             if (beat.epoch() == MemberBeat.JOINS) {
                 lostMembers.remove(beat.who().memberId());
             } else if (answer.succeeded() && answer.result().error() == KafkaError.UNKNOWN_MEMBER_ID) {
@@ -141,36 +132,16 @@ public final class CoordinatedGroup {
         });
     }
 
-    private Future<BeatOutcome> serve(MemberBeat beat, Permissions permissions) {
-        ConsumerGroupEntries.Head head = members.head();
-        if (members instanceof EpochMembership withEpochs) {
-            return withEpochs.heartbeat(beat, surroundings.catalog(permissions));
-        } else if (beat.epoch() != MemberBeat.JOINS) {
-            return presence.barrier().map(BeatOutcome.ofStranger(beat));
-        } else if (members.isIdle()) {
-            EpochMembership withEpochs = EpochMembership.after(surroundings, head.generation());
-            Future<BeatOutcome> answer = withEpochs.heartbeat(beat, surroundings.catalog(permissions));
-            members = withEpochs.head().memberCount() == 0 ? members : withEpochs;
-            return answer;
-        } else if (head.memberCount() > 0 && !head.protocolType().equals(ConsumerGroupEntries.CONSUMER_TYPE)) {
-            return Future.succeededFuture(BeatOutcome.refused(
-                    KafkaError.GROUP_ID_NOT_FOUND, "the group's members are no consumers: choose another group.id"));
-        }
-        presence.reportOfGroup(otherProtocolWaits());
-        return Future.succeededFuture(BeatOutcome.refused(
-                KafkaError.COORDINATOR_LOAD_IN_PROGRESS, "the consumer group " + otherProtocolWaits()));
-    }
-
-    public KafkaError heartbeat(ClientName client, MemberIdentity who, int generation) {
+    /** Serves Heartbeat. */
+    public Future<KafkaError> heartbeat(
+            ClientName client, MemberIdentity who, int generation, Permissions permissions) {
         noteIfOutdated(client, who, generation);
-        return members instanceof GroupMembership classic
-                ? classic.heartbeat(who, generation)
-                : KafkaError.UNKNOWN_MEMBER_ID;
+        return protocols.heartbeat(who, generation, () -> surroundings.catalog(permissions));
     }
 
     /** A group that loses its last member begins a new generation. So this one has lost its state in another way. */
     private void noteIfOutdated(ClientName client, MemberIdentity who, int generation) {
-        ConsumerGroupEntries.Head head = members.head();
+        ConsumerGroupEntries.Head head = members().head();
         if (head.memberCount() == 0 && !who.memberId().isEmpty() && generation >= Math.max(1, head.generation())) {
             outdated.add(client);
         }
@@ -217,12 +188,12 @@ public final class CoordinatedGroup {
     private KafkaError admit(MemberIdentity who, int generation, List<CommittedOffset> offsets) {
         return generation >= 0 && !exists()
                 ? KafkaError.GROUP_ID_NOT_FOUND
-                : members.admitCommit(who, generation, offsets);
+                : members().admitCommit(who, generation, offsets);
     }
 
     /** Completes at once. */
     private Future<Map<String, String>> changesFor(List<CommittedOffset> offsets) {
-        Map<String, String> changes = stored.commit(key.groupId(), members.head(), offsets);
+        Map<String, String> changes = stored.commit(key.groupId(), members().head(), offsets);
         lingerMs = LINGER_MS;
         if (fits(changes)) {
             return Future.succeededFuture(changes);
@@ -244,8 +215,8 @@ public final class CoordinatedGroup {
 
     /** Checks the member that an OffsetFetch names. Clients that are no members have a negative epoch. */
     public Future<Void> admitFetch(String memberId, int epoch) {
-        KafkaError error = epoch >= 0 && members instanceof EpochMembership
-                ? members.admitCommit(new MemberIdentity(memberId, null), epoch, List.of())
+        KafkaError error = epoch >= 0 && members() instanceof EpochMembership
+                ? members().admitCommit(new MemberIdentity(memberId, null), epoch, List.of())
                 : KafkaError.NONE;
         return error == KafkaError.NONE ? Future.succeededFuture() : GroupRefusal.of(error);
     }
@@ -282,7 +253,7 @@ public final class CoordinatedGroup {
      * @param namesByTopic the names of the offsets' entries
      */
     public Future<Set<String>> deleteOffsets(Map<String, List<String>> namesByTopic) {
-        Set<String> subscribed = members.subscribedAmong(namesByTopic.keySet());
+        Set<String> subscribed = members().subscribedAmong(namesByTopic.keySet());
         if (!exists() || subscribed == null) {
             return GroupRefusal.of(exists() ? KafkaError.NON_EMPTY_GROUP : KafkaError.GROUP_ID_NOT_FOUND);
         }
@@ -297,7 +268,7 @@ public final class CoordinatedGroup {
 
     /** @param permitted whether the caller may delete the offsets of a queue */
     public Future<Void> delete(Predicate<String> permitted) {
-        if (!exists() || members.phase() != GroupPhase.EMPTY) {
+        if (!exists() || members().phase() != GroupPhase.EMPTY) {
             return GroupRefusal.of(exists() ? KafkaError.NON_EMPTY_GROUP : KafkaError.GROUP_ID_NOT_FOUND);
         }
         if (!stored.offsets().stream().map(CommittedOffset::queue).allMatch(permitted)) {
@@ -314,18 +285,18 @@ public final class CoordinatedGroup {
     }
 
     void pass(long elapsedMs) {
-        members.pass(
+        protocols.pass(
                 elapsedMs, id -> holds.getOrDefault(id, ConnectionHold.NONE).isHeld());
-        holds.keySet().removeIf(id -> !members.has(id));
+        holds.keySet().removeIf(id -> !members().has(id));
         outdated.pass(elapsedMs);
         lostMembers.pass(elapsedMs);
-        membersHeap.set(members.heapBytes()
+        membersHeap.set(members().heapBytes()
                 + (long) HOLD_BYTES * holds.size()
                 + outdated.heapBytes()
                 + lostMembers.heapBytes());
         lingerMs -= elapsedMs;
         mayPrune = true;
-        if (members.isIdle() && lingerMs <= 0 && outdated.isEmpty() && lostMembers.isEmpty() && !presence.isBusy()) {
+        if (members().isIdle() && lingerMs <= 0 && outdated.isEmpty() && lostMembers.isEmpty() && !presence.isBusy()) {
             long retentionMs = presence.offsetBytes() > 0 || !presence.isExact()
                     ? GroupPresence.RETENTION_MS
                     : RETENTION_WITHOUT_OFFSETS_MS;
@@ -351,6 +322,12 @@ public final class CoordinatedGroup {
 
         private Future<Void> write(ConsumerGroupEntries.Head head, Map<String, String> entries) {
             return presence.write(stored.rebalance(key.groupId(), head, entries, presence.pendingNames()));
+        }
+
+        @Override
+        public void abandonStores() {
+            storeCount++;
+            latest = Future.succeededFuture();
         }
 
         /** Charges an advance, which the next {@link #pass} corrects. */

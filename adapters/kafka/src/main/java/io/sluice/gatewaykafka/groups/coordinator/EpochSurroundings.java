@@ -9,7 +9,9 @@ import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.KafkaNames;
 import io.sluice.protocol.MappedNames;
+import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
@@ -17,6 +19,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +82,13 @@ final class EpochSurroundings implements EpochHost {
     }
 
     @Override
+    public Future<Void> replaceClassic(ConsumerGroupEntries.Head head, Map<String, String> entries) {
+        Map<String, String> change = new LinkedHashMap<>(StoredConsumerGroup.newHead(head));
+        change.putAll(presence.stored().rebalance(key.groupId(), head, entries, presence.pendingNames()));
+        return write(change);
+    }
+
+    @Override
     public Future<Void> write(Map<String, String> entries) {
         return presence.write(entries);
     }
@@ -99,9 +109,9 @@ final class EpochSurroundings implements EpochHost {
     }
 
     @Override
-    public long topicId(String name) {
-        QueueView queue = queue(MappedNames.queue(name));
-        return queue == null ? -1 : queue.lastingId();
+    public TopicCatalog.@Nullable Listed topic(String name) {
+        QueueView queue = KafkaNames.isTopic(name) ? queue(MappedNames.queue(name)) : null;
+        return queue == null ? null : new TopicCatalog.Listed(queue.lastingId(), name, queue.partitions());
     }
 
     @Override

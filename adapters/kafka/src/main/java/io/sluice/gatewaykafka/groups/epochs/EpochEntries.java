@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -33,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * "e:" ID   text subscriptionKey, text? instanceId, text clientId, text clientHost, text? rackId,
  *           i32 rebalanceTimeoutMs, text? assignor, i32 epoch, i32 previousEpoch, i32 commitEpoch, u8 paused,
  *           partitions assigned, partitions revoking;
- *           from format 6 on: i32 grantEpoch, [i32 otherGrantEpoch, partitions]
+ *           from format 6 on: u8 classic, (i32 sessionTimeoutMs, [text protocol]) if it is classic,
+ *           i32 grantEpoch, [i32 otherGrantEpoch, partitions]
  * "s:" KEY  [text name], text pattern, text access, u8 resolved, [i64 topicId, i16 partitionCount]
  * </pre>
  *
@@ -49,7 +49,7 @@ final class EpochEntries {
     /** The entries of these members and subscriptions, made on demand. Those that are gone have an empty value. */
     static Map<String, Supplier<String>> of(
             EpochHost host, EpochRoster roster, Set<String> memberIds, Set<String> interestKeys) {
-        boolean extended = host.allows(FormatFeature.GRANT_EPOCHS);
+        boolean extended = host.allows(FormatFeature.GRANT_EPOCHS) || roster.classicCount > 0;
         Map<String, Supplier<String>> entries = new LinkedHashMap<>();
         for (String key : interestKeys) {
             TopicInterest interest = roster.interests.get(key);
@@ -66,6 +66,15 @@ final class EpochEntries {
 
     /** Has no members, but unknown owners, unless the entries are complete and agree with each other. */
     static EpochRoster read(ConsumerGroupEntries.Head head, StoredConsumerGroup stored) {
+        try {
+            return readMembers(head, stored);
+        } catch (IndexOutOfBoundsException | IllegalArgumentException classicEntry) {
+            // A change of the protocol was written in part, and the id of a classic member begins like an entry.
+            return unknown(head.generation());
+        }
+    }
+
+    private static EpochRoster readMembers(ConsumerGroupEntries.Head head, StoredConsumerGroup stored) {
         Map<String, TopicInterest> interests = new HashMap<>();
         readEach(stored, INTEREST, (key, in) -> interests.put(key, decodeInterest(in)));
         EpochRoster found = new EpochRoster();
@@ -88,8 +97,12 @@ final class EpochEntries {
             found.forgetChanges();
             return found;
         }
+        return unknown(found.epoch);
+    }
+
+    private static EpochRoster unknown(int epoch) {
         EpochRoster unknown = new EpochRoster();
-        unknown.epoch = found.epoch;
+        unknown.epoch = epoch;
         unknown.hasUnknownOwners = true;
         return unknown;
     }
@@ -132,9 +145,19 @@ final class EpochEntries {
         putPartitions(out, member.assigned);
         putPartitions(out, member.revoking);
         if (extended) {
+            putTerms(out, member.classic);
             putGrantEpochs(out, member, roster);
         }
         return Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(out));
+    }
+
+    private static void putTerms(ByteBuf out, @Nullable ClassicTerms classic) {
+        out.writeBoolean(classic != null);
+        if (classic != null) {
+            out.writeInt(classic.sessionTimeoutMs())
+                    .writeInt(classic.protocols().size());
+            classic.protocols().forEach(name -> put(out, name));
+        }
     }
 
     /** The partitions of the largest grant are not listed again. */
@@ -165,8 +188,7 @@ final class EpochEntries {
     }
 
     private static TopicInterest decodeInterest(ByteBuf in) {
-        List<String> names = Stream.generate(() -> text(in)).limit(in.readInt()).toList();
-        TopicInterest interest = new TopicInterest(names, text(in), text(in));
+        TopicInterest interest = new TopicInterest(texts(in), text(in), text(in));
         interest.resolved = in.readBoolean();
         interest.topics = new TreeMap<>();
         for (int left = in.readInt(); left > 0; left--) {
@@ -188,6 +210,9 @@ final class EpochEntries {
         member.assigned = partitions(in);
         member.revoking = partitions(in);
         member.target = member.assigned;
+        if (in.isReadable() && in.readBoolean()) {
+            member.classic = new ClassicTerms(in.readInt(), texts(in));
+        }
         return member;
     }
 
@@ -217,8 +242,12 @@ final class EpochEntries {
         out.writeShort(text == null ? -1 : bytes.length).writeBytes(bytes);
     }
 
+    private static List<String> texts(ByteBuf in) {
+        return Stream.generate(() -> text(in)).limit(in.readInt()).toList();
+    }
+
     private static String text(ByteBuf in) {
-        return Objects.requireNonNull(nullableText(in));
+        return in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
     }
 
     private static @Nullable String nullableText(ByteBuf in) {

@@ -11,6 +11,7 @@ public record EpochGroupView(GroupPhase phase, int epoch, ServerAssignor assigno
     public record Shown(
             MemberIdentity identity,
             int epoch,
+            boolean classic,
             MemberDetails details,
             List<String> topics,
             String pattern,
@@ -20,6 +21,7 @@ public record EpochGroupView(GroupPhase phase, int epoch, ServerAssignor assigno
             return new Shown(
                     member.identity,
                     member.paused ? MemberBeat.PAUSES : member.epoch,
+                    member.classic != null,
                     member.details,
                     member.interest.names,
                     member.interest.pattern,

@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.groups.epochs;
 
 import io.sluice.gatewaykafka.groups.members.Deadline;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
 import java.util.Collections;
@@ -16,7 +17,11 @@ final class EpochMember {
     MemberDetails details;
     TopicInterest interest;
 
-    /** Rises whenever the member gains or has released partitions. */
+    /** Null unless it speaks the classic protocol. */
+    @Nullable
+    ClassicTerms classic;
+
+    /** Rises whenever the member gains or has released partitions. A classic member knows it as its generation. */
     int epoch;
 
     /** The client still has this one if an answer was lost. */
@@ -51,10 +56,31 @@ final class EpochMember {
     /** Counts only while it has something to release. */
     final Deadline revocation = new Deadline();
 
+    /** Runs while a classic member owes a JoinGroup or a SyncGroup. */
+    final Deadline step = new Deadline();
+
+    /** A classic member has joined, and not asked for its assignment yet. This is not stored. */
+    boolean owesSync;
+
     EpochMember(MemberIdentity identity, MemberDetails details, TopicInterest interest) {
         this.identity = identity;
         this.details = details;
         this.interest = interest;
+    }
+
+    static EpochMember classic(MemberIdentity identity, MemberProfile profile, TopicInterest interest) {
+        EpochMember member = new EpochMember(identity, MemberDetails.of(profile), interest);
+        member.classic = ClassicTerms.of(profile);
+        return member;
+    }
+
+    int sessionTimeoutMs(EpochHost host) {
+        return classic == null ? host.sessionTimeoutMs() : classic.sessionTimeoutMs();
+    }
+
+    void hear(EpochHost host) {
+        session.start(sessionTimeoutMs(host));
+        heard = true;
     }
 
     String id() {
@@ -76,15 +102,20 @@ final class EpochMember {
         boolean held = connectionHeld || !awaited.isComplete();
         session.pass(elapsedMs, held);
         revocation.pass(elapsedMs, held);
+        step.pass(elapsedMs, held);
     }
 
     boolean isOverdue() {
-        return session.hasExpired() || !revoking.isEmpty() && revocation.hasExpired();
+        return session.hasExpired() || step.hasExpired() || !revoking.isEmpty() && revocation.hasExpired();
     }
 
     /** Without its partitions and its subscription. */
     long heapBytes() {
         String instanceId = identity.instanceId();
-        return HEAP_BYTES + details.heapBytes() + 2L * TextHeap.bytes(id()) + TextHeap.bytes(instanceId);
+        return HEAP_BYTES
+                + (classic == null ? 0 : classic.heapBytes())
+                + details.heapBytes()
+                + 2L * TextHeap.bytes(id())
+                + TextHeap.bytes(instanceId);
     }
 }

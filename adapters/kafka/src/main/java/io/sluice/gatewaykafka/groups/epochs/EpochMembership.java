@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Admits and expels the members of one consumer group, and moves each towards its target with its own heartbeats. A
  * member first releases what it should not have, and then gets what others have released (ADR 0227).
+ * {@link ClassicMembers} serves those of its members that speak the classic protocol.
  *
  * <p><em>Invariants:</em> a partition is granted only while no other member holds it. No answer tells of a change
  * before that is stored. Time passes only in {@link #pass}. <em>Confined to:</em> one thread.
  */
 public final class EpochMembership implements GroupMembers {
     private static final int MAX_BYTES = 8 << 20;
-    private static final int PARTITION_BYTES = 220;
+    static final int PARTITION_BYTES = 220;
 
     /** The interval of a member that waits for partitions. */
     private static final int HURRIED_MS = 500;
@@ -42,8 +43,9 @@ public final class EpochMembership implements GroupMembers {
     private static final String FULL = "has reached its limit of " + GroupMembership.MAX_MEMBERS + " members, or of "
             + (MAX_BYTES >> 20) + " MB for them and their subscriptions: divide it into several";
 
-    private final EpochHost host;
-    private final EpochRoster roster;
+    final EpochHost host;
+    final EpochRoster roster;
+
     private final RosterWriter writer;
 
     /** When the sessions end that a former coordinator may have prolonged. */
@@ -54,13 +56,14 @@ public final class EpochMembership implements GroupMembers {
     private long nextAssignmentMs;
     private int targetCount;
 
-    private EpochMembership(EpochHost host, EpochRoster roster) {
+    /** @param adopted whether the roster was taken over from a classic group */
+    EpochMembership(EpochHost host, EpochRoster roster, boolean adopted) {
         this.host = host;
         this.roster = roster;
-        this.writer = new RosterWriter(host, roster);
+        this.writer = new RosterWriter(host, roster, adopted);
         this.inheritedEndMs = (long) host.sessionTimeoutMs() + RosterWriter.LEASE_MS;
         for (EpochMember member : roster.all()) {
-            member.session.start(inheritedEndMs);
+            member.session.start((long) member.sessionTimeoutMs(host) + RosterWriter.LEASE_MS);
             member.revocation.start((long) member.details.rebalanceTimeoutMs() + host.heartbeatIntervalMs());
         }
         targetsOutdated = true;
@@ -71,7 +74,7 @@ public final class EpochMembership implements GroupMembers {
     public static EpochMembership after(EpochHost host, int epoch) {
         EpochRoster roster = new EpochRoster();
         roster.epoch = epoch;
-        return new EpochMembership(host, roster);
+        return new EpochMembership(host, roster, false);
     }
 
     /** Null unless the stored group has this protocol. */
@@ -84,7 +87,7 @@ public final class EpochMembership implements GroupMembers {
         if (roster.hasUnknownOwners) {
             host.report("pauses for a session timeout, since its former coordinator had not stored all members");
         }
-        return new EpochMembership(host, roster);
+        return new EpochMembership(host, roster, false);
     }
 
     public Future<BeatOutcome> heartbeat(MemberBeat beat, TopicCatalog catalog) {
@@ -97,7 +100,7 @@ public final class EpochMembership implements GroupMembers {
     }
 
     /** The member's time stands still until it has the answer. */
-    private <T> Future<T> afterStoring(String memberId, T answer) {
+    <T> Future<T> afterStoring(String memberId, T answer) {
         Future<Void> stored = writer.stored();
         EpochMember member = roster.byId.get(memberId);
         if (member != null) {
@@ -109,16 +112,18 @@ public final class EpochMembership implements GroupMembers {
     /** Null if the heartbeat may take effect. */
     private @Nullable BeatOutcome check(MemberBeat beat, @Nullable EpochMember known) {
         boolean same = known != null && known.id().equals(beat.who().memberId());
+        boolean classic = known != null && known.classic != null;
         if (beat.epoch() == MemberBeat.JOINS) {
-            if (!same && roster.byId.containsKey(beat.who().memberId())) {
+            if ((!same || classic) && roster.byId.containsKey(beat.who().memberId())) {
                 return BeatOutcome.refused(KafkaError.INVALID_REQUEST, "another instance has this member id");
             }
-            return known == null || same || known.paused
+            // A static member of the classic protocol stops without a word.
+            return known == null || same || known.paused || classic
                     ? null
                     : BeatOutcome.refused(
                             known.heard ? KafkaError.UNRELEASED_INSTANCE_ID : KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
                             "another member has this group.instance.id: close it, or wait until its session ends");
-        } else if (known == null) {
+        } else if (known == null || same && classic) {
             return BeatOutcome.ofStranger(beat);
         } else if (!same) {
             return BeatOutcome.refused(KafkaError.FENCED_INSTANCE_ID, "another member has this group.instance.id");
@@ -149,15 +154,13 @@ public final class EpochMembership implements GroupMembers {
 
     private BeatOutcome serve(MemberBeat beat, @Nullable EpochMember known, TopicCatalog catalog) {
         EpochMember former = beat.epoch() == MemberBeat.JOINS ? null : known;
-        TopicInterest interest = interestOf(beat, former == null ? null : former.interest, catalog.access());
+        TopicInterest interest =
+                interestOf(beat.topics(), beat.pattern(), former == null ? null : former.interest, catalog.access());
         String problem = problemOfPattern(interest);
         if (problem != null) {
             // librdkafka only tries again, and tells its application nothing.
             host.report("refuses a member whose pattern is invalid or unsupported: simplify the pattern");
             return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, problem);
-        }
-        if (known != null && interest.memberCount == 0) {
-            interest.topics = known.interest.topics;
         }
         EpochMember asked = new EpochMember(
                 beat.who(), former == null ? beat.details() : beat.details().orElse(former.details), interest);
@@ -167,15 +170,8 @@ public final class EpochMembership implements GroupMembers {
                     error,
                     "the consumer group " + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : "waits for heap"));
         }
-        targetsOutdated |= known == null
-                || !known.interest.equals(interest)
-                || known.details.assignor() != asked.details.assignor();
-        boolean enters = known == null || known.paused;
-        EpochMember member = known == null || enters ? admit(asked, known) : update(known, asked);
-        member.session.start(host.sessionTimeoutMs());
-        member.heard = true;
-        resolve(interest, catalog);
-        assignIfDue();
+        boolean enters = known == null || known.paused || known.classic != null;
+        EpochMember member = accept(asked, known, enters, catalog);
         // Any other heartbeat is late, or its client has missed an answer. It moves no partition.
         if (enters || beat.epoch() == member.epoch) {
             reconcile(member, beat);
@@ -197,18 +193,24 @@ public final class EpochMembership implements GroupMembers {
         return storable ? null : "not all nodes know the syntax of this pattern yet: " + FormatVersion.REMEDY;
     }
 
-    private TopicInterest interestOf(MemberBeat beat, @Nullable TopicInterest former, String access) {
-        if (former != null && beat.topics() == null && beat.pattern() == null && former.access.equals(access)) {
+    /** Topics or a pattern that are null stay as they were. */
+    TopicInterest interestOf(
+            @Nullable List<String> topics, @Nullable String pattern, @Nullable TopicInterest former, String access) {
+        if (former != null && topics == null && pattern == null && former.access.equals(access)) {
             return former;
         }
         TopicInterest asked = new TopicInterest(
-                Objects.requireNonNullElse(beat.topics(), former == null ? List.of() : former.names),
-                Objects.requireNonNullElse(beat.pattern(), former == null ? "" : former.pattern),
+                Objects.requireNonNullElse(topics, former == null ? List.of() : former.names),
+                Objects.requireNonNullElse(pattern, former == null ? "" : former.pattern),
                 access);
         return roster.interests.getOrDefault(asked.key, asked);
     }
 
-    private KafkaError checkRoom(EpochMember asked, @Nullable EpochMember known) {
+    /** Must precede {@link #accept}. A new subscription begins with the topics of the former one. */
+    KafkaError checkRoom(EpochMember asked, @Nullable EpochMember known) {
+        if (known != null && asked.interest.memberCount == 0) {
+            asked.interest.topics = known.interest.topics;
+        }
         if (known == null && roster.byId.size() >= GroupMembership.MAX_MEMBERS) {
             return KafkaError.GROUP_MAX_SIZE_REACHED;
         }
@@ -228,6 +230,18 @@ public final class EpochMembership implements GroupMembers {
         return bytes <= 0 || host.reserve(bytes) ? KafkaError.NONE : KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
+    /** Takes what a member says of itself, and brings the targets up to date. @param enters whether it is new */
+    EpochMember accept(EpochMember asked, @Nullable EpochMember known, boolean enters, TopicCatalog catalog) {
+        targetsOutdated |= known == null
+                || !known.interest.equals(asked.interest)
+                || known.details.assignor() != asked.details.assignor();
+        EpochMember member = known == null || enters ? admit(asked, known) : update(known, asked);
+        member.hear(host);
+        resolve(asked.interest, catalog);
+        assignIfDue();
+        return member;
+    }
+
     /** @param paused the former member of the same instance */
     private EpochMember admit(EpochMember member, @Nullable EpochMember paused) {
         if (paused != null) {
@@ -242,8 +256,11 @@ public final class EpochMembership implements GroupMembers {
     }
 
     private EpochMember update(EpochMember member, EpochMember asked) {
-        if (!member.details.equals(asked.details) || !member.interest.equals(asked.interest)) {
+        if (!member.details.equals(asked.details)
+                || !member.interest.equals(asked.interest)
+                || !Objects.equals(member.classic, asked.classic)) {
             member.details = asked.details;
+            member.classic = asked.classic;
             roster.subscribe(member, asked.interest);
         }
         return member;
@@ -297,7 +314,7 @@ public final class EpochMembership implements GroupMembers {
             member.revocation.start(member.details.rebalanceTimeoutMs());
             // If librdkafka has not taken up these partitions, it sees no change, and reports nothing more.
             member.noteReport(beat.owned());
-        } else if (member.revoking.isEmpty() && member.interest.resolved) {
+        } else {
             roster.grant(member);
         }
         if (member.epoch != epochBefore) {
@@ -317,7 +334,12 @@ public final class EpochMembership implements GroupMembers {
                         && offsets.stream()
                                 .map(offset -> new AssignedPartition(offset.topicId(), offset.partition()))
                                 .allMatch(partition -> roster.holdsSince(member, partition, epoch));
-        return !member.paused && epoch <= member.epoch && kept ? KafkaError.NONE : KafkaError.STALE_MEMBER_EPOCH;
+        if (member.paused || epoch > member.epoch || !kept) {
+            return member.classic == null ? KafkaError.STALE_MEMBER_EPOCH : KafkaError.ILLEGAL_GENERATION;
+        } else if (member.classic != null) {
+            member.hear(host);
+        }
+        return KafkaError.NONE;
     }
 
     @Override
@@ -394,8 +416,18 @@ public final class EpochMembership implements GroupMembers {
             ids.addAll(interest.topics.keySet());
         }
         return topics.stream()
-                .filter(name -> roster.hasUnknownOwners || names.contains(name) || ids.contains(host.topicId(name)))
+                .filter(name -> roster.hasUnknownOwners || names.contains(name) || isAmong(name, ids))
                 .collect(Collectors.toSet());
+    }
+
+    private boolean isAmong(String name, Set<Long> topicIds) {
+        TopicCatalog.Listed topic = host.topic(name);
+        return topic != null && topicIds.contains(topic.id());
+    }
+
+    /** Whether the targets are up to date, and the store has the roster. */
+    boolean isAtRest() {
+        return !targetsOutdated && !roster.hasChanged() && !writer.isBusy();
     }
 
     @Override

@@ -22,6 +22,11 @@ final class EpochRoster {
     /** The greatest that any member has had. */
     int epoch;
 
+    /** The greatest epoch that a classic member has had. Each one gets it when it joins again. */
+    int generation;
+
+    int classicCount;
+
     /** A former coordinator had members that are not known here, and that may still use their partitions. */
     boolean hasUnknownOwners;
 
@@ -56,6 +61,10 @@ final class EpochRoster {
         hold(member.assigned, member.commitEpoch);
         hold(member.revoking, member.commitEpoch);
         retain(member.interest);
+        if (member.classic != null) {
+            classicCount++;
+            generation = Math.max(generation, member.epoch);
+        }
         changedMembers.add(member.id());
     }
 
@@ -75,7 +84,12 @@ final class EpochRoster {
         member.assigned.forEach(held::remove);
         member.revoking.forEach(held::remove);
         drop(member.interest);
+        classicCount -= member.classic == null ? 0 : 1;
         changedMembers.add(member.id());
+    }
+
+    boolean hasOnlyClassicMembers() {
+        return classicCount > 0 && classicCount == byId.size() && !hasUnknownOwners;
     }
 
     void subscribe(EpochMember member, TopicInterest interest) {
@@ -109,6 +123,7 @@ final class EpochRoster {
 
     void raiseEpoch(EpochMember member) {
         member.epoch = ++epoch;
+        generation = member.classic == null ? generation : epoch;
         changedMembers.add(member.id());
     }
 
@@ -124,15 +139,25 @@ final class EpochRoster {
         return true;
     }
 
-    /** Gives the member the free partitions of its target, which may be older than its subscription. */
+    /** The free partitions of the member's target, which may be older than its subscription. */
+    Set<AssignedPartition> grantable(EpochMember member) {
+        boolean ready = member.revoking.isEmpty() && member.interest.resolved && !hasUnknownOwners;
+        return those(
+                ready ? member.target : Set.of(),
+                each -> !held.containsKey(each) && member.interest.topics.containsKey(each.topicId()));
+    }
+
+    /** A classic member keeps its generation, so that all can reach the same one. */
     void grant(EpochMember member) {
-        Set<AssignedPartition> granted = those(
-                member.target, each -> !held.containsKey(each) && member.interest.topics.containsKey(each.topicId()));
-        if (!granted.isEmpty() && !hasUnknownOwners) {
-            raiseEpoch(member);
+        Set<AssignedPartition> granted = grantable(member);
+        if (!granted.isEmpty()) {
+            if (member.classic == null) {
+                raiseEpoch(member);
+            }
             hold(granted, member.epoch);
             granted.addAll(member.assigned);
             member.assigned = granted;
+            changedMembers.add(member.id());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
+import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import io.sluice.protocol.TextHeap;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,10 @@ public record MemberDetails(
         @Nullable String rackId,
         int rebalanceTimeoutMs,
         @Nullable ServerAssignor assignor) {
+    static MemberDetails of(MemberProfile classic) {
+        return new MemberDetails(classic.clientId(), classic.clientHost(), null, classic.rebalanceTimeoutMs(), null);
+    }
+
     /** Takes the parts that a heartbeat has left out from the former ones. */
     MemberDetails orElse(MemberDetails former) {
         return new MemberDetails(

@@ -43,16 +43,19 @@ final class RosterWriter {
     private enum Content {
         /** What another coordinator or protocol has left, which the first change replaces. */
         INHERITED,
+        /** The members of a classic group, which the roster has taken over. */
+        CLASSIC,
         /** Entries that another coordinator has left incomplete. */
         TORN,
         MEMBERS,
         ONLY_HEAD
     }
 
-    RosterWriter(EpochHost host, EpochRoster roster) {
+    /** @param adopted whether the roster was taken over from a classic group */
+    RosterWriter(EpochHost host, EpochRoster roster, boolean adopted) {
         this.host = host;
         this.roster = roster;
-        this.content = roster.hasUnknownOwners ? Content.TORN : Content.INHERITED;
+        this.content = roster.hasUnknownOwners ? Content.TORN : adopted ? Content.CLASSIC : Content.INHERITED;
     }
 
     /** Completes when the roster is stored as it is now. */
@@ -110,11 +113,14 @@ final class RosterWriter {
                         : EpochEntries.of(host, roster, roster.byId.keySet(), roster.interests.keySet()));
         roster.forgetChanges();
         if (entries == null) {
-            return writeOnlyHead(head);
+            return before == Content.CLASSIC
+                    ? voidEntries(head).compose(done -> writeOnlyHead(head))
+                    : writeOnlyHead(head);
         }
         content = Content.MEMBERS;
         Future<Void> written = switch (before) {
             case INHERITED -> host.replace(head, entries);
+            case CLASSIC -> host.replaceClassic(head, entries);
             // With an older head, a part of the members could pass for all.
             case ONLY_HEAD, TORN -> host.replace(head, Map.of()).compose(done -> host.write(entries));
             case MEMBERS -> {

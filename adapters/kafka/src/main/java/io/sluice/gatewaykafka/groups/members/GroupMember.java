@@ -5,6 +5,7 @@ import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One member, with the requests that it has open. */
@@ -84,6 +85,15 @@ final class GroupMember {
             syncing = null;
             renewSession();
             open.complete(outcome);
+        }
+    }
+
+    /** Leaves an open JoinGroup to the group that takes this member over. */
+    void forwardJoin(Supplier<Future<JoinOutcome>> join) {
+        Promise<JoinOutcome> open = joining;
+        if (open != null) {
+            joining = null;
+            join.get().onComplete(open);
         }
     }
 

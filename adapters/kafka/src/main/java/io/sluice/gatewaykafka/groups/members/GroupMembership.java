@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,6 @@ public final class GroupMembership implements GroupMembers {
     /** An empty group waits so long after each new member, so that members which start together rebalance once. */
     public static final int GATHER_MS = 500;
 
-    private static final int MIN_SESSION_MS = 6_000;
-    private static final int MAX_SESSION_MS = 1_800_000;
     private static final int MAX_BYTES = 8 << 20;
     private static final int MAX_NAME_CHARS = 128;
 
@@ -58,6 +57,9 @@ public final class GroupMembership implements GroupMembers {
         /** Replaces the stored members. If that fails, the coordinator must {@link #close} the group. */
         Future<Void> store(ConsumerGroupEntries.Head head, Map<String, String> members);
 
+        /** The other protocol stores the group from now on, so no failed {@link #store} may be repeated. */
+        void abandonStores();
+
         /** Returns false if the heap account has no room. */
         boolean reserve(long bytes);
 
@@ -66,9 +68,47 @@ public final class GroupMembership implements GroupMembers {
     }
 
     public GroupMembership(Host host, StoredConsumerGroup stored) {
+        this(host, MemberEntries.read(stored));
+    }
+
+    private GroupMembership(Host host, MemberTable table) {
         this.host = host;
-        this.table = MemberEntries.read(stored);
+        this.table = table;
         deadline.start(table.rebalanceTimeoutMs());
+    }
+
+    /**
+     * Takes the members over from the other protocol, and begins a rebalance in which they may still commit. Until its
+     * end nothing is stored or assigned, so the stored form of the other protocol stays true.
+     */
+    public static GroupMembership adopt(Host host, Handover handover) {
+        MemberTable table = new MemberTable();
+        table.phase = GroupPhase.JOINING;
+        table.protocolType = ConsumerGroupEntries.CONSUMER_TYPE;
+        table.generation = handover.generation();
+        table.formerEpoch = handover.greatestEpoch();
+        for (Handover.Member each : handover.members()) {
+            GroupMember member = new GroupMember(each.identity(), each.profile());
+            member.assignment = each.assignment();
+            member.inherited = !each.heard();
+            table.add(member);
+        }
+        return new GroupMembership(host, table);
+    }
+
+    /** Null while it is unknown which partitions the members use. */
+    public @Nullable Handover handover() {
+        List<Handover.Member> members = table.all().stream()
+                .map(each -> new Handover.Member(each.identity, each.profile, each.assignment, !each.inherited))
+                .toList();
+        return table.hasUnknownOwners ? null : new Handover(table.generation, table.greatestEpoch(), members);
+    }
+
+    /** Ends after a {@link #handover}. @param join serves each open JoinGroup */
+    public void giveWay(BiFunction<MemberIdentity, MemberProfile, Future<JoinOutcome>> join) {
+        host.abandonStores();
+        table.all().forEach(member -> member.forwardJoin(() -> join.apply(member.identity, member.profile)));
+        close(KafkaError.REBALANCE_IN_PROGRESS);
     }
 
     /** @param takesOffer whether the client understands {@code MEMBER_ID_REQUIRED} */
@@ -89,7 +129,7 @@ public final class GroupMembership implements GroupMembers {
         if (known != null && !who.memberId().isEmpty()) {
             return rejoin(known, profile);
         }
-        String id = offered ? who.memberId() : newId(Objects.requireNonNullElse(who.instanceId(), profile.clientId()));
+        String id = offered ? who.memberId() : newId(host, who, profile);
         if (takesOffer && !offered && who.instanceId() == null) {
             offeredIds.put(id, nowMs + profile.sessionTimeoutMs());
             return Future.succeededFuture(JoinOutcome.refused(KafkaError.MEMBER_ID_REQUIRED, id));
@@ -101,7 +141,7 @@ public final class GroupMembership implements GroupMembers {
     }
 
     private KafkaError check(String protocolType, MemberProfile profile) {
-        if (profile.sessionTimeoutMs() < MIN_SESSION_MS || profile.sessionTimeoutMs() > MAX_SESSION_MS) {
+        if (!profile.hasValidSession()) {
             return KafkaError.INVALID_SESSION_TIMEOUT;
         }
         boolean typeFits = table.size() == 0
@@ -125,7 +165,9 @@ public final class GroupMembership implements GroupMembers {
         return assured || host.reserve(moreBytes) ? KafkaError.NONE : KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
-    private String newId(String name) {
+    /** For a classic member that has none. */
+    public static String newId(Host host, MemberIdentity who, MemberProfile profile) {
+        String name = Objects.requireNonNullElse(who.instanceId(), profile.clientId());
         StringBuilder id = new StringBuilder();
         name.codePoints().limit(MAX_NAME_CHARS).forEach(id::appendCodePoint);
         return id + "-" + host.uniqueText();
@@ -197,11 +239,11 @@ public final class GroupMembership implements GroupMembers {
         gatherUntilMs = 0;
         deadline.start(table.rebalanceTimeoutMs());
         if (table.size() == 0) {
-            table.generation++;
+            table.beginGeneration();
             table.phase = GroupPhase.EMPTY;
             storeThen(() -> {});
         } else if (table.electLeader()) {
-            table.generation++;
+            table.beginGeneration();
             table.phase = GroupPhase.ASSIGNING;
             table.protocol = table.electProtocol();
             assigned = false;

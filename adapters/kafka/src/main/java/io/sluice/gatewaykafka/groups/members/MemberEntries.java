@@ -97,6 +97,7 @@ final class MemberEntries {
         boolean complete =
                 table.size() == head.memberCount() && table.all().stream().noneMatch(member -> member.lacksMetadata);
         if (head.memberCount() > 0) {
+            table.hasUnknownOwners = !complete;
             table.phase = complete ? GroupPhase.STABLE : GroupPhase.JOINING;
         }
         return table;

@@ -18,6 +18,21 @@ public record MemberProfile(
         Map<String, ByteBuffer> protocols) {
     private static final int PROTOCOL_HEAP_BYTES = 160;
 
+    private static final int MIN_SESSION_MS = 6_000;
+    private static final int MAX_SESSION_MS = 1_800_000;
+
+    public boolean hasValidSession() {
+        return sessionTimeoutMs >= MIN_SESSION_MS && sessionTimeoutMs <= MAX_SESSION_MS;
+    }
+
+    /** Of its preferred protocol, or empty. A consumer names the same topics and partitions for each protocol. */
+    public ByteBuffer metadata() {
+        return protocols.values().stream()
+                .findFirst()
+                .orElse(ByteBuffer.allocate(0))
+                .duplicate();
+    }
+
     boolean hasProtocolsOf(MemberProfile other) {
         return List.copyOf(protocols.entrySet()).equals(List.copyOf(other.protocols.entrySet()));
     }

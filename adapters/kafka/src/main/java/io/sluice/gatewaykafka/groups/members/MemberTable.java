@@ -18,6 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class MemberTable {
     GroupPhase phase = GroupPhase.EMPTY;
     int generation;
+
+    /** The greatest epoch that a member had before the group became classic. */
+    int formerEpoch;
+
+    /** It was stored in part, so until its next generation nobody knows which partitions its members use. */
+    boolean hasUnknownOwners;
+
     String protocolType = "";
     String protocol = "";
     String leaderId = "";
@@ -31,6 +38,15 @@ final class MemberTable {
 
     int size() {
         return byId.size();
+    }
+
+    int greatestEpoch() {
+        return Math.max(generation, formerEpoch);
+    }
+
+    void beginGeneration() {
+        generation = greatestEpoch() + 1;
+        hasUnknownOwners = false;
     }
 
     void add(GroupMember member) {

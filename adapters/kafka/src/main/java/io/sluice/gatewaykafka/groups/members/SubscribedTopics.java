@@ -15,8 +15,7 @@ final class SubscribedTopics {
     static Set<String> among(Set<String> topics, Collection<GroupMember> members) {
         Set<String> found = new HashSet<>();
         for (GroupMember member : members) {
-            ByteBuffer in =
-                    member.profile.protocols().values().iterator().next().duplicate();
+            ByteBuffer in = member.profile.metadata();
             try {
                 in.getShort();
                 for (int left = in.getInt(); left > 0; left--) {

@@ -1,11 +1,13 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.gateway.testkit.Seeds;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class EpochMembershipSeedTest {
@@ -16,13 +18,34 @@ class EpochMembershipSeedTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void noPartitionHasTwoOwnersAndEachGetsOne(long seed) {
-        new EpochWorld(seed, EpochWorld.Plant.NONE).run();
+        new EpochWorld(seed, EpochWorld.Plant.NONE, false).run();
     }
 
     @ParameterizedTest
-    @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void theJudgeFindsAPlantedFault(EpochWorld.Plant plant) {
-        assertThatThrownBy(() -> LongStream.range(1, 200).forEach(seed -> new EpochWorld(seed, plant).run()))
+    @MethodSource("seeds")
+    void theSameHoldsWhileMembersChangeTheirProtocol(long seed) {
+        new EpochWorld(seed, EpochWorld.Plant.NONE, true).run();
+    }
+
+    @Test
+    void aMixedWorldChangesTheProtocolForthAndBack() {
+        EpochWorld world = new EpochWorld(1, EpochWorld.Plant.NONE, true);
+
+        world.run();
+
+        assertThat(world.changeCount).isGreaterThan(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ANSWERS_BEFORE_STORING, false",
+        "FORGETS_UNSTORED_MEMBERS, false",
+        "REPORTS_BEFORE_RELEASING, false",
+        "JOINS_BEFORE_RELEASING, true",
+        "REMOVES_CLASSIC_MEMBERS_FIRST, true"
+    })
+    void theJudgeFindsAPlantedFault(EpochWorld.Plant plant, boolean mixed) {
+        assertThatThrownBy(() -> LongStream.range(1, 200).forEach(seed -> new EpochWorld(seed, plant, mixed).run()))
                 .hasMessageContaining("two owners");
     }
 }

@@ -110,6 +110,11 @@ class GroupMembershipSeedTest implements GroupMembership.Host {
     }
 
     @Override
+    public void abandonStores() {
+        throw new AssertionError("the group stays classic");
+    }
+
+    @Override
     public boolean reserve(long bytes) {
         return true;
     }

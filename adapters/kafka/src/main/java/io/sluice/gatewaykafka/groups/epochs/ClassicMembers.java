@@ -1,0 +1,182 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import io.sluice.gatewaykafka.groups.members.GroupProtocol;
+import io.sluice.gatewaykafka.groups.members.JoinOutcome;
+import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.gatewaykafka.groups.members.MemberProfile;
+import io.sluice.gatewaykafka.groups.members.SyncOutcome;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the classic members of a group with member epochs (ADR 0244). None of them leads. Each is told to join again
+ * when it has something to release or to gain. Its JoinGroup reports what it still uses, and its SyncGroup fetches what
+ * it may use.
+ */
+record ClassicMembers(EpochMembership group) {
+    /** Above the length of the ids that a coordinator offers. */
+    private static final int MAX_ID_CHARS = 400;
+
+    /** @param newId for a member that has none */
+    Future<JoinOutcome> join(
+            MemberIdentity who,
+            MemberProfile profile,
+            ClassicSubscription subscription,
+            Supplier<String> newId,
+            boolean takesOffer,
+            TopicCatalog catalog) {
+        EpochMember known = group.roster.find(who);
+        KafkaError error = checkJoin(who, profile, subscription, known);
+        if (error != KafkaError.NONE) {
+            return group.afterStoring("", JoinOutcome.refused(error, who.memberId()));
+        }
+        boolean isNew = who.memberId().isEmpty();
+        MemberIdentity identity = isNew ? new MemberIdentity(newId.get(), who.instanceId()) : who;
+        if (isNew && takesOffer && who.instanceId() == null) {
+            return Future.succeededFuture(JoinOutcome.refused(KafkaError.MEMBER_ID_REQUIRED, identity.memberId()));
+        }
+        EpochMember asked = EpochMember.classic(
+                identity, profile, group.interestOf(subscription.topics(), "", null, catalog.access()));
+        error = group.checkRoom(asked, known);
+        if (error != KafkaError.NONE) {
+            return group.afterStoring("", JoinOutcome.refused(error, who.memberId()));
+        }
+        return reconcile(group.accept(asked, known, isNew, catalog), subscription);
+    }
+
+    private KafkaError checkJoin(
+            MemberIdentity who, MemberProfile profile, ClassicSubscription subscription, @Nullable EpochMember known) {
+        if (!profile.hasValidSession()) {
+            return KafkaError.INVALID_SESSION_TIMEOUT;
+        }
+        // The members must agree on an assignor when the group becomes classic again.
+        Set<String> shared = new HashSet<>(profile.protocols().keySet());
+        for (EpochMember other : group.roster.all()) {
+            if (other.classic != null && !other.equals(known)) {
+                shared.retainAll(other.classic.protocols());
+            }
+        }
+        if (shared.isEmpty()) {
+            return KafkaError.INCONSISTENT_GROUP_PROTOCOL;
+        }
+        // Offered ids are not kept. An expelled member must first learn that it has lost its partitions.
+        boolean mayBeOffered = known == null
+                && who.instanceId() == null
+                && who.memberId().length() <= MAX_ID_CHARS
+                && !subscription.ownsAny();
+        return who.memberId().isEmpty() || mayBeOffered ? KafkaError.NONE : check(who, known);
+    }
+
+    private static KafkaError check(MemberIdentity who, @Nullable EpochMember known) {
+        if (known == null) {
+            return KafkaError.UNKNOWN_MEMBER_ID;
+        } else if (known.id().equals(who.memberId())) {
+            return known.classic == null ? KafkaError.UNKNOWN_MEMBER_ID : KafkaError.NONE;
+        }
+        // A client that is fenced stops for good, and a classic group gives out ids before it stores them.
+        return known.heard ? KafkaError.FENCED_INSTANCE_ID : KafkaError.UNKNOWN_MEMBER_ID;
+    }
+
+    private static KafkaError check(MemberIdentity who, int generation, @Nullable EpochMember known) {
+        return known != null && check(who, known) == KafkaError.NONE && known.epoch != generation
+                ? KafkaError.ILLEGAL_GENERATION
+                : check(who, known);
+    }
+
+    /** Answers a JoinGroup that was open in the classic group which has handed this member over, or replaced it. */
+    Future<JoinOutcome> resumeJoin(MemberIdentity who, MemberProfile profile) {
+        EpochMember member = group.roster.byId.get(who.memberId());
+        return member == null
+                ? group.afterStoring("", JoinOutcome.refused(KafkaError.FENCED_INSTANCE_ID, who.memberId()))
+                : reconcile(member, Objects.requireNonNull(ClassicSubscription.read(profile.metadata())));
+    }
+
+    private Future<JoinOutcome> reconcile(EpochMember member, ClassicSubscription subscription) {
+        EpochRoster roster = group.roster;
+        if (member.epoch != roster.generation) {
+            member.epoch = roster.generation;
+            roster.changedMembers.add(member.id());
+        }
+        Set<AssignedPartition> owned = ProtocolChange.byId(subscription.owned(), group.host);
+        releaseUnless(owned, member);
+        if (member.revoking.isEmpty() && roster.revoke(member)) {
+            member.revocation.start(member.details.rebalanceTimeoutMs());
+            releaseUnless(owned, member);
+        }
+        roster.grant(member);
+        member.owesSync = true;
+        member.step.start(member.details.rebalanceTimeoutMs());
+        GroupProtocol protocol = new GroupProtocol(
+                ConsumerGroupEntries.CONSUMER_TYPE,
+                Objects.requireNonNull(member.classic).protocols().get(0));
+        return group.afterStoring(
+                member.id(),
+                new JoinOutcome(KafkaError.NONE, member.epoch, protocol, "", false, member.id(), List.of()));
+    }
+
+    private void releaseUnless(Set<AssignedPartition> owned, EpochMember member) {
+        if (!member.revoking.isEmpty() && Collections.disjoint(owned, member.revoking)) {
+            group.roster.release(member);
+        }
+    }
+
+    Future<SyncOutcome> sync(MemberIdentity who, int generation, GroupProtocol protocol) {
+        EpochMember member = group.roster.find(who);
+        KafkaError error = check(who, generation, member);
+        if (member == null || member.classic == null || error != KafkaError.NONE) {
+            return group.afterStoring("", SyncOutcome.refused(error));
+        }
+        boolean agrees = protocol.equals(GroupProtocol.UNNAMED)
+                || ConsumerGroupEntries.CONSUMER_TYPE.equals(protocol.type())
+                        && member.classic.protocols().stream().anyMatch(name -> name.equals(protocol.name()));
+        if (!agrees) {
+            return group.afterStoring("", SyncOutcome.refused(KafkaError.INCONSISTENT_GROUP_PROTOCOL));
+        }
+        member.hear(group.host);
+        member.owesSync = false;
+        member.step.stop();
+        ByteBuffer assignment = ClassicSubscription.writeAssignment(ProtocolChange.assignedByName(member, group.host));
+        return group.afterStoring(member.id(), new SyncOutcome(KafkaError.NONE, protocol, assignment));
+    }
+
+    Future<KafkaError> heartbeat(MemberIdentity who, int generation, TopicCatalog catalog) {
+        EpochMember member = group.roster.find(who);
+        KafkaError error = check(who, generation, member);
+        if (member == null || error != KafkaError.NONE) {
+            return group.afterStoring("", error);
+        }
+        member.hear(group.host);
+        EpochMember asked = new EpochMember(
+                member.identity, member.details, group.interestOf(null, null, member.interest, catalog.access()));
+        asked.classic = member.classic;
+        if (group.checkRoom(asked, member) == KafkaError.NONE) {
+            group.accept(asked, member, false, catalog);
+        }
+        boolean mustJoin = mustJoin(member);
+        if (!mustJoin) {
+            member.step.stop();
+        } else if (!member.step.isRunning()) {
+            member.step.start(member.details.rebalanceTimeoutMs());
+        }
+        return group.afterStoring(member.id(), mustJoin ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE);
+    }
+
+    /** No client sends a heartbeat while it owes a SyncGroup, unless its JoinGroup has arrived twice. */
+    private boolean mustJoin(EpochMember member) {
+        EpochRoster roster = group.roster;
+        return member.owesSync
+                || !member.revoking.isEmpty()
+                || !member.target.containsAll(member.assigned)
+                || !roster.grantable(member).isEmpty()
+                || roster.hasOnlyClassicMembers() && member.epoch != roster.generation;
+    }
+}

@@ -1,0 +1,118 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.sluice.protocol.KafkaNames;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metadata of a classic consumer, which a classic group only passes on. Partitions are listed by the names of their
+ * topics. Later versions of the metadata and of assignments only add fields at the end.
+ *
+ * @param topics sorted and distinct
+ * @param owned what a cooperative member still uses while it joins; an eager one has released everything
+ */
+record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned) {
+    /** Of one subscription or assignment. */
+    static final int MAX_BYTES = 256 << 10;
+
+    private static final int NAMES_OWNED = 1;
+    private static final int NULL = -1;
+
+    /** Null if it is malformed or too large. */
+    static @Nullable ClassicSubscription read(ByteBuffer metadata) {
+        ByteBuf in = Unpooled.wrappedBuffer(metadata);
+        if (in.readableBytes() > MAX_BYTES) {
+            return null;
+        }
+        try {
+            int version = in.readShort();
+            Set<String> topics = new TreeSet<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                topics.add(text(in));
+            }
+            skipUserData(in);
+            // Some clients name a version that has the partitions, and leave them out.
+            return new ClassicSubscription(
+                    topics.stream().filter(KafkaNames::isTopic).toList(),
+                    version >= NAMES_OWNED && in.isReadable() ? partitions(in) : Map.of());
+        } catch (IndexOutOfBoundsException malformed) {
+            return null;
+        }
+    }
+
+    /** Null if it is malformed or too large, or has data of its assignor, which no coordinator could make. */
+    static @Nullable Map<String, List<Integer>> readAssignment(ByteBuffer assignment) {
+        ByteBuf in = Unpooled.wrappedBuffer(assignment);
+        if (!in.isReadable()) {
+            return Map.of();
+        } else if (in.readableBytes() > MAX_BYTES) {
+            return null;
+        }
+        try {
+            Map<String, List<Integer>> partitions = partitions(in.skipBytes(Short.BYTES));
+            return skipUserData(in) == 0 ? partitions : null;
+        } catch (IndexOutOfBoundsException malformed) {
+            return null;
+        }
+    }
+
+    private static int skipUserData(ByteBuf in) {
+        int bytes = in.isReadable() ? Math.max(0, in.readInt()) : 0;
+        in.skipBytes(bytes);
+        return bytes;
+    }
+
+    private static Map<String, List<Integer>> partitions(ByteBuf in) {
+        Map<String, List<Integer>> topics = new HashMap<>();
+        for (int topicsLeft = in.readInt(); topicsLeft > 0; topicsLeft--) {
+            List<Integer> indexes = topics.computeIfAbsent(text(in), absent -> new ArrayList<>());
+            for (int left = in.readInt(); left > 0; left--) {
+                indexes.add(in.readInt());
+            }
+        }
+        return topics;
+    }
+
+    private static String text(ByteBuf in) {
+        return in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
+    }
+
+    boolean ownsAny() {
+        return owned.values().stream().anyMatch(indexes -> !indexes.isEmpty());
+    }
+
+    ByteBuffer write() {
+        ByteBuf out = Unpooled.buffer().writeShort(NAMES_OWNED).writeInt(topics.size());
+        topics.forEach(topic -> put(out, topic));
+        return ByteBuffer.wrap(ByteBufUtil.getBytes(put(out.writeInt(NULL), owned)));
+    }
+
+    static ByteBuffer writeAssignment(Map<String, List<Integer>> partitions) {
+        ByteBuf out = put(Unpooled.buffer().writeShort(0), partitions);
+        return ByteBuffer.wrap(ByteBufUtil.getBytes(out.writeInt(NULL)));
+    }
+
+    private static ByteBuf put(ByteBuf out, Map<String, List<Integer>> partitions) {
+        out.writeInt(partitions.size());
+        partitions.forEach((topic, indexes) -> {
+            put(out, topic).writeInt(indexes.size());
+            indexes.forEach(out::writeInt);
+        });
+        return out;
+    }
+
+    private static ByteBuf put(ByteBuf out, String topic) {
+        byte[] bytes = topic.getBytes(StandardCharsets.UTF_8);
+        return out.writeShort(bytes.length).writeBytes(bytes);
+    }
+}

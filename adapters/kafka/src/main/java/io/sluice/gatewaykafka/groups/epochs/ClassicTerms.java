@@ -1,0 +1,27 @@
+package io.sluice.gatewaykafka.groups.epochs;
+
+import io.sluice.gatewaykafka.groups.members.MemberProfile;
+import io.sluice.protocol.TextHeap;
+import java.util.List;
+
+/**
+ * What a classic member has beside its {@link MemberDetails}. Immutable.
+ *
+ * @param protocols the names of its assignors, the preferred one first
+ */
+record ClassicTerms(int sessionTimeoutMs, List<String> protocols) {
+    private static final int BASE_BYTES = 80;
+    private static final int PROTOCOL_BYTES = 56;
+
+    static ClassicTerms of(MemberProfile profile) {
+        return new ClassicTerms(
+                profile.sessionTimeoutMs(), List.copyOf(profile.protocols().keySet()));
+    }
+
+    long heapBytes() {
+        return BASE_BYTES
+                + protocols.stream()
+                        .mapToLong(name -> PROTOCOL_BYTES + TextHeap.bytes(name))
+                        .sum();
+    }
+}

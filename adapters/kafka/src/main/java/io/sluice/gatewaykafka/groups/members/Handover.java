@@ -1,0 +1,22 @@
+package io.sluice.gatewaykafka.groups.members;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The classic members of a group that changes its protocol. Immutable.
+ *
+ * @param generation the one that all members have
+ * @param greatestEpoch no later generation or epoch may repeat it
+ */
+public record Handover(int generation, int greatestEpoch, List<Member> members) {
+    /** @param heard false if it is known only from the store */
+    public record Member(MemberIdentity identity, MemberProfile profile, ByteBuffer assignment, boolean heard) {}
+
+    /** Of the subscriptions and assignments that a change of the protocol must read. */
+    public long sizeBytes() {
+        return members.stream()
+                .mapToLong(each -> (long) each.profile.metadata().remaining() + each.assignment.remaining())
+                .sum();
+    }
+}
