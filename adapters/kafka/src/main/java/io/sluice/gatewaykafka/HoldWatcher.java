@@ -63,10 +63,8 @@ final class HoldWatcher {
         state.stalledMs = stalled ? state.stalledMs + SAMPLE_MS : 0;
         if (state.stalledMs > REPORT_AFTER_MS) {
             state.stalledMs = 0;
-            link.report(
-                    "the requests of a consumer have waited for over 10 s for a rate, for memory or for their shard,"
-                            + " so its own timeouts may expire: commit less often, raise the tenant's operations.perSecond,"
-                            + " or raise session.timeout.ms and request.timeout.ms");
+            link.report("a consumer's requests wait over 10 s for a rate, memory or a shard, so its own"
+                    + " timeouts may expire: commit less often, or raise operations.perSecond or session.timeout.ms");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.config.HeapUse;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.brokers.Broker;
@@ -15,10 +16,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
@@ -77,9 +80,9 @@ class HeldMembersTest {
         member.link.send(member.commitRequest("t", 4, 5, "m".repeat(4_000)));
         member.link.send(member.heartbeatRequest());
         node.tenants.gate(AdapterRig.ACME).operationWaitNs = 0;
-        node.time.pass(GroupClient.SESSION_MS + 500);
+        node.time.pass(GroupClient.SESSION_MS + 1_500);
         assertThat(other.describe(4).members()).map(each -> each.memberId()).containsExactly(member.memberId);
-        node.time.pass(39_000);
+        node.time.pass(38_000);
         assertThat(member.link.hasAnswer()).isFalse();
         node.time.pass(1_000);
 
@@ -173,6 +176,64 @@ class HeldMembersTest {
         assertThat(bus.sent).doesNotContain("HOLDS");
     }
 
+    private void lackHeap(boolean lacks) {
+        node.tenants.heap.fullElsewhere(lacks ? Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)) : Map.of());
+        node.time.pass(100);
+    }
+
+    @Test
+    void aClassicMemberOutlastsRefusalsForHeap() {
+        GroupClient member = new GroupClient(rigs.get(0), "g");
+        GroupClient.settle(member);
+        other.beginJoin();
+        member.metadata = new byte[3_000];
+        lackHeap(true);
+        eachSecond(
+                60,
+                () -> assertThat(member.link
+                                .ask(member.joinRequest(), JoinGroupResponseData.class)
+                                .errorCode())
+                        .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code()));
+        lackHeap(false);
+        member.beginJoin();
+        assertThat(member.joined().members()).hasSize(2);
+
+        other.joined();
+        other.link.send(other.syncRequest());
+        var sync = member.syncRequest();
+        sync.assignments().get(0).setAssignment(new byte[5_000]);
+        lackHeap(true);
+        eachSecond(
+                60,
+                () -> assertThat(member.link
+                                .ask(sync, SyncGroupResponseData.class)
+                                .errorCode())
+                        .isEqualTo(Errors.NOT_COORDINATOR.code()));
+        lackHeap(false);
+
+        assertThat(member.link.ask(sync, SyncGroupResponseData.class).errorCode())
+                .isZero();
+    }
+
+    @Test
+    void aMemberWithEpochsOutlastsRefusalsForHeap() {
+        EpochClient member = new EpochClient(rigs.get(0), "a");
+        EpochClient newcomer = new EpochClient(rigs.get(0), "b");
+        EpochClient.settle(member);
+        newcomer.beat();
+        member.beat();
+        member.request.setSubscribedTopicNames(List.of("t", "more"));
+
+        lackHeap(true);
+        eachSecond(
+                120,
+                () -> assertThat(List.of(Errors.forCode(member.ask().errorCode()), newcomer.beat()))
+                        .containsExactly(Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.NONE));
+        lackHeap(false);
+
+        assertThat(member.beat()).isEqualTo(Errors.NONE);
+    }
+
     @Test
     void aMemberIsHeldForAtMostFiveMinutes() {
         GroupClient member = new GroupClient(rigs.get(0), "g");
@@ -197,7 +258,7 @@ class HeldMembersTest {
 
         node.time.pass(1_000);
         bus.cutOff.add(2);
-        node.time.pass(30_000 + GroupClient.SESSION_MS);
+        node.time.pass(31_000 + GroupClient.SESSION_MS);
         assertThat(other.describe(4).members()).isEmpty();
     }
 
@@ -210,7 +271,7 @@ class HeldMembersTest {
         node.time.pass(2_000);
 
         member.link.socket.close();
-        node.time.pass(GroupClient.SESSION_MS + 1_000);
+        node.time.pass(GroupClient.SESSION_MS + 1_500);
 
         assertThat(other.describe(4).members()).isEmpty();
     }

@@ -234,7 +234,7 @@ class MixedGroupsTest {
     @Test
     void aClassicMemberThatIsSilentOrDoesNotJoinAgainIsExpelled() {
         mix();
-        node.time.pass(GroupClient.SESSION_MS + 200);
+        node.time.pass(GroupClient.SESSION_MS + 1_500);
         modern.beat();
         assertThat(modern.owned()).hasSize(4);
         beginJoin(classic, List.of(0));

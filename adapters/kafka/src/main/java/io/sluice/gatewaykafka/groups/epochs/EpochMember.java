@@ -48,6 +48,9 @@ final class EpochMember {
     /** This coordinator has had a heartbeat of it. Otherwise it may have stopped long ago. */
     boolean heard;
 
+    /** Its latest request was refused for lack of heap, so it cannot release or join. This is not stored. */
+    boolean waitsForHeap;
+
     /** What the answer to its latest request waits for. */
     Future<Void> awaited = Future.succeededFuture();
 
@@ -101,8 +104,8 @@ final class EpochMember {
     void pass(long elapsedMs, boolean connectionHeld) {
         boolean held = connectionHeld || !awaited.isComplete();
         session.pass(elapsedMs, held);
-        revocation.pass(elapsedMs, held);
-        step.pass(elapsedMs, held);
+        revocation.pass(elapsedMs, held || waitsForHeap);
+        step.pass(elapsedMs, held || waitsForHeap);
     }
 
     boolean isOverdue() {

@@ -219,7 +219,14 @@ public final class EpochMembership implements GroupMembers {
             moreBytes += asked.interest.heapBytes()
                     - (known != null && known.interest.memberCount == 1 ? known.interest.heapBytes() : 0);
         }
-        return reserve(moreBytes, 0);
+        KafkaError error = reserve(moreBytes, 0);
+        if (known != null && !known.paused && known.id().equals(asked.id())) {
+            known.waitsForHeap = error == KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
+            if (known.waitsForHeap) {
+                known.hear(host);
+            }
+        }
+        return error;
     }
 
     private KafkaError reserve(long moreBytes, int morePartitions) {

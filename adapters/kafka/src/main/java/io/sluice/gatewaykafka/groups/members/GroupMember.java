@@ -21,6 +21,9 @@ final class GroupMember {
     /** It has not asked for the assignment of this generation yet. */
     boolean owesSync;
 
+    /** Its latest JoinGroup or SyncGroup was refused for lack of heap. */
+    boolean waitsForHeap;
+
     /** It was stored without its metadata, so no leader can assign to it until it joins again. */
     boolean lacksMetadata;
 
@@ -60,6 +63,7 @@ final class GroupMember {
 
     Future<JoinOutcome> awaitJoin() {
         answer(JoinOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS, id()));
+        waitsForHeap = false;
         joining = Promise.promise();
         return joining.future();
     }

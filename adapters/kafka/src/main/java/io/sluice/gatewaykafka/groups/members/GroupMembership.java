@@ -162,7 +162,14 @@ public final class GroupMembership implements GroupMembers {
             return KafkaError.GROUP_MAX_SIZE_REACHED;
         }
         boolean assured = moreBytes <= 0 || known != null && joiner.heapBytes() <= SMALL_MEMBER_BYTES;
-        return assured || host.reserve(moreBytes) ? KafkaError.NONE : KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
+        if (assured || host.reserve(moreBytes)) {
+            return KafkaError.NONE;
+        }
+        if (known != null && known.id().equals(joiner.id())) {
+            known.hear();
+            known.waitsForHeap = true;
+        }
+        return KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
     /** For a classic member that has none. */
@@ -282,6 +289,7 @@ public final class GroupMembership implements GroupMembers {
                 && !assigned
                 && who.memberId().equals(table.leaderId);
         if (error == KafkaError.NONE && assigns && !hasRoomFor(assignments)) {
+            table.get(who).waitsForHeap = true;
             // The only code after which all clients repeat a SyncGroup, with a pause.
             error = KafkaError.NOT_COORDINATOR;
         }
@@ -290,6 +298,7 @@ public final class GroupMembership implements GroupMembers {
         }
         GroupMember member = table.get(who);
         member.owesSync = false;
+        member.waitsForHeap = false;
         if (table.phase == GroupPhase.STABLE) {
             return Future.succeededFuture(table.assignmentOf(member));
         }
@@ -371,7 +380,8 @@ public final class GroupMembership implements GroupMembers {
         for (GroupMember member : table.all()) {
             boolean isHeld = held.test(member.id());
             member.session.pass(elapsedMs, isHeld);
-            awaitsHeldMember |= isHeld && (table.phase == GroupPhase.JOINING ? !member.isJoining() : member.owesSync);
+            boolean awaited = table.phase == GroupPhase.JOINING ? !member.isJoining() : member.owesSync;
+            awaitsHeldMember |= awaited && (isHeld || member.waitsForHeap);
         }
         deadline.pass(elapsedMs, awaitsHeldMember);
         offeredIds.values().removeIf(untilMs -> nowMs > untilMs);

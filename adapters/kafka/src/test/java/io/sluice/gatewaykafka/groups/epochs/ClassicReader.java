@@ -25,7 +25,7 @@ import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** An eager or a cooperative member of the classic protocol. Its metadata and assignments are those of Java's client. */
+/** An eager or a cooperative classic member. Its metadata and assignments are those of Java's client. */
 final class ClassicReader extends WorldMember {
     private final EpochWorld world;
     private final boolean cooperative;
