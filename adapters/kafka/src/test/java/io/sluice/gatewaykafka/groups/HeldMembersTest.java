@@ -7,7 +7,7 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.brokers.Broker;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
-import io.sluice.gatewaykafka.groups.members.Deadline;
+import io.sluice.gatewaykafka.groups.members.MemberDeadline;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.relay.LossyBus;
 import io.sluice.gatewaykafka.wire.KafkaApi;
@@ -240,7 +240,7 @@ class HeldMembersTest {
         GroupClient.settle(member);
         hold(0, member);
 
-        node.time.pass(Deadline.MAX_HELD_MS + GroupClient.SESSION_MS - 1_000);
+        node.time.pass(MemberDeadline.MAX_HELD_MS + GroupClient.SESSION_MS - 1_000);
         assertThat(other.describe(4).members()).hasSize(1);
         node.time.pass(2_000);
         assertThat(other.describe(4).members()).isEmpty();

@@ -10,7 +10,7 @@ import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.RefusalTexts;
-import io.sluice.gatewaykafka.groups.members.Deadline;
+import io.sluice.gatewaykafka.groups.members.MemberDeadline;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
@@ -70,7 +70,7 @@ final class GroupPresence implements AdapterClient {
     private boolean asking = true;
 
     /** For the answer to the claim or change that is under way. */
-    private final Deadline patience = new Deadline();
+    private final MemberDeadline patience = new MemberDeadline();
 
     private long offsetBytes;
     private int readCount;
@@ -121,7 +121,7 @@ final class GroupPresence implements AdapterClient {
 
     /** The request has been charged, so its wait for the tenant's rate is known. That is no silence of the shard. */
     private void awaitAnswer() {
-        patience.start(PATIENCE_MS + Math.min(Deadline.MAX_HELD_MS, gateway.core.operationsPauseMs()));
+        patience.start(PATIENCE_MS + Math.min(MemberDeadline.MAX_HELD_MS, gateway.core.operationsPauseMs()));
     }
 
     StoredConsumerGroup stored() {

@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
-import io.sluice.gatewaykafka.groups.members.Deadline;
+import io.sluice.gatewaykafka.groups.members.MemberDeadline;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import io.sluice.protocol.TextHeap;
@@ -54,13 +54,13 @@ final class EpochMember {
     /** What the answer to its latest request waits for. */
     Future<Void> awaited = Future.succeededFuture();
 
-    final Deadline session = new Deadline();
+    final MemberDeadline session = new MemberDeadline();
 
     /** Counts only while it has something to release. */
-    final Deadline revocation = new Deadline();
+    final MemberDeadline revocation = new MemberDeadline();
 
     /** Runs while a classic member owes a JoinGroup or a SyncGroup. */
-    final Deadline step = new Deadline();
+    final MemberDeadline step = new MemberDeadline();
 
     /** A classic member has joined, and not asked for its assignment yet. This is not stored. */
     boolean owesSync;

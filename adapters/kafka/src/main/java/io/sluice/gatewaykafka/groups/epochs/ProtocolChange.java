@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
-import io.sluice.gatewaykafka.groups.members.Handover;
+import io.sluice.gatewaykafka.groups.members.MemberHandover;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ final class ProtocolChange {
     private ProtocolChange() {}
 
     /** Charges the roster to the heap account. The members keep what they were assigned, and release the rest. */
-    static Outcome toRoster(Handover handover, EpochHost host) {
+    static Outcome toRoster(MemberHandover handover, EpochHost host) {
         if (handover.sizeBytes() > MAX_BYTES) {
             return new Refused("the classic members have over 1 MB of subscriptions and assignments");
         }
@@ -40,7 +40,7 @@ final class ProtocolChange {
         int generation = Math.max(1, handover.generation());
         roster.epoch = Math.max(generation, handover.greatestEpoch());
         Map<EpochMember, Set<AssignedPartition>> owned = new LinkedHashMap<>();
-        for (Handover.Member each : handover.members()) {
+        for (MemberHandover.Member each : handover.members()) {
             ClassicSubscription subscription =
                     ClassicSubscription.read(each.profile().metadata());
             Map<String, List<Integer>> assignment = ClassicSubscription.readAssignment(each.assignment());
@@ -94,7 +94,7 @@ final class ProtocolChange {
      * Null until only classic members are left, which have nothing to release and the same generation. Older
      * cooperative assignors take the partitions of a member with a lower generation for free.
      */
-    static @Nullable Handover toClassic(EpochMembership group) {
+    static @Nullable MemberHandover toClassic(EpochMembership group) {
         EpochRoster roster = group.roster;
         boolean ready = roster.hasOnlyClassicMembers()
                 && group.isAtRest()
@@ -103,7 +103,7 @@ final class ProtocolChange {
                                 && each.revoking.isEmpty()
                                 && each.target.containsAll(each.assigned));
         return ready
-                ? new Handover(
+                ? new MemberHandover(
                         roster.generation,
                         roster.epoch,
                         roster.all().stream()
@@ -113,7 +113,7 @@ final class ProtocolChange {
     }
 
     /** The metadata stand in until the member joins again. */
-    private static Handover.Member handOver(EpochMember member, EpochHost host) {
+    private static MemberHandover.Member handOver(EpochMember member, EpochHost host) {
         ClassicTerms terms = Objects.requireNonNull(member.classic);
         Map<String, List<Integer>> assigned = assignedByName(member, host);
         ByteBuffer metadata = new ClassicSubscription(member.interest.names, assigned).write();
@@ -126,7 +126,7 @@ final class ProtocolChange {
                 terms.sessionTimeoutMs(),
                 details.rebalanceTimeoutMs(),
                 protocols);
-        return new Handover.Member(
+        return new MemberHandover.Member(
                 member.identity, profile, ClassicSubscription.writeAssignment(assigned), member.heard);
     }
 

@@ -3,8 +3,8 @@ package io.sluice.gatewaykafka.groups.epochs;
 import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupProtocol;
-import io.sluice.gatewaykafka.groups.members.Handover;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
+import io.sluice.gatewaykafka.groups.members.MemberHandover;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import io.sluice.gatewaykafka.groups.members.SyncOutcome;
@@ -118,7 +118,7 @@ public final class ProtocolSwitch {
 
     /** The group stays classic unless the newcomer is admitted. */
     private Future<BeatOutcome> upgrade(GroupMembership classic, MemberBeat beat, TopicCatalog catalog) {
-        Handover handover = pauseMs > 0 ? null : classic.handover();
+        MemberHandover handover = pauseMs > 0 ? null : classic.handover();
         if (handover == null) {
             return Future.succeededFuture(BeatOutcome.refused(
                     KafkaError.COORDINATOR_LOAD_IN_PROGRESS, "the consumer group can change its protocol in a moment"));
@@ -158,7 +158,7 @@ public final class ProtocolSwitch {
     public void pass(long elapsedMs, Predicate<String> held) {
         pauseMs = Math.max(0, pauseMs - elapsedMs);
         members.pass(elapsedMs, held);
-        Handover handover = members instanceof EpochMembership mixed ? ProtocolChange.toClassic(mixed) : null;
+        MemberHandover handover = members instanceof EpochMembership mixed ? ProtocolChange.toClassic(mixed) : null;
         if (handover != null) {
             members = GroupMembership.adopt(classicHost, handover);
         }

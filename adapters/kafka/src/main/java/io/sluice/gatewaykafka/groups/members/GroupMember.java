@@ -16,7 +16,7 @@ final class GroupMember {
     final MemberIdentity identity;
     MemberProfile profile;
     ByteBuffer assignment = ByteBuffer.allocate(0);
-    final Deadline session = new Deadline();
+    final MemberDeadline session = new MemberDeadline();
 
     /** It has not asked for the assignment of this generation yet. */
     boolean owesSync;

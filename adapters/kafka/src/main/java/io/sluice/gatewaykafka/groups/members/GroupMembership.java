@@ -45,7 +45,7 @@ public final class GroupMembership implements GroupMembers {
     private long nowMs;
 
     /** By when members must have joined, or asked for their assignments. */
-    private final Deadline deadline = new Deadline();
+    private final MemberDeadline deadline = new MemberDeadline();
 
     private long gatherUntilMs;
     private boolean assigned;
@@ -81,13 +81,13 @@ public final class GroupMembership implements GroupMembers {
      * Takes the members over from the other protocol, and begins a rebalance in which they may still commit. Until its
      * end nothing is stored or assigned, so the stored form of the other protocol stays true.
      */
-    public static GroupMembership adopt(Host host, Handover handover) {
+    public static GroupMembership adopt(Host host, MemberHandover handover) {
         MemberTable table = new MemberTable();
         table.phase = GroupPhase.JOINING;
         table.protocolType = ConsumerGroupEntries.CONSUMER_TYPE;
         table.generation = handover.generation();
         table.formerEpoch = handover.greatestEpoch();
-        for (Handover.Member each : handover.members()) {
+        for (MemberHandover.Member each : handover.members()) {
             GroupMember member = new GroupMember(each.identity(), each.profile());
             member.assignment = each.assignment();
             member.inherited = !each.heard();
@@ -97,11 +97,11 @@ public final class GroupMembership implements GroupMembers {
     }
 
     /** Null while it is unknown which partitions the members use. */
-    public @Nullable Handover handover() {
-        List<Handover.Member> members = table.all().stream()
-                .map(each -> new Handover.Member(each.identity, each.profile, each.assignment, !each.inherited))
+    public @Nullable MemberHandover handover() {
+        List<MemberHandover.Member> members = table.all().stream()
+                .map(each -> new MemberHandover.Member(each.identity, each.profile, each.assignment, !each.inherited))
                 .toList();
-        return table.hasUnknownOwners ? null : new Handover(table.generation, table.greatestEpoch(), members);
+        return table.hasUnknownOwners ? null : new MemberHandover(table.generation, table.greatestEpoch(), members);
     }
 
     /** Ends after a {@link #handover}. @param join serves each open JoinGroup */

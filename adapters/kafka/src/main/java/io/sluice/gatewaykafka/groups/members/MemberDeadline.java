@@ -4,7 +4,7 @@ package io.sluice.gatewaykafka.groups.members;
  * The time that a member has left for something. It does not count time in which Sluice holds the member back, up to
  * {@link #MAX_HELD_MS} from each start. <em>Confined to:</em> one thread.
  */
-public final class Deadline {
+public final class MemberDeadline {
     /** A member keeps its partitions from others meanwhile. */
     public static final int MAX_HELD_MS = 300_000;
 

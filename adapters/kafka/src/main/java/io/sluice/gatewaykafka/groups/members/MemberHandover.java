@@ -9,7 +9,7 @@ import java.util.List;
  * @param generation the one that all members have
  * @param greatestEpoch no later generation or epoch may repeat it
  */
-public record Handover(int generation, int greatestEpoch, List<Member> members) {
+public record MemberHandover(int generation, int greatestEpoch, List<Member> members) {
     /** @param heard false if it is known only from the store */
     public record Member(MemberIdentity identity, MemberProfile profile, ByteBuffer assignment, boolean heard) {}
 
