@@ -30,6 +30,7 @@ final class KafkaLoop implements LoopProtocol {
     final Map<KafkaApi, KafkaHandler> handlers;
     final RelaySender relay;
     final HeldTime heldTime;
+    final HoldWatcher holds;
     private final RefusalTexts texts;
 
     KafkaLoop(KafkaNode node, LoopServices services, Map<KafkaApi, KafkaHandler> handlers, GroupRelay relay) {
@@ -38,6 +39,7 @@ final class KafkaLoop implements LoopProtocol {
         this.meters = services.meters(KafkaProtocol.NAME);
         this.handlers = handlers;
         this.heldTime = new HeldTime(services.timers());
+        this.holds = new HoldWatcher(services.timers());
         this.texts = new RefusalTexts(services.timers());
         this.relay = relay.open(services, handlers, this::report);
     }

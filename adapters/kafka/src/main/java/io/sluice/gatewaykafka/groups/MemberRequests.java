@@ -4,18 +4,19 @@ import io.sluice.gatewaykafka.groups.coordinator.ClientName;
 import io.sluice.gatewaykafka.groups.coordinator.CoordinatedGroup;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
-import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupProtocol;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import io.sluice.gatewaykafka.groups.members.SyncOutcome;
+import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.wire.AnswerWriter;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
+import io.sluice.tenantmanager.api.Permissions;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -46,9 +47,16 @@ record MemberRequests(GroupCoordinators coordinators) {
                 sessionMs,
                 rebalanceMs < 0 ? sessionMs : rebalanceMs,
                 readNamedBytes(in, "protocols", "name", "metadata"));
+        Permissions permissions = client.principal().permissions();
+        ConnectionHold hold = client.hold();
         Future<JoinOutcome> joined = profile.protocols().size() > MAX_PROTOCOLS
                 ? GroupRefusal.of(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
-                : call(client, groupId, group -> group.join(who, type, profile, takesOffer));
+                : call(
+                        client,
+                        groupId,
+                        who.memberId(),
+                        group -> group.join(who, type, profile, takesOffer, permissions)
+                                .onSuccess(outcome -> group.heardOn(outcome.memberId(), hold)));
         return joined.recover(GroupRefusal.as(error -> JoinOutcome.refused(error, who.memberId())))
                 .map(outcome -> out -> write(out, outcome));
     }
@@ -91,9 +99,8 @@ record MemberRequests(GroupCoordinators coordinators) {
                 : call(
                         request.client(),
                         groupId,
-                        group -> group.members() instanceof GroupMembership classic
-                                ? classic.sync(who, generation, protocol, assignments)
-                                : GroupRefusal.of(KafkaError.UNKNOWN_MEMBER_ID));
+                        who.memberId(),
+                        group -> group.sync(who, generation, protocol, assignments));
         return synced.recover(GroupRefusal.as(SyncOutcome::refused))
                 .map(outcome -> out -> write(out.put("errorCode", outcome.error()), outcome.protocol())
                         .put("assignment", outcome.assignment().array()));
@@ -105,10 +112,12 @@ record MemberRequests(GroupCoordinators coordinators) {
         int generation = in.int32("generationId");
         MemberIdentity who = GroupFields.readIdentity(in);
         ClientName client = ClientName.of(request.client());
+        Permissions permissions = request.client().principal().permissions();
         return call(
                         request.client(),
                         groupId,
-                        group -> Future.succeededFuture(group.heartbeat(client, who, generation)))
+                        who.memberId(),
+                        group -> group.heartbeat(client, who, generation, permissions))
                 .recover(GroupRefusal.as(error -> error))
                 .map(error -> out -> out.put("errorCode", error));
     }
@@ -119,7 +128,7 @@ record MemberRequests(GroupCoordinators coordinators) {
         List<MemberIdentity> leavers = in.has("members")
                 ? in.list("members", () -> GroupFields.readIdentity(in))
                 : List.of(new MemberIdentity(in.string("memberId"), null));
-        return call(request.client(), groupId, group -> group.members().remove(leavers))
+        return call(request.client(), groupId, "", group -> group.members().remove(leavers))
                 .<KafkaAnswer>map(errors -> out -> writeLeft(out, leavers, errors.iterator()))
                 .recover(GroupRefusal.as(error -> out -> out.put("errorCode", error)));
     }
@@ -135,9 +144,10 @@ record MemberRequests(GroupCoordinators coordinators) {
         }
     }
 
-    private <T> Future<T> call(KafkaClient client, String groupId, Function<CoordinatedGroup, Future<T>> call) {
+    private <T> Future<T> call(
+            KafkaClient client, String groupId, String memberId, Function<CoordinatedGroup, Future<T>> call) {
         return groupId.isEmpty()
                 ? GroupRefusal.of(KafkaError.INVALID_GROUP_ID)
-                : coordinators.call(client, groupId, call);
+                : coordinators.callAs(client, groupId, memberId, call);
     }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.config.HeapUse;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
+import io.sluice.gatewaykafka.TransactingClient;
 import io.sluice.gatewaykafka.brokers.Broker;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.relay.LossyBus;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ShardEvent;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,8 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code group.protocol=consumer} on three adapters over one shard. The clients use node 1, which relays. */
 class EpochGroupsTest {
@@ -120,18 +124,73 @@ class EpochGroupsTest {
     }
 
     @Test
-    void anOlderEpochCommitsOnlyUntilItsMemberHasReleasedPartitions() {
+    void anOlderEpochCommitsAnyPartitionOnlyUntilItsMemberHasReleasedOne() {
         a.beat();
         int first = a.shared.generation;
         makeTopic("t", 6);
         assertThat(a.ask().memberEpoch()).isGreaterThan(first);
         assertThat(List.of(a.shared.commit(1), a.fetchOffsets(first), a.beat())).containsOnly(Errors.NONE);
         assertThat(List.of(tool.commit(2), b.fetchOffsets(first))).containsOnly(Errors.UNKNOWN_MEMBER_ID);
+
         EpochClient.settle(b, a);
         a.shared.generation = first;
-        assertThat(List.of(a.shared.commit(3), a.fetchOffsets(first))).containsOnly(Errors.STALE_MEMBER_EPOCH);
+
+        assertThat(List.of(a.shared.commit("t", 6, 3, ""), a.fetchOffsets(first)))
+                .containsOnly(Errors.STALE_MEMBER_EPOCH);
         assertThat(a.beat(first)).isEqualTo(Errors.FENCED_MEMBER_EPOCH);
         assertThat(tool.offset()).isEqualTo(1);
+    }
+
+    /** The errors of an OffsetCommit and of a TxnOffsetCommit of {@link #a}. */
+    private List<Errors> commit(TransactingClient producer, int epoch, int partition) {
+        var plain = a.shared.commitRequest("t", 1, 5, "").setGenerationIdOrMemberEpoch(epoch);
+        plain.topics().get(0).partitions().get(0).setPartitionIndex(partition);
+        a.shared.link.send(plain);
+        var staged = producer.staging(5).setMemberId("a").setGenerationId(epoch);
+        staged.topics().get(0).partitions().get(0).setPartitionIndex(partition);
+        return List.of(a.shared.committed(), producer.stage(staged));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anOlderEpochCommitsOnlyThePartitionsThatItsMemberHasKeptSince(int nextCoordinator) {
+        TransactingClient producer = new TransactingClient(rig);
+        producer.addGroup();
+        List<Errors> refused = List.of(Errors.STALE_MEMBER_EPOCH, Errors.ILLEGAL_GENERATION);
+        EpochClient.settle(a);
+        int before = a.shared.generation;
+        EpochClient.settle(b, a);
+        int kept = a.owned().get(0);
+        int lost = b.owned().get(0);
+        assertThat(commit(producer, before, kept)).containsOnly(Errors.NONE);
+        assertThat(commit(producer, before, lost)).isEqualTo(refused);
+
+        b.beat(-1);
+        EpochClient.settle(a);
+        assertThat(a.owned()).contains(lost);
+        coordinateAt(nextCoordinator);
+
+        assertThat(commit(producer, before, kept)).containsOnly(Errors.NONE);
+        assertThat(commit(producer, before, lost)).as("lost and regained").isEqualTo(refused);
+        assertThat(commit(producer, before - 1, kept)).as("before the grant").isEqualTo(refused);
+        assertThat(commit(producer, a.shared.generation + 1, kept)).isEqualTo(refused);
+    }
+
+    @Test
+    void atFormat5OnlyTheCoordinatorThatMadeAGrantKnowsItsEpoch() {
+        node.tenants.version = FormatFeature.GRANT_EPOCHS.since() - 1;
+        TransactingClient producer = new TransactingClient(rig);
+        producer.addGroup();
+        EpochClient.settle(a);
+        int before = a.shared.generation;
+        EpochClient.settle(b, a);
+        int kept = a.owned().get(0);
+        assertThat(commit(producer, before, kept)).containsOnly(Errors.NONE);
+
+        coordinateAt(3);
+
+        assertThat(commit(producer, before, kept)).doesNotContain(Errors.NONE);
+        assertThat(commit(producer, a.shared.generation, kept)).containsOnly(Errors.NONE);
     }
 
     @Test
@@ -255,6 +314,22 @@ class EpochGroupsTest {
     }
 
     @Test
+    void aPatternThatOnlyRe2TakesWaitsForTheClusterAndThenSurvivesAMove() {
+        a.request.setSubscribedTopicNames(null).setSubscribedTopicRegex("\\Qt\\E[[:digit:]]*");
+        node.tenants.version = FormatFeature.RE2_PATTERNS.since() - 1;
+        assertThat(a.ask().errorMessage()).contains("finish the upgrade");
+
+        node.tenants.version = FormatFeature.RE2_PATTERNS.since();
+        a.beat();
+        a.request.setSubscribedTopicRegex(null);
+        coordinateAt(3);
+        makeTopic("t2", 3);
+        a.beat();
+
+        assertThat(a.owned()).hasSize(7);
+    }
+
+    @Test
     void aCostlyPatternIsMatchedOverSeveralHeartbeats() {
         IntStream.range(0, 20).forEach(i -> makeTopic("x".repeat(70) + i, 2));
         a.request.setSubscribedTopicRegex("(.?){900}");
@@ -279,7 +354,8 @@ class EpochGroupsTest {
     }
 
     @Test
-    void membersOfTheOtherProtocolWaitAndThenTakeOverWithTheOffsets() {
+    void atFormat5MembersOfTheOtherProtocolWaitAndThenTakeOverWithTheOffsets() {
+        node.tenants.version = FormatFeature.MIXED_GROUPS.since() - 1;
         GroupClient.settle(tool);
         tool.commit(5);
         assertThat(a.beat()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
@@ -297,7 +373,8 @@ class EpochGroupsTest {
         GroupClient.settle(back);
         coordinateAt(3);
         assertThat(back.commit(6)).isEqualTo(Errors.NONE);
-        assertThat(rig.events()).contains("with group.protocol=classic", "with group.protocol=consumer");
+        assertThat(rig.events())
+                .contains("with group.protocol=classic", "with group.protocol=consumer", "finish the upgrade");
     }
 
     @Test

@@ -22,12 +22,19 @@ final class EpochRoster {
     /** The greatest that any member has had. */
     int epoch;
 
+    /** The greatest epoch that a classic member has had. Each one gets it when it joins again. */
+    int generation;
+
+    int classicCount;
+
     /** A former coordinator had members that are not known here, and that may still use their partitions. */
     boolean hasUnknownOwners;
 
     final Map<String, EpochMember> byId = new LinkedHashMap<>();
     final Map<String, TopicInterest> interests = new LinkedHashMap<>();
-    final Set<AssignedPartition> held = new HashSet<>();
+
+    /** Each with the epoch in which its member got it, or with a later one if that is unknown. */
+    final Map<AssignedPartition, Integer> held = new HashMap<>();
 
     /** The ids and keys of the members and subscriptions that differ from the stored ones. */
     final Set<String> changedMembers = new LinkedHashSet<>();
@@ -51,10 +58,24 @@ final class EpochRoster {
         if (member.identity.instanceId() != null) {
             byInstance.put(member.identity.instanceId(), member);
         }
-        held.addAll(member.assigned);
-        held.addAll(member.revoking);
+        hold(member.assigned, member.commitEpoch);
+        hold(member.revoking, member.commitEpoch);
         retain(member.interest);
+        if (member.classic != null) {
+            classicCount++;
+            generation = Math.max(generation, member.epoch);
+        }
         changedMembers.add(member.id());
+    }
+
+    void hold(Set<AssignedPartition> partitions, int grantEpoch) {
+        partitions.forEach(each -> held.put(each, grantEpoch));
+    }
+
+    /** Whether the member has held the partition without a break since that epoch. */
+    boolean holdsSince(EpochMember member, AssignedPartition partition, int sinceEpoch) {
+        return (member.assigned.contains(partition) || member.revoking.contains(partition))
+                && held.getOrDefault(partition, member.epoch) <= sinceEpoch;
     }
 
     void remove(EpochMember member) {
@@ -63,7 +84,12 @@ final class EpochRoster {
         member.assigned.forEach(held::remove);
         member.revoking.forEach(held::remove);
         drop(member.interest);
+        classicCount -= member.classic == null ? 0 : 1;
         changedMembers.add(member.id());
+    }
+
+    boolean hasOnlyClassicMembers() {
+        return classicCount > 0 && classicCount == byId.size() && !hasUnknownOwners;
     }
 
     void subscribe(EpochMember member, TopicInterest interest) {
@@ -97,6 +123,7 @@ final class EpochRoster {
 
     void raiseEpoch(EpochMember member) {
         member.epoch = ++epoch;
+        generation = member.classic == null ? generation : epoch;
         changedMembers.add(member.id());
     }
 
@@ -112,15 +139,25 @@ final class EpochRoster {
         return true;
     }
 
-    /** Gives the member the free partitions of its target, which may be older than its subscription. */
+    /** The free partitions of the member's target, which may be older than its subscription. */
+    Set<AssignedPartition> grantable(EpochMember member) {
+        boolean ready = member.revoking.isEmpty() && member.interest.resolved && !hasUnknownOwners;
+        return those(
+                ready ? member.target : Set.of(),
+                each -> !held.containsKey(each) && member.interest.topics.containsKey(each.topicId()));
+    }
+
+    /** A classic member keeps its generation, so that all can reach the same one. */
     void grant(EpochMember member) {
-        Set<AssignedPartition> granted = those(
-                member.target, each -> !held.contains(each) && member.interest.topics.containsKey(each.topicId()));
-        if (!granted.isEmpty() && !hasUnknownOwners) {
-            held.addAll(granted);
+        Set<AssignedPartition> granted = grantable(member);
+        if (!granted.isEmpty()) {
+            if (member.classic == null) {
+                raiseEpoch(member);
+            }
+            hold(granted, member.epoch);
             granted.addAll(member.assigned);
             member.assigned = granted;
-            raiseEpoch(member);
+            changedMembers.add(member.id());
         }
     }
 

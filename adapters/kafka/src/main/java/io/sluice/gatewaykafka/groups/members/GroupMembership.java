@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.groups.members;
 
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +30,6 @@ public final class GroupMembership implements GroupMembers {
     /** An empty group waits so long after each new member, so that members which start together rebalance once. */
     public static final int GATHER_MS = 500;
 
-    private static final int MIN_SESSION_MS = 6_000;
-    private static final int MAX_SESSION_MS = 1_800_000;
     private static final int MAX_BYTES = 8 << 20;
     private static final int MAX_NAME_CHARS = 128;
 
@@ -44,7 +45,7 @@ public final class GroupMembership implements GroupMembers {
     private long nowMs;
 
     /** By when members must have joined, or asked for their assignments. */
-    private long deadlineMs;
+    private final MemberDeadline deadline = new MemberDeadline();
 
     private long gatherUntilMs;
     private boolean assigned;
@@ -56,6 +57,9 @@ public final class GroupMembership implements GroupMembers {
         /** Replaces the stored members. If that fails, the coordinator must {@link #close} the group. */
         Future<Void> store(ConsumerGroupEntries.Head head, Map<String, String> members);
 
+        /** The other protocol stores the group from now on, so no failed {@link #store} may be repeated. */
+        void abandonStores();
+
         /** Returns false if the heap account has no room. */
         boolean reserve(long bytes);
 
@@ -64,9 +68,47 @@ public final class GroupMembership implements GroupMembers {
     }
 
     public GroupMembership(Host host, StoredConsumerGroup stored) {
+        this(host, MemberEntries.read(stored));
+    }
+
+    private GroupMembership(Host host, MemberTable table) {
         this.host = host;
-        this.table = MemberEntries.read(stored);
-        this.deadlineMs = table.rebalanceTimeoutMs();
+        this.table = table;
+        deadline.start(table.rebalanceTimeoutMs());
+    }
+
+    /**
+     * Takes the members over from the other protocol, and begins a rebalance in which they may still commit. Until its
+     * end nothing is stored or assigned, so the stored form of the other protocol stays true.
+     */
+    public static GroupMembership adopt(Host host, MemberHandover handover) {
+        MemberTable table = new MemberTable();
+        table.phase = GroupPhase.JOINING;
+        table.protocolType = ConsumerGroupEntries.CONSUMER_TYPE;
+        table.generation = handover.generation();
+        table.formerEpoch = handover.greatestEpoch();
+        for (MemberHandover.Member each : handover.members()) {
+            GroupMember member = new GroupMember(each.identity(), each.profile());
+            member.assignment = each.assignment();
+            member.inherited = !each.heard();
+            table.add(member);
+        }
+        return new GroupMembership(host, table);
+    }
+
+    /** Null while it is unknown which partitions the members use. */
+    public @Nullable MemberHandover handover() {
+        List<MemberHandover.Member> members = table.all().stream()
+                .map(each -> new MemberHandover.Member(each.identity, each.profile, each.assignment, !each.inherited))
+                .toList();
+        return table.hasUnknownOwners ? null : new MemberHandover(table.generation, table.greatestEpoch(), members);
+    }
+
+    /** Ends after a {@link #handover}. @param join serves each open JoinGroup */
+    public void giveWay(BiFunction<MemberIdentity, MemberProfile, Future<JoinOutcome>> join) {
+        host.abandonStores();
+        table.all().forEach(member -> member.forwardJoin(() -> join.apply(member.identity, member.profile)));
+        close(KafkaError.REBALANCE_IN_PROGRESS);
     }
 
     /** @param takesOffer whether the client understands {@code MEMBER_ID_REQUIRED} */
@@ -87,7 +129,7 @@ public final class GroupMembership implements GroupMembers {
         if (known != null && !who.memberId().isEmpty()) {
             return rejoin(known, profile);
         }
-        String id = offered ? who.memberId() : newId(Objects.requireNonNullElse(who.instanceId(), profile.clientId()));
+        String id = offered ? who.memberId() : newId(host, who, profile);
         if (takesOffer && !offered && who.instanceId() == null) {
             offeredIds.put(id, nowMs + profile.sessionTimeoutMs());
             return Future.succeededFuture(JoinOutcome.refused(KafkaError.MEMBER_ID_REQUIRED, id));
@@ -99,7 +141,7 @@ public final class GroupMembership implements GroupMembers {
     }
 
     private KafkaError check(String protocolType, MemberProfile profile) {
-        if (profile.sessionTimeoutMs() < MIN_SESSION_MS || profile.sessionTimeoutMs() > MAX_SESSION_MS) {
+        if (!profile.hasValidSession()) {
             return KafkaError.INVALID_SESSION_TIMEOUT;
         }
         boolean typeFits = table.size() == 0
@@ -120,10 +162,19 @@ public final class GroupMembership implements GroupMembers {
             return KafkaError.GROUP_MAX_SIZE_REACHED;
         }
         boolean assured = moreBytes <= 0 || known != null && joiner.heapBytes() <= SMALL_MEMBER_BYTES;
-        return assured || host.reserve(moreBytes) ? KafkaError.NONE : KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
+        if (assured || host.reserve(moreBytes)) {
+            return KafkaError.NONE;
+        }
+        if (known != null && known.id().equals(joiner.id())) {
+            known.hear();
+            known.waitsForHeap = true;
+        }
+        return KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
-    private String newId(String name) {
+    /** For a classic member that has none. */
+    public static String newId(Host host, MemberIdentity who, MemberProfile profile) {
+        String name = Objects.requireNonNullElse(who.instanceId(), profile.clientId());
         StringBuilder id = new StringBuilder();
         name.codePoints().limit(MAX_NAME_CHARS).forEach(id::appendCodePoint);
         return id + "-" + host.uniqueText();
@@ -144,7 +195,7 @@ public final class GroupMembership implements GroupMembers {
                         || table.phase == GroupPhase.STABLE && !member.id().equals(table.leaderId));
         member.profile = profile;
         member.lacksMetadata = false;
-        member.hear(nowMs);
+        member.hear();
         return missedAnswer ? Future.succeededFuture(table.outcomeFor(member)) : joinRebalance(member);
     }
 
@@ -163,7 +214,7 @@ public final class GroupMembership implements GroupMembers {
             return joinRebalance(member);
         }
         Future<JoinOutcome> answer = member.awaitJoin();
-        storeThen(() -> member.answer(table.outcomeFor(member), nowMs));
+        storeThen(() -> member.answer(table.outcomeFor(member)));
         return answer;
     }
 
@@ -177,35 +228,35 @@ public final class GroupMembership implements GroupMembers {
         if (table.phase != GroupPhase.JOINING) {
             interrupted = table.phase == GroupPhase.ASSIGNING;
             table.phase = GroupPhase.JOINING;
-            deadlineMs = nowMs + table.rebalanceTimeoutMs();
+            deadline.start(table.rebalanceTimeoutMs());
             for (GroupMember member : table.all()) {
                 member.owesSync = false;
-                member.answer(SyncOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS), nowMs);
+                member.answer(SyncOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS));
             }
         }
         endJoiningIfDue();
     }
 
     private void endJoiningIfDue() {
-        if (table.phase != GroupPhase.JOINING || nowMs <= deadlineMs && !haveAllJoined()) {
+        if (table.phase != GroupPhase.JOINING || !deadline.hasExpired() && !haveAllJoined()) {
             return;
         }
         // A static member keeps its place until its session ends.
         table.expel(member -> !member.isJoining() && (member.identity.instanceId() == null || member.lacksMetadata));
         gatherUntilMs = 0;
-        deadlineMs = nowMs + table.rebalanceTimeoutMs();
+        deadline.start(table.rebalanceTimeoutMs());
         if (table.size() == 0) {
-            table.generation++;
+            table.beginGeneration();
             table.phase = GroupPhase.EMPTY;
             storeThen(() -> {});
         } else if (table.electLeader()) {
-            table.generation++;
+            table.beginGeneration();
             table.phase = GroupPhase.ASSIGNING;
             table.protocol = table.electProtocol();
             assigned = false;
             for (GroupMember member : table.all()) {
                 member.owesSync = true;
-                member.answer(table.outcomeFor(member), nowMs);
+                member.answer(table.outcomeFor(member));
             }
         }
     }
@@ -238,6 +289,7 @@ public final class GroupMembership implements GroupMembers {
                 && !assigned
                 && who.memberId().equals(table.leaderId);
         if (error == KafkaError.NONE && assigns && !hasRoomFor(assignments)) {
+            table.get(who).waitsForHeap = true;
             // The only code after which all clients repeat a SyncGroup, with a pause.
             error = KafkaError.NOT_COORDINATOR;
         }
@@ -246,6 +298,7 @@ public final class GroupMembership implements GroupMembers {
         }
         GroupMember member = table.get(who);
         member.owesSync = false;
+        member.waitsForHeap = false;
         if (table.phase == GroupPhase.STABLE) {
             return Future.succeededFuture(table.assignmentOf(member));
         }
@@ -256,7 +309,7 @@ public final class GroupMembership implements GroupMembers {
             table.all().forEach(each -> each.assignment = assignments.getOrDefault(each.id(), ByteBuffer.allocate(0)));
             storeThen(() -> {
                 table.phase = GroupPhase.STABLE;
-                table.all().forEach(each -> each.answer(table.assignmentOf(each), nowMs));
+                table.all().forEach(each -> each.answer(table.assignmentOf(each)));
             });
         }
         return answer;
@@ -278,7 +331,7 @@ public final class GroupMembership implements GroupMembers {
 
     /** Members may commit until the next generation begins. Other clients may while there are no members. */
     @Override
-    public KafkaError admitCommit(MemberIdentity who, int generation) {
+    public KafkaError admitCommit(MemberIdentity who, int generation, List<CommittedOffset> offsets) {
         return generation < 0 && table.size() == 0 ? KafkaError.NONE : hear(who, generation, GroupPhase.ASSIGNING);
     }
 
@@ -287,7 +340,7 @@ public final class GroupMembership implements GroupMembers {
         if (error != KafkaError.NONE) {
             return error;
         }
-        table.get(who).hear(nowMs);
+        table.get(who).hear();
         return table.phase == refusedIn ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE;
     }
 
@@ -316,10 +369,23 @@ public final class GroupMembership implements GroupMembers {
     }
 
     @Override
-    public void pass(long elapsedMs) {
+    public boolean has(String memberId) {
+        return table.find(new MemberIdentity(memberId, null)) != null;
+    }
+
+    @Override
+    public void pass(long elapsedMs, Predicate<String> held) {
         nowMs += elapsedMs;
+        boolean awaitsHeldMember = false;
+        for (GroupMember member : table.all()) {
+            boolean isHeld = held.test(member.id());
+            member.session.pass(elapsedMs, isHeld);
+            boolean awaited = table.phase == GroupPhase.JOINING ? !member.isJoining() : member.owesSync;
+            awaitsHeldMember |= awaited && (isHeld || member.waitsForHeap);
+        }
+        deadline.pass(elapsedMs, awaitsHeldMember);
         offeredIds.values().removeIf(untilMs -> nowMs > untilMs);
-        if (table.expel(member -> member.hasTimedOut(nowMs) || member.owesSync && nowMs > deadlineMs)) {
+        if (table.expel(member -> member.hasTimedOut() || member.owesSync && deadline.hasExpired())) {
             rebalance();
         } else {
             endJoiningIfDue();
