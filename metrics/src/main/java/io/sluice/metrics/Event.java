@@ -31,6 +31,8 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         CLIENT_CLOSED,
         /** A client was refused something, and its protocol cannot tell it why; counts refusals. */
         CLIENT_REFUSED,
+        /** A client's own timeout ended a wait that the node caused, as for a rate; counts such waits. */
+        CLIENT_TIMED_OUT,
         NODE_STARTED,
         /** A node does not report; counts seconds. */
         NODE_LOST,

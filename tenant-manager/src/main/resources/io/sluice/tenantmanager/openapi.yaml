@@ -5822,6 +5822,7 @@ components:
         - revoked-key-used
         - client-closed
         - client-refused
+        - client-timed-out
         - node-started
         - node-lost
         - node-cut-off

@@ -54,7 +54,15 @@ public final class GatewayMeters {
     }
 
     void refused(String tenant, String subject, String text) {
-        if (events.happened(Kind.CLIENT_REFUSED, tenant, subject, text, 1)) {
+        report(Kind.CLIENT_REFUSED, tenant, subject, text);
+    }
+
+    void timedOut(String tenant, String subject, String text) {
+        report(Kind.CLIENT_TIMED_OUT, tenant, subject, text);
+    }
+
+    private void report(Kind kind, String tenant, String subject, String text) {
+        if (events.happened(kind, tenant, subject, text, 1)) {
             LOG.info("{}: {}", tenant.isEmpty() ? subject : "tenant " + tenant, text);
         }
     }

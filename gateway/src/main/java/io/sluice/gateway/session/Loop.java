@@ -262,6 +262,11 @@ public final class Loop implements LoopServices {
     }
 
     @Override
+    public void reportTimeout(String tenant, String subject, String text) {
+        node.meters().timedOut(tenant, subject, text);
+    }
+
+    @Override
     public void execute(Runnable task) {
         executor.execute(task);
     }

@@ -74,6 +74,14 @@ public interface LoopServices {
      */
     void reportRefusal(String tenant, String subject, String text);
 
+    /**
+     * Leaves an event for a client whose own timeout has ended a wait that the node caused, such as that for a rate.
+     *
+     * @param subject names the client
+     * @param text names the cause and the remedy; always the same for the same thing
+     */
+    void reportTimeout(String tenant, String subject, String text);
+
     /** Whether the node has begun its orderly stop. */
     boolean isDraining();
 

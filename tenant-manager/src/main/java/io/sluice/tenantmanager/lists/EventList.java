@@ -24,6 +24,10 @@ public final class EventList {
     private static final Map<Event.Kind, Event.Kind> IN_FORMAT_3 = Map.of(
             Event.Kind.CLIENT_REFUSED, Event.Kind.CLIENT_CLOSED, Event.Kind.NODE_UNHEALTHY, Event.Kind.NODE_CUT_OFF);
 
+    /** The same for nodes of formats 4 and 5. */
+    private static final Map<Event.Kind, Event.Kind> IN_FORMAT_4 =
+            Map.of(Event.Kind.CLIENT_TIMED_OUT, Event.Kind.CLIENT_REFUSED);
+
     private final NodeLists lists;
 
     /** @param own what happens on this node */
@@ -65,11 +69,15 @@ public final class EventList {
     }
 
     private static JsonObject row(Event event) {
-        Event.Kind former = IN_FORMAT_3.get(event.kind());
-        JsonObject row = former == null
-                ? JsonObject.of("kind", event.kind().label())
-                : JsonObject.of(
-                        "kind", former.label(), "kindInFormat4", event.kind().label());
+        Event.Kind inFormat4 = IN_FORMAT_4.getOrDefault(event.kind(), event.kind());
+        Event.Kind inFormat3 = IN_FORMAT_3.getOrDefault(inFormat4, inFormat4);
+        JsonObject row = JsonObject.of("kind", inFormat3.label());
+        if (inFormat4 != inFormat3) {
+            row.put("kindInFormat4", inFormat4.label());
+        }
+        if (event.kind() != inFormat4) {
+            row.put("kindInFormat6", event.kind().label());
+        }
         return row.put("tenant", event.tenant())
                 .put("subject", event.subject())
                 .put("text", event.text())
@@ -79,10 +87,9 @@ public final class EventList {
     }
 
     private static Event event(JsonObject row) {
+        String label = row.getString("kindInFormat6", row.getString("kindInFormat4", row.getString("kind")));
         return new Event(
-                Event.Kind.valueOf(row.getString("kindInFormat4", row.getString("kind"))
-                        .toUpperCase(Locale.ROOT)
-                        .replace('-', '_')),
+                Event.Kind.valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_')),
                 row.getString("tenant"),
                 row.getString("subject"),
                 row.getString("text"),

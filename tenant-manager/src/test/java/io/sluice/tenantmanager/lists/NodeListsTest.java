@@ -147,4 +147,23 @@ class NodeListsTest {
                     .containsExactlyInAnyOrder("node-started", "client-refused", "node-unhealthy");
         }
     }
+
+    @Test
+    void aNodeOfFormat5GetsARelatedKindForATimeout(Vertx vertx) throws Exception {
+        Events events = new Events(() -> 1);
+        events.happened(Kind.CLIENT_TIMED_OUT, "acme", "client", "text", 1);
+        try (NodeLists first = new NodeLists(vertx, new Members("n1"));
+                NodeLists second = new NodeLists(vertx, new Members("n2"))) {
+            EventList asking = new EventList(first, new Events(() -> 1));
+            new EventList(second, events);
+            JsonObject released = JsonObject.of("tenant", "", "kind", "", "text", "", "before", 9, "most", 9);
+
+            assertThat(first.ask("events", released).await(20, TimeUnit.SECONDS).rows())
+                    .extracting(row -> row.getString("kind") + " " + row.getString("kindInFormat4"))
+                    .containsOnly("client-closed client-refused");
+            assertThat(asking.find(new EventList.Search("", "", "", 9, 9)).await(20, TimeUnit.SECONDS))
+                    .extracting(event -> event.kind().label())
+                    .containsExactlyInAnyOrder("client-timed-out");
+        }
+    }
 }
