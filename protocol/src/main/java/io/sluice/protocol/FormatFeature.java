@@ -183,7 +183,11 @@ public enum FormatFeature {
     /** The command that ends a consumer names the messages that its client was not sent. */
     UNSENT_AT_END(6),
     /** The leader consolidates messages that came one by one, and their runs leave the heap for the log. */
-    INDEX_PAGES(6);
+    INDEX_PAGES(6),
+    /** Leases and the graces of lost consumers outlast an outage or a move, so that their clients can get through. */
+    OUTAGE_GRACE(6),
+    /** A lease is kept while a transaction that acks it waits, and starts again when its response is repeated. */
+    KEPT_LEASES(6);
 
     private final int since;
 

@@ -35,12 +35,17 @@ public final class Features {
     /** The server sends {@link LeaderHint}. */
     public static final long LEADER_HINTS = 1 << 25;
 
+    /** The server sends {@link Held}, and takes {@link SettleReceipts.Action#KEEP}. */
+    public static final long HOLDS = 1 << 26;
+
     /** The bits that each format version brought, from version 1 on. */
     private static final long[] BROUGHT = {
         SETTLED | LZ4,
         0,
         REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | EXCHANGES | PRESENCES,
-        WIDE_MESSAGES | PARTITIONS | LEADER_HINTS
+        WIDE_MESSAGES | PARTITIONS | LEADER_HINTS,
+        0,
+        HOLDS
     };
 
     private Features() {}

@@ -34,6 +34,7 @@ public sealed interface Frame
                 GroupDurability,
                 GroupPartitions,
                 Heartbeat,
+                Held,
                 LeaderHint,
                 Nack,
                 OpenProducer,

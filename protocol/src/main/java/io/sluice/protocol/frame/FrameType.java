@@ -57,7 +57,8 @@ public enum FrameType {
     ROUTING_CHANGED(94, Sender.SERVER, RoutingChanged::read),
     UNROUTED(95, Sender.SERVER, Unrouted::read),
     PARTITIONS(96, Sender.SERVER, GroupPartitions::read),
-    LEADER_HINT(97, Sender.SERVER, LeaderHint::read);
+    LEADER_HINT(97, Sender.SERVER, LeaderHint::read),
+    HELD(98, Sender.SERVER, Held::read);
 
     /** A peer that does not know a type with this bit set skips the frame; any other unknown type is an error. */
     public static final int SKIPPABLE = 0x80;

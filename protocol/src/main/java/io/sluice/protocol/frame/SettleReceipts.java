@@ -9,7 +9,7 @@ import java.util.List;
  * {@link Failure}. May be repeated.
  *
  * @param delayMs for {@link Action#REQUEUE} before the redelivery, or {@link Nack#QUEUE_BACKOFF}; for
- *     {@link Action#EXTEND} until the end of the lease, from now on
+ *     {@link Action#EXTEND} and {@link Action#KEEP} until the end of the lease, from now on
  * @param receipts at most {@link #MAX_RECEIPTS}, from any connection of the tenant
  */
 public record SettleReceipts(int requestId, Action action, long delayMs, List<byte[]> receipts) implements Frame {
@@ -26,7 +26,9 @@ public record SettleReceipts(int requestId, Action action, long delayMs, List<by
         /** Not processed: back to the queue at once, without a failure. */
         RELEASE,
         /** Still being processed: the lease ends later, or earlier. */
-        EXTEND;
+        EXTEND,
+        /** As {@link #EXTEND}, but never shortens a lease, and revives none. It needs {@link Features#HOLDS}. */
+        KEEP;
 
         private static final Action[] ALL = values();
 
@@ -35,7 +37,8 @@ public record SettleReceipts(int requestId, Action action, long delayMs, List<by
             if (number >= 1 && number <= ALL.length) {
                 return ALL[number - 1];
             }
-            in.fail("action must be 1 (ack), 2 (requeue), 3 (discard), 4 (release) or 5 (extend), got " + number);
+            in.fail("action must be 1 (ack), 2 (requeue), 3 (discard), 4 (release), 5 (extend) or 6 (keep), got "
+                    + number);
             return ACK;
         }
     }
@@ -44,7 +47,7 @@ public record SettleReceipts(int requestId, Action action, long delayMs, List<by
         int requestId = in.u32("requestId");
         Action action = Action.read(in);
         long delayMs = in.i64("delayMs");
-        if (delayMs < (action == Action.EXTEND ? 0 : Nack.QUEUE_BACKOFF)) {
+        if (delayMs < (action == Action.EXTEND || action == Action.KEEP ? 0 : Nack.QUEUE_BACKOFF)) {
             in.fail("delayMs of " + action + " must not be " + delayMs);
         }
         return new SettleReceipts(requestId, action, delayMs, readReceipts(in));

@@ -47,7 +47,7 @@ public enum CommandType {
     GATEWAY_LOST(25),
     SKIP_SEQUENCES(26, 1, 6),
     RECEIVE(27, 1, 2, 3, 4, 6),
-    SETTLE_RECEIPTS(28),
+    SETTLE_RECEIPTS(28, 1, 6),
     CLAIM(29, 3, 4, 6),
     CHANGE_PRESENCE(30, 3, 5, 6),
     DECLARE(31, 3, 4),

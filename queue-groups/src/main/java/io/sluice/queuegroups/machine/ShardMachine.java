@@ -276,6 +276,9 @@ public final class ShardMachine {
         if (out.has(FormatFeature.IDLE_CLOCK)) {
             out.varint(scope.outageMs());
         }
+        if (out.has(FormatFeature.OUTAGE_GRACE)) {
+            out.varint(scope.outageEndMs());
+        }
         if (out.has(FormatFeature.LAST_USE)) {
             out.varint(scope.useRecordedSinceMs());
         }
@@ -296,7 +299,9 @@ public final class ShardMachine {
         scope.raise(version);
         in.version(version);
         scope.limit(MachineLimits.read(in));
-        scope.restoreOutage(in.has(FormatFeature.IDLE_CLOCK) ? in.varint() : 0);
+        scope.restoreOutage(
+                in.has(FormatFeature.IDLE_CLOCK) ? in.varint() : 0,
+                in.has(FormatFeature.OUTAGE_GRACE) ? in.varint() : 0);
         scope.restoreUseRecordedSince(in.has(FormatFeature.LAST_USE) ? in.varint() : 0);
         groups.read(in);
         moves.read(in);

@@ -138,7 +138,7 @@ final class PullActions {
         for (Ack receipt : receipts(4)) {
             var what = random.nextInt(3) == 0
                     ? SettleReceiptsCommand.Action.ACK
-                    : pick(List.of(SettleReceiptsCommand.Action.values()));
+                    : pick(List.of(SettleReceiptsCommand.Action.values()).subList(0, 5));
             long delayMs =
                     what == SettleReceiptsCommand.Action.EXTEND ? random.nextInt(300) : random.nextInt(4) * 30L - 30;
             settlements.add(new Settlement(

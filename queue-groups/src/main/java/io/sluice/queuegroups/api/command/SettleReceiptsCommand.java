@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -22,7 +23,8 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
      *
      * @param tag of the lease
      * @param position of the message in its queue: it is found there when the lease is over
-     * @param delayMs with {@code REQUEUE}, -1 for the queue's back-off; with {@code EXTEND} the new end, from now on
+     * @param delayMs with {@code REQUEUE}, -1 for the queue's back-off; with {@code EXTEND} and {@code KEEP} the
+     *     new end, from now on
      */
     public record Settlement(long queueId, long subscriptionId, long tag, long position, Action action, long delayMs) {}
 
@@ -33,7 +35,9 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
         DISCARD(Outcome.DISCARD),
         RELEASE(Outcome.RELEASE),
         /** It stays with the client, and its lease gets another end. */
-        EXTEND(null);
+        EXTEND(null),
+        /** Its lease gets that end, unless it has a later one, or is over. Since layout 6. */
+        KEEP(null);
 
         private static final Action[] ALL = values();
 
@@ -63,6 +67,13 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
     }
 
     @Override
+    public int layout() {
+        return settlements.stream().anyMatch(each -> each.action() == Action.KEEP)
+                ? FormatFeature.KEPT_LEASES.since()
+                : 1;
+    }
+
+    @Override
     public void write(PayloadWriter out) {
         out.i32(settlements.size());
         for (Settlement s : settlements) {
@@ -80,7 +91,7 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
         List<Settlement> settlements = new ArrayList<>(Math.min(count, 16));
         for (int i = 0; i < count; i++) {
             Settlement s = new Settlement(in.i64(), in.i64(), in.i64(), in.i64(), Action.read(in), in.i64());
-            if (s.tag() < 1 || s.tag() == Long.MAX_VALUE || s.action() == Action.EXTEND && s.delayMs() < 0) {
+            if (s.tag() < 1 || s.tag() == Long.MAX_VALUE || s.action().outcome() == null && s.delayMs() < 0) {
                 throw in.malformed(s.toString());
             }
             settlements.add(s);

@@ -15,12 +15,17 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 public final class IdleClock {
     private static final long RUNNING = Long.MIN_VALUE;
 
+    /** For gateways to find the leader and send again, and for clients to connect again. */
+    private static final long GRACE_MS = 5_000;
+
     private final ShardScope shard;
     /** What it lacks of machine time, beside the outages of its present shard. May be negative. */
     private long offsetMs;
 
     private long stoppedAtMs = RUNNING;
     private boolean suspended;
+    /** The machine time at which it was last started. */
+    private long startedMs;
 
     public IdleClock(ShardScope shard) {
         this.shard = shard;
@@ -57,8 +62,19 @@ public final class IdleClock {
         if (starts) {
             offsetMs = shard.nowMs() - shard.outageMs() - stoppedAtMs;
             stoppedAtMs = RUNNING;
+            startedMs = shard.has(FormatFeature.OUTAGE_GRACE) ? shard.nowMs() : 0;
         }
         return starts;
+    }
+
+    /** The machine time since which clients can reach the group again, or 0. */
+    public long reachableSinceMs() {
+        return Math.max(startedMs, shard.outageEndMs());
+    }
+
+    /** The machine time until which clients may still be kept away by the last outage, suspension or move. */
+    public long graceEndMs() {
+        return reachableSinceMs() == 0 ? 0 : reachableSinceMs() + GRACE_MS;
     }
 
     boolean isStopped() {
@@ -82,6 +98,9 @@ public final class IdleClock {
             out.i64(asStopped ? nowMs() : stoppedAtMs);
             out.bool(suspended);
         }
+        if (out.has(FormatFeature.OUTAGE_GRACE)) {
+            out.varint(asStopped ? 0 : startedMs);
+        }
     }
 
     public void read(StateReader in) {
@@ -90,5 +109,6 @@ public final class IdleClock {
             stoppedAtMs = in.i64();
             suspended = in.bool();
         }
+        startedMs = in.has(FormatFeature.OUTAGE_GRACE) ? in.varint() : 0;
     }
 }

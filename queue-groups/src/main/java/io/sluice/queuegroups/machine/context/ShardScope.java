@@ -36,6 +36,7 @@ public final class ShardScope {
     private long nowMs;
     private long previousEntryMs;
     private long outageMs;
+    private long outageEndMs;
     private long useRecordedSinceMs;
     private long index;
     private int stepsLeft = MAX_STEPS;
@@ -111,8 +112,14 @@ public final class ShardScope {
         return outageMs;
     }
 
-    public void restoreOutage(long sumMs) {
+    /** The machine time at which the last outage ended; 0 without one since {@link FormatFeature#OUTAGE_GRACE}. */
+    public long outageEndMs() {
+        return outageEndMs;
+    }
+
+    public void restoreOutage(long sumMs, long endMs) {
         outageMs = sumMs;
+        outageEndMs = endMs;
     }
 
     /** Counts the time since then as an outage, but none before the previous entry. */
@@ -120,6 +127,9 @@ public final class ShardScope {
         if (has(FormatFeature.IDLE_CLOCK)) {
             outageMs += Math.max(0, nowMs - Math.max(sinceMs, previousEntryMs));
             previousEntryMs = nowMs;
+        }
+        if (has(FormatFeature.OUTAGE_GRACE)) {
+            outageEndMs = nowMs;
         }
     }
 

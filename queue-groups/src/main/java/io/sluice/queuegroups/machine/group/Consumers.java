@@ -182,6 +182,11 @@ public final class Consumers {
         if (nextGraceEndMs > context.nowMs()) {
             return;
         }
+        if (context.nowMs() < context.idle().graceEndMs()) {
+            // The request to resume a consumer may have waited for the end of an outage.
+            nextGraceEndMs = context.idle().graceEndMs();
+            return;
+        }
         nextGraceEndMs = Run.NEVER;
         for (Subscriber subscriber : List.copyOf(consumers.values())) {
             if (subscriber.attached()) {
@@ -285,7 +290,8 @@ public final class Consumers {
 
     private void verify(Subscriber subscriber) {
         Check.that(consumers.get(subscriber.client()) == subscriber, "a consumer is not registered");
-        Check.that(subscriber.attached() || subscriber.detachedUntilMs() >= nextGraceEndMs, "a grace never ends");
+        long untilMs = Math.max(subscriber.detachedUntilMs(), context.idle().graceEndMs());
+        Check.that(subscriber.attached() || untilMs >= nextGraceEndMs, "a grace never ends");
     }
 
     /** The consumers themselves stand in their queues' state; here is their order. */

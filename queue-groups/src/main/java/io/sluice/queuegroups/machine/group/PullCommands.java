@@ -131,6 +131,11 @@ final class PullCommands {
         if (queue == null || pulls == null) {
             return false;
         }
+        if (settlement.action() == Action.KEEP) {
+            boolean kept = pulls.keep(settlement.tag(), settlement.delayMs());
+            queues.turns().touch(queue, pulls.subscription());
+            return kept;
+        }
         Outcome outcome = settlement.action().outcome();
         boolean held = outcome == null
                 ? pulls.extend(settlement.tag(), settlement.delayMs())

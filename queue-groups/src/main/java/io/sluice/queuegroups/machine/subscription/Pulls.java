@@ -87,6 +87,9 @@ public final class Pulls {
         Answer answer = answers.find(client);
         if (answer != null) {
             holder.attach(client, 0);
+            if (context.shard().has(FormatFeature.KEPT_LEASES)) {
+                keep(answer.firstTag(), answer.lastTag(), context.nowMs() + request.leaseMs());
+            }
             checkedOut.repeat(holder, answer.firstTag(), answer.lastTag());
             tell(answer);
         } else if (isNew(client) && waitingCount() >= context.limits().maxConsumersPerQueue()) {
@@ -207,6 +210,17 @@ public final class Pulls {
         return checkedOut.extend(holder, tag, context.nowMs() + Math.min(leaseMs, Run.NEVER / 4));
     }
 
+    /** The lease of a message lasts at least so long from now. @return whether the client still had it */
+    public boolean keep(long tag, long leaseMs) {
+        Lease lease = holder.leaseOf(tag);
+        return lease != null && (lease.endMs() - context.nowMs() >= leaseMs || extend(tag, leaseMs));
+    }
+
+    /** @param firstTag and {@code lastTag} must not cut a lease */
+    private void keep(long firstTag, long lastTag, long untilMs) {
+        holder.replace(firstTag, lastTag, lease -> lease.until(Math.max(lease.endMs(), untilMs)));
+    }
+
     /** These gateways are gone, and who waited for them. What clients have stays theirs until its lease ends. */
     public void lose(Predicate<ClientKey> lost) {
         lines().forEach(line -> line.removeIf(lost));
@@ -286,11 +300,21 @@ public final class Pulls {
     void endLeases(WorkBudget budget) {
         Lease lease = holder.firstToEnd();
         while (lease != null && lease.endMs() <= context.nowMs() && budget.take(1)) {
-            answers.forget(lease.firstTag());
-            hideFollowers(lease, lease.lastTag());
-            subscription.settle(holder, Outcome.REQUEUE, -1, lease.firstTag(), lease.lastTag());
+            if (hasGrace(lease)) {
+                keep(lease.firstTag(), lease.lastTag(), context.idle().graceEndMs());
+            } else {
+                answers.forget(lease.firstTag());
+                hideFollowers(lease, lease.lastTag());
+                subscription.settle(holder, Outcome.REQUEUE, -1, lease.firstTag(), lease.lastTag());
+            }
             lease = holder.firstToEnd();
         }
+    }
+
+    /** Whether an outage may still hold its ack back. Its tag tells whether it began before that. */
+    private boolean hasGrace(Lease lease) {
+        return context.nowMs() < context.idle().graceEndMs()
+                && lease.firstTag() < firstTagAt(context.idle().reachableSinceMs());
     }
 
     /** @param graceMs for which requests stay after the end of their wait */

@@ -301,6 +301,8 @@ class CommandLayoutsTest {
     static Stream<Payload> ofHeldMessages() {
         return Stream.of(
                 new GrantUnackedCommand(1, 2),
+                new SettleReceiptsCommand(List.of(
+                        new SettleReceiptsCommand.Settlement(1, 9, 2, 5, SettleReceiptsCommand.Action.KEEP, 3))),
                 new DetachConsumerCommand(0, 2, true, false, 0, Standing.BEHIND, 0),
                 new DetachConsumerCommand(1, 2, false, false, 3, Standing.BEHIND, 4),
                 new UnsubscribeCommand(true, 3, 4));
@@ -378,7 +380,7 @@ class CommandLayoutsTest {
         assertThat(names(Outcome.values())).as("SETTLE").isEqualTo("ACK REQUEUE DISCARD RELEASE");
         assertThat(names(SettleReceiptsCommand.Action.values()))
                 .as("SETTLE_RECEIPTS")
-                .isEqualTo("ACK REQUEUE DISCARD RELEASE EXTEND");
+                .isEqualTo("ACK REQUEUE DISCARD RELEASE EXTEND KEEP");
         assertThat(names(RestoreMessagesCommand.State.values()))
                 .as("RESTORE_MESSAGES")
                 .isEqualTo("RETURNED READY DELAYED");
