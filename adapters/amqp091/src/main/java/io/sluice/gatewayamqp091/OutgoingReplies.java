@@ -1,5 +1,6 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.gatewayamqp091.message.ReplyNames;
@@ -46,7 +47,7 @@ final class OutgoingReplies {
             ByteBuffer stored = waiting.element().stored;
             Future<Void> sent =
                     session.requests.reply(ReplyNames.toAddress(MessageFormat.key(stored, stored.position())), stored);
-            if (sent.cause() instanceof Refusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait()) {
+            if (sent.cause() instanceof Refusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait(refusal)) {
                 long pauseMs = Math.min(PATIENCE_MS, Math.max(LEAST_RETRY_MS, refusal.retryAfterMs));
                 waitedMs += pauseMs;
                 session.gateway.after(pauseMs, this::sendWaiting);
@@ -58,9 +59,11 @@ final class OutgoingReplies {
         }
     }
 
-    private boolean mayWait() {
+    private boolean mayWait(Refusal refusal) {
         TenantView tenant =
                 session.host.directory().tenant(session.host.caller().key().tenantId());
-        return waitedMs < PATIENCE_MS && tenant != null && !tenant.limits().rejectOverRate();
+        return waitedMs < (refusal.ofRate ? Hold.MAX_MS : PATIENCE_MS)
+                && tenant != null
+                && !tenant.limits().rejectOverRate();
     }
 }

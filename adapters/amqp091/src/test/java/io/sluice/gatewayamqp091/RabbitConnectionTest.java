@@ -51,6 +51,29 @@ final class RabbitConnectionTest {
     private int heartbeatSeconds;
 
     @Test
+    void aClientThatHangsUpWhileARateHoldsItsPublishLeavesAnEvent() throws IOException {
+        openChannel();
+        rig.holdPublishes(60_000);
+        publish("jobs", 1);
+        socket.close();
+        rig.time.pass(4_000);
+        assertThat(rig.timeouts()).singleElement().asString().contains("publish.messagesPerSecond", "raise that limit");
+    }
+
+    @Test
+    void aConsumeWaitsForTheRateOfOperationsAsLongAsThatTakes() throws IOException {
+        openChannel();
+        rig.tenants.gate(AdapterRig.ACME).operations = 0;
+        send(1, new Basic.Consume(0, "jobs", "late", false, true, false, false, Map.of()));
+        rig.time.pass(60_000);
+        assertThat(socket.in.readableBytes()).isZero();
+
+        rig.tenants.gate(AdapterRig.ACME).operations = 10;
+        rig.time.pass(2_000);
+        next(Basic.ConsumeOk.class);
+    }
+
+    @Test
     void aCompressedDeliveryWaitsForMemoryAndIsNotOvertaken() throws IOException {
         openChannel();
         rig.publish(AdapterRig.JOBS, Reservations.compressed(3_000_000, 'x'));

@@ -1,5 +1,6 @@
 package io.sluice.gatewayeventbus;
 
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
@@ -16,32 +17,64 @@ final class AwaitedReplies {
     private final ExpiringTable<Long, Asked> open;
     private String gatewayAddress = "";
 
-    private record Asked(String address, String replyAddress, int timeoutMs) {}
+    /**
+     * @param patient whether its timeout is the usual one, and has yet to start since the request is not stored
+     * @param heldMs how long it has waited for a rate, about
+     */
+    private record Asked(String address, String replyAddress, int timeoutMs, boolean patient, int heldMs) {
+        int bytes() {
+            return REQUEST_BYTES + TextHeap.bytes(address) + TextHeap.bytes(replyAddress);
+        }
+    }
 
     AwaitedReplies(BridgeConnection client) {
         this.client = client;
-        this.open = new ExpiringTable<>(
-                client.loop.services().timers(),
-                client.core.heap(),
-                (number, asked) ->
-                        client.out.error(asked.address, asked.replyAddress, BridgeFailure.timeout(asked.timeoutMs)));
+        this.open = new ExpiringTable<>(client.loop.services().timers(), client.core.heap(), this::expired);
+    }
+
+    private void expired(long number, Asked asked) {
+        Hold hold = client.gateway.publisher.hold();
+        if (hold != null && asked.patient && asked.heldMs < Hold.MAX_MS) {
+            await(
+                    number,
+                    new Asked(
+                            asked.address, asked.replyAddress, asked.timeoutMs, true, asked.heldMs + asked.timeoutMs));
+        } else {
+            client.gateway.reportIfHeld("the timeout of a request ended");
+            client.out.error(asked.address, asked.replyAddress, BridgeFailure.timeout(asked.timeoutMs, hold));
+        }
+    }
+
+    private void await(long number, Asked asked) {
+        open.put(number, asked, asked.timeoutMs, asked.bytes());
+    }
+
+    /** The message of a request is stored. The usual timeout counts from now on. */
+    void stored(long number) {
+        Asked asked = open.get(number);
+        if (asked != null && asked.patient) {
+            open.remove(number);
+            await(number, new Asked(asked.address, asked.replyAddress, asked.timeoutMs, false, 0));
+        }
     }
 
     /**
      * Returns the number of a new request. It is random, so that the handler of one request cannot answer another.
      *
+     * @param frame loses its header {@code timeout}
      * @throws Refusal if there is no room for it
      */
-    long add(String address, String replyAddress, int timeoutMs) {
-        int bytes = REQUEST_BYTES + TextHeap.bytes(address) + TextHeap.bytes(replyAddress);
+    long add(String address, String replyAddress, BridgeFrame frame) {
+        boolean usual = !frame.headers.containsKey("timeout");
+        Asked asked = new Asked(address, replyAddress, frame.takeTimeoutMs(), usual, 0);
         String full = open.size() < MAX_COUNT
-                ? client.core.heap().refusal(bytes)
+                ? client.core.heap().refusal(asked.bytes())
                 : "a connection may have " + MAX_COUNT + " open requests: wait for replies before you send more";
         if (full != null) {
             throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, full);
         }
         long number = client.loop.random().nextLong(1, Long.MAX_VALUE);
-        open.put(number, new Asked(address, replyAddress, timeoutMs), timeoutMs, bytes);
+        await(number, asked);
         return number;
     }
 

@@ -2,6 +2,7 @@ package io.sluice.gatewayeventbus;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Refusal;
@@ -119,7 +120,7 @@ final class BridgeConnection extends WiredClient {
             broken(malformed.reason);
             return;
         }
-        admit(frame, bytes.readableBytes(), LOGIN_PATIENCE_MS);
+        admit(frame, bytes.readableBytes(), Hold.MAX_MS);
     }
 
     /** Returns whether the frame may be served now. One whose key cannot be checked yet waits, with all later ones. */
@@ -129,14 +130,15 @@ final class BridgeConnection extends WiredClient {
             return !stopped;
         } catch (Refusal passing) {
             long pauseMs = Math.max(LEAST_RETRY_MS, passing.retryAfterMs);
-            if (pauseMs > patienceMs) {
+            long leftMs = passing.ofRate ? patienceMs : Math.min(patienceMs, LOGIN_PATIENCE_MS);
+            if (pauseMs > leftMs) {
                 throw passing;
             }
             holdBack(true, bytes);
             gateway.after(pauseMs, () -> {
                 holdBack(false, -bytes);
                 if (!stopped) {
-                    admit(frame, bytes, patienceMs - pauseMs);
+                    admit(frame, bytes, leftMs - pauseMs);
                 }
             });
             return false;
@@ -358,7 +360,7 @@ final class BridgeConnection extends WiredClient {
     public boolean isDraining() {
         boolean any = progressed;
         progressed = false;
-        return any;
+        return any || gateway.publisher.isDrainHeld();
     }
 
     @Override
@@ -378,7 +380,7 @@ final class BridgeConnection extends WiredClient {
                 && (gateway.publisher.openBytes() > 0 || parts().sends().holdsReplies());
     }
 
-    /** Waits for the client's last publishes and replies, as long as they get on. */
+    /** Waits for the client's last publishes and replies, as long as they get on or wait for a rate. */
     private void whenDrained(int stepsLeft, Runnable last) {
         if (stepsLeft == 0 || !hasUnsent()) {
             last.run();

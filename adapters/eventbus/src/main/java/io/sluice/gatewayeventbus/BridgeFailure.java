@@ -1,5 +1,6 @@
 package io.sluice.gatewayeventbus;
 
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import java.util.Locale;
@@ -57,9 +58,11 @@ final class BridgeFailure extends RuntimeException {
                 "no_handlers", "NO_HANDLERS", -1, "No handlers for address " + address + ": " + reason);
     }
 
-    static BridgeFailure timeout(int timeoutMs) {
+    /** @param hold for which publishes of the client wait, or null */
+    static BridgeFailure timeout(int timeoutMs, @Nullable Hold hold) {
         String message = "Timed out after waiting " + timeoutMs + "(ms) for a reply. The message may still be handled;"
-                + " the header timeout sets a longer wait";
+                + " the header timeout sets a longer wait"
+                + (hold == null ? "" : ". Sends wait for " + hold.describe());
         return new BridgeFailure("timeout", "TIMEOUT", -1, message);
     }
 

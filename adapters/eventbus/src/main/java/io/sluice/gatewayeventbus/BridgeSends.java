@@ -32,7 +32,7 @@ final class BridgeSends {
         frame.takeOption("ack");
         frame.headers.remove(BridgeMessage.SEND_HEADER);
         String replyAddress = send || confirms ? frame.replyAddress : null;
-        long request = replyAddress == null ? NO_REQUEST : awaited.add(address, replyAddress, frame.takeTimeoutMs());
+        long request = replyAddress == null ? NO_REQUEST : awaited.add(address, replyAddress, frame);
         Outcome outcome = new Outcome(address, request, confirms);
         try {
             if (send && address.startsWith(BridgeMessage.REPLY_PREFIX)) {
@@ -120,6 +120,8 @@ final class BridgeSends {
                 fail(BridgeFailure.ofSend(address, refusal));
             } else if (confirms) {
                 confirm();
+            } else {
+                awaited.stored(request);
             }
             client.answered();
         }

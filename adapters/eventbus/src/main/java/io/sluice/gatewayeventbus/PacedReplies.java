@@ -1,5 +1,6 @@
 package io.sluice.gatewayeventbus;
 
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.protocol.ErrorCode;
@@ -44,7 +45,7 @@ final class PacedReplies {
         while (!waiting.isEmpty()) {
             Unsent next = waiting.element();
             Future<Void> sent = client.gateway.requests.reply(next.address, next.message);
-            if (sent.cause() instanceof Refusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait()) {
+            if (sent.cause() instanceof Refusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait(refusal)) {
                 long pauseMs = Math.min(BridgeFrame.USUAL_TIMEOUT_MS, Math.max(LEAST_RETRY_MS, refusal.retryAfterMs));
                 waitedMs += pauseMs;
                 client.gateway.after(pauseMs, this::sendWaiting);
@@ -57,9 +58,9 @@ final class PacedReplies {
         }
     }
 
-    private boolean mayWait() {
+    private boolean mayWait(Refusal refusal) {
         TenantView tenant = client.core.tenant();
-        return waitedMs < BridgeFrame.USUAL_TIMEOUT_MS
+        return waitedMs < (refusal.ofRate ? Hold.MAX_MS : BridgeFrame.USUAL_TIMEOUT_MS)
                 && tenant != null
                 && !tenant.limits().rejectOverRate();
     }

@@ -453,7 +453,9 @@ final class BridgeMessagesTest {
 
         gate.operations = 0;
         client.send("work", keyed("key-of-acme-reader"));
-        rig.time.pass(21_000);
+        rig.time.pass(590_000);
+        assertThat(client.all()).isEmpty();
+        rig.time.pass(12_000);
         assertThat(client.error()).startsWith("throttled");
         assertThat(client.socket.receivedBytes()).isZero();
     }
@@ -481,5 +483,35 @@ final class BridgeMessagesTest {
         rig.time.pass(2_000);
         assertThat(page.isClosedByNode()).isFalse();
         assertThat(stored()).isEqualTo(1);
+    }
+
+    @Test
+    void theUsualTimeoutOfARequestBeginsWhenARateHasLetItPass() {
+        rig.holdPublishes(75_000);
+        RigBridgeClient client = client().send(JOBS, "'replyAddress':'r'");
+        rig.time.pass(100_000);
+        assertThat(client.all()).isEmpty();
+        assertThat(stored()).isOne();
+
+        rig.time.pass(8_000);
+        assertThat(client.error()).startsWith("Timed out");
+        assertThat(rig.timeouts()).isEmpty();
+    }
+
+    @Test
+    void theClientsOwnTimeoutNamesTheRateThatUsedItUp() {
+        rig.holdPublishes(75_000);
+        RigBridgeClient client = client().send(JOBS, "'replyAddress':'r'", "'headers':{'timeout':'2000'}");
+        rig.time.pass(2_100);
+        assertThat(client.error()).contains("Timed out", "publish.messagesPerSecond");
+        assertThat(rig.timeouts()).singleElement().asString().contains("the timeout of a request");
+    }
+
+    @Test
+    void theLastSendOfAClientThatHasLeftOutlastsARate() {
+        rig.holdPublishes(200_000);
+        client().send(JOBS).socket.close();
+        rig.time.pass(205_000);
+        assertThat(stored()).isOne();
     }
 }

@@ -271,6 +271,11 @@ final class MqttLink extends WiredClient {
         return true;
     }
 
+    @Override
+    public boolean isDraining() {
+        return gateway.publisher.isDrainHeld();
+    }
+
     /** Whether nothing more may be written. */
     boolean isEnding() {
         return gateway.hasEnded();

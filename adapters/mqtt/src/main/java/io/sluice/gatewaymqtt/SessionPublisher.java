@@ -94,7 +94,7 @@ final class SessionPublisher {
         }
     }
 
-    /** Waits at most so long for the last outcomes. */
+    /** Waits at most so long for the last outcomes, not counting a hold. */
     void close(long mostMs, Runnable then) {
         context.link().loop.countClients(fleet, -1);
         Promise<Void> drained = Promise.promise();
@@ -114,7 +114,7 @@ final class SessionPublisher {
         if (ms <= 0) {
             drained.tryComplete();
         } else if (!drained.future().isComplete()) {
-            context.gateway().after(IDLE_MS, () -> giveUpAfter(ms - IDLE_MS, drained));
+            context.gateway().after(IDLE_MS, () -> giveUpAfter(publisher.isDrainHeld() ? ms : ms - IDLE_MS, drained));
         }
     }
 }

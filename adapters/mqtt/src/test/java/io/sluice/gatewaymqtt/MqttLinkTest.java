@@ -36,6 +36,30 @@ final class MqttLinkTest {
     private final PacketCodec codec = new PacketCodec(MqttVersion.MQTT_5);
 
     @Test
+    void theLastPublishOfAClientThatHasLeftOutlastsARateAndLeavesAnEvent() {
+        logIn();
+        rig.holdPublishes(90_000);
+        publish(JOBS, MqttQoS.AT_MOST_ONCE, 0);
+        socket.close();
+        assertThat(rig.timeouts()).singleElement().asString().contains("publish.messagesPerSecond", "raise that limit");
+
+        rig.time.pass(95_000);
+        assertThat(rig.jobs().ready()).isOne();
+    }
+
+    @Test
+    void theLastPublishOfAClientThatHasLeftWaitsForTenMinutesAtMost() {
+        logIn();
+        rig.holdPublishes(700_000);
+        publish(JOBS, MqttQoS.AT_MOST_ONCE, 0);
+        socket.close();
+
+        rig.time.pass(640_000);
+        assertThat(socket.receivedBytes()).isZero();
+        assertThat(rig.tenants.gate(AdapterRig.ACME).connections()).isZero();
+    }
+
+    @Test
     void aCompressedDeliveryWaitsForMemory() {
         logIn();
         rig.publish(AdapterRig.JOBS, Reservations.compressed(3_000_000, 'x'));

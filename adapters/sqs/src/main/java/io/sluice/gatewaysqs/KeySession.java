@@ -94,6 +94,11 @@ final class KeySession implements AdapterClient {
         }
     }
 
+    /** The caller of a send has hung up. */
+    void senderLeft() {
+        gateway.reportIfHeld("a caller hung up");
+    }
+
     <T> void request(Function<Operations, Future<T>> request, Consumer<T> received, Waiter waiter) {
         if (admits(waiter, waiting.size() < MAX_WAITING ? over : TOO_MANY)) {
             gateway.requests

@@ -94,6 +94,7 @@ final class Sending {
 
     private static @Nullable Target target(SqsRequest request) {
         SqsRequest.Found queue = request.queue();
+        request.reply().whenGone(request.session()::senderLeft);
         return queue == null ? null : new Target(request, queue.address(), queue.settings());
     }
 

@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.ConsumerListener.Run;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.frame.Closed;
@@ -17,6 +18,7 @@ import io.sluice.protocol.frame.GoAway;
 import io.sluice.protocol.frame.GroupDurability;
 import io.sluice.protocol.frame.GroupPartitions;
 import io.sluice.protocol.frame.Heartbeat;
+import io.sluice.protocol.frame.Held;
 import io.sluice.protocol.frame.LeaderHint;
 import io.sluice.protocol.frame.PresenceLost;
 import io.sluice.protocol.frame.Replied;
@@ -87,6 +89,11 @@ public interface FrameLink extends ClientLink {
     @Override
     default void partitions(String group, List<GroupPartitions.Divided> queues, int maxProducers) {
         send(new GroupPartitions(group, queues));
+    }
+
+    @Override
+    default void held(Hold hold) {
+        send(new Held(hold.limit(), hold.scope()));
     }
 
     @Override

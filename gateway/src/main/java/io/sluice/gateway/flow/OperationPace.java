@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Verdict;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,24 +18,32 @@ import java.util.Set;
  */
 public final class OperationPace {
     private static final int RANGES_PER_OPERATION = 64;
+    private static final int GATHER_MS = 50;
+    private static final int MAX_RESUMES_PER_SECOND = 256;
 
     private final TenantGate gate;
     private final Timers timers;
     private final Set<Runnable> waiting = new LinkedHashSet<>();
+    private final List<Runnable> gathered = new ArrayList<>();
     private long untilNs;
+    private long resumesSinceNs;
+    private int resumeCount;
     private int scatteredRanges;
     private boolean releasing;
+    private boolean everPaused;
 
     public OperationPace(TenantGate gate, Timers timers) {
         this.gate = gate;
         this.timers = timers;
         this.untilNs = timers.nowNs();
+        this.resumesSinceNs = untilNs;
     }
 
     /** Counts operations that happened already. */
     public void charge(int count) {
         if (count > 0 && gate.chargeOperations(count) instanceof Verdict.Paced paced) {
             untilNs = timers.nowNs() + paced.waitNs();
+            everPaused = true;
         }
     }
 
@@ -45,9 +54,47 @@ public final class OperationPace {
         scatteredRanges %= RANGES_PER_OPERATION;
     }
 
+    /**
+     * Counts the operations of resuming a consumer, also beyond the rate: a refusal could outlast the consumer's grace.
+     *
+     * @return false, and counts nothing, if too many were resumed in this second
+     */
+    public boolean chargeResume(int count) {
+        if (timers.nowNs() - resumesSinceNs >= 1_000_000_000L) {
+            resumesSinceNs = timers.nowNs();
+            resumeCount = 0;
+        }
+        if (resumeCount == MAX_RESUMES_PER_SECOND) {
+            return false;
+        }
+        resumeCount++;
+        charge(count);
+        return true;
+    }
+
+    /** As {@link #holds}, for a task that must not wait for long: it runs in a moment, together with its like. */
+    public boolean gathers(Runnable task) {
+        if (waitMs() == 0 && gathered.isEmpty()) {
+            return false;
+        }
+        if (gathered.isEmpty()) {
+            timers.after(GATHER_MS, () -> {
+                List<Runnable> due = List.copyOf(gathered);
+                gathered.clear();
+                due.forEach(TurnTasks::runOne);
+            });
+        }
+        gathered.add(task);
+        return true;
+    }
+
     /** Time left, 0 without a pause. */
     public long waitMs() {
         return Math.max(0, (untilNs - timers.nowNs() + 999_999) / 1_000_000);
+    }
+
+    public boolean wasPausedWithin(long ms) {
+        return everPaused && timers.nowNs() - untilNs < ms * 1_000_000;
     }
 
     /** Whether there is a pause; then the task is run after it. */

@@ -99,6 +99,10 @@ public final class Pace {
         return waiting.size();
     }
 
+    public boolean isAwaitedBy(Runnable waiter) {
+        return waiting.contains(waiter);
+    }
+
     public void forget(Runnable waiter) {
         waiting.remove(waiter);
     }

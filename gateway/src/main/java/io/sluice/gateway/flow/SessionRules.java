@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.PublishRules;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
@@ -16,7 +17,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
@@ -33,9 +33,11 @@ public final class SessionRules implements PublishRules {
     private final String key;
     private final Consumer<Throttling> client;
     /** The last episode of which the client knows. Paces end with each change of the tenant. */
-    private final Map<Pace, Integer> told = new WeakHashMap<>(0);
+    private final Map<Pace, Told> told = new WeakHashMap<>(0);
 
     private final Set<Runnable> waiters = Collections.newSetFromMap(new WeakHashMap<>(0));
+
+    private record Told(int episode, Hold hold) {}
 
     public SessionRules(TenantFlow flow, String key, Consumer<Throttling> client) {
         this.flow = flow;
@@ -147,7 +149,12 @@ public final class SessionRules implements PublishRules {
     }
 
     private void tell(RuleGate gate, Pace pace, Verdict.Paced reason) {
-        if (!Objects.equals(told.put(pace, pace.episode()), pace.episode())) {
+        Told before = told.get(pace);
+        if (before == null || before.episode != pace.episode()) {
+            told.put(
+                    pace,
+                    new Told(
+                            pace.episode(), new Hold(reason.limit(), gate.rule().scope())));
             int waitMs = (int) Math.min(Integer.MAX_VALUE, pace.turnMs());
             client.accept(new Throttling(
                     reason.limit(), gate.rule().scope(), waitMs, reason.tokensLeft(), reason.perSecond()));
@@ -157,8 +164,16 @@ public final class SessionRules implements PublishRules {
     /** The paces that have held this session back in their current episode. */
     public List<Pace> paces() {
         return told.entrySet().stream()
-                .filter(each -> each.getKey().episode() == each.getValue())
+                .filter(each -> each.getKey().episode() == each.getValue().episode)
                 .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The rules for which something of this session waits now. */
+    public List<Hold> holds() {
+        return told.entrySet().stream()
+                .filter(each -> waiters.stream().anyMatch(each.getKey()::isAwaitedBy))
+                .map(each -> each.getValue().hold)
                 .toList();
     }
 

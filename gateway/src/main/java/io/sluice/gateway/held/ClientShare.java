@@ -3,6 +3,7 @@ package io.sluice.gateway.held;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,11 @@ final class ClientShare implements BatchSender, HeldPublishers.Answers {
             full = !full;
             client.full(full);
         }
+    }
+
+    @Override
+    public @Nullable Hold publishHold() {
+        return owner.hold();
     }
 
     @Override

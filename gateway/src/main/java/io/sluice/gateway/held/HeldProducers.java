@@ -1,11 +1,13 @@
 package io.sluice.gateway.held;
 
+import io.sluice.gateway.flow.LeaseKeeper;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.HeldPublishers.ProducerName;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
@@ -41,6 +43,7 @@ public final class HeldProducers implements HeldPublishers {
     private final Map<ProducerName, HeldPublisher> publishers = new HashMap<>();
     private final RoomForecast room;
     private final Map<ProducerName, PartitionChoice> choices = new HashMap<>(0);
+    private @Nullable LeaseKeeper leases;
     private String lastGroup = "";
     private String lastSibling = "";
     private int heldBytes;
@@ -64,6 +67,11 @@ public final class HeldProducers implements HeldPublishers {
 
     boolean isHalfFull() {
         return heldBytes > bounds.bytes() / 2;
+    }
+
+    @Nullable
+    Hold hold() {
+        return connection.publishHold();
     }
 
     long nowNs() {
@@ -225,6 +233,10 @@ public final class HeldProducers implements HeldPublishers {
         }
         heldBytes += bytes;
         inflow.hold(bytes);
+        if (!publish.receipts().isEmpty()) {
+            leases = leases == null ? new LeaseKeeper(connection, timers) : leases;
+            leases.add(publish.receipts());
+        }
         watch();
         return true;
     }
@@ -246,6 +258,9 @@ public final class HeldProducers implements HeldPublishers {
     void released(HeldPublish publish) {
         heldBytes -= publish.heldBytes();
         room.left();
+        if (leases != null) {
+            leases.remove(publish.receipts());
+        }
         inflow.hold(-publish.heldBytes());
     }
 

@@ -5,6 +5,7 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
@@ -102,6 +103,11 @@ public final class SharedProducers {
             } else {
                 answers.rejected(publish, end);
             }
+        }
+
+        @Override
+        public @Nullable Hold publishHold() {
+            return share.publishHold();
         }
 
         @Override

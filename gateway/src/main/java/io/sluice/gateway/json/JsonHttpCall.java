@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
@@ -53,6 +54,9 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
 
     private int wantedReplies;
     private long replyBytes;
+    /** Whether the caller has left the timeout to the node, which then does not count the wait for a rate. */
+    private boolean usualTimeout;
+
     private boolean stored;
     private boolean answered;
 
@@ -123,6 +127,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
 
     private void ask(JsonFields fields) {
         wantedReplies = (int) fields.number("count", 1, 1, MOST_REPLIES);
+        usualTimeout = !fields.has("timeoutMs");
         long timeoutMs = fields.number("timeoutMs", DEFAULT_TIMEOUT_MS, 1, Receive.MAX_WAIT_MS);
         // The session answers this at once.
         String replyAddress = connection
@@ -134,21 +139,29 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
             headers.put(SendReply.HEADER, replyAddress);
             new JsonPublishes(publishers)
                     .publish(fields, JsonRequests.message(fields).withHeaders(headers));
-            awaitReplies(timeoutMs);
+            awaitReplies(timeoutMs, 0);
         }
     }
 
     /** In steps, since a timer cannot be cancelled and would keep an answered call for a minute. */
-    private void awaitReplies(long leftMs) {
+    private void awaitReplies(long leftMs, int heldMs) {
         if (answered) {
             return;
         }
-        if (leftMs > 0) {
-            services.timers().after(Math.min(leftMs, 1_000), () -> awaitReplies(leftMs - 1_000));
+        Hold hold = stored ? null : connection.publishHold();
+        if (hold != null && usualTimeout && heldMs < Hold.MAX_MS) {
+            services.timers().after(1_000, () -> awaitReplies(DEFAULT_TIMEOUT_MS, heldMs + 1_000));
+        } else if (leftMs > 0) {
+            services.timers().after(Math.min(leftMs, 1_000), () -> awaitReplies(leftMs - 1_000, heldMs));
         } else if (stored || !replies.isEmpty()) {
             answerReplies();
         } else {
-            fail(ErrorCode.UNAVAILABLE, "the request was not confirmed within timeoutMs; it may still arrive", 0);
+            String why = hold == null ? "" : ", since it waited for " + hold.describe();
+            reportIfHeld("the timeoutMs of a request ended");
+            fail(
+                    ErrorCode.UNAVAILABLE,
+                    "the request was not confirmed within timeoutMs" + why + "; it may still arrive",
+                    0);
         }
     }
 
@@ -243,7 +256,15 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     private void abandoned() {
         if (!answered) {
             answered = true;
+            reportIfHeld("a caller hung up");
             release();
+        }
+    }
+
+    private void reportIfHeld(String what) {
+        Hold hold = stored || !request.isEnded() ? null : connection.publishHold();
+        if (hold != null) {
+            hold.report(services, connection, traits(), what);
         }
     }
 

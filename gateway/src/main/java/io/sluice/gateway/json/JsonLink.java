@@ -6,6 +6,7 @@ import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers.ProducerName;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
@@ -109,6 +110,11 @@ final class JsonLink implements JsonClient {
                 .put("waitMs", by.waitMs())
                 .put("tokensLeft", by.tokensLeft())
                 .put("perSecond", by.perSecond()));
+    }
+
+    @Override
+    public void held(Hold hold) {
+        write(JsonFrames.op("held", null).put("limit", hold.limit()).put("scope", hold.scope()));
     }
 
     @Override

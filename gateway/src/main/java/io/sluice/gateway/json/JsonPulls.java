@@ -67,7 +67,7 @@ final class JsonPulls {
     void settle(JsonFields fields) {
         Action action = action(fields);
         List<byte[]> receipts = fields.arrayOfBytes("receipts", SettleReceipts.MAX_RECEIPTS);
-        long delayMs = action == Action.EXTEND
+        long delayMs = action == Action.EXTEND || action == Action.KEEP
                 ? fields.required("delayMs", 0, Receive.MAX_LEASE_MS)
                 : fields.number("delayMs", Nack.QUEUE_BACKOFF, 0, MessageValidator.MAX_DURATION_MS);
         if (fields.problem() == null) {
@@ -87,8 +87,9 @@ final class JsonPulls {
             case "discard" -> Action.DISCARD;
             case "release" -> Action.RELEASE;
             case "extend" -> Action.EXTEND;
+            case "keep" -> Action.KEEP;
             default -> {
-                fields.fail("action must be ack, requeue, discard, release or extend");
+                fields.fail("action must be ack, requeue, discard, release, extend or keep");
                 yield Action.ACK;
             }
         };

@@ -150,6 +150,7 @@ final class JsonRequests implements WireReceiver {
                 | Features.REPLIES
                 | (fields.flag("durability", false) ? Features.DURABILITY : 0)
                 | (fields.flag("partitions", false) ? Features.PARTITIONS : 0)
+                | (fields.flag("holds", false) ? Features.HOLDS : 0)
                 | Features.SUBSCRIPTION_OPTIONS;
         Login login = new Login(
                 new Credential.Key(fields.required("tenant"), fields.required("key")),

@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
@@ -361,6 +362,11 @@ final class Connection implements ClientConnection {
     @Override
     public @Nullable PublishRules publishRules() {
         return session != null && state == State.OPEN && session.rules().applyToPublishes() ? session.rules() : null;
+    }
+
+    @Override
+    public @Nullable Hold publishHold() {
+        return session == null ? null : session.holds.ofPublishes();
     }
 
     @Override

@@ -94,7 +94,7 @@ final class MergedConsumer implements ClientConsumer {
         this.prefetch = new MergedPrefetch(scope, tags, wanted, queue.size());
         this.settlements = new MergedSettlements(scope, tags);
         this.frames = settlements.frames;
-        this.barrier = new ReturnBarrier(frames, timers, this::barredForLong);
+        this.barrier = new ReturnBarrier(frames, scope.flow.operations, timers, this::barredForLong);
         this.ackTimeout = new MergedAckTimeout(scope.loop.timers(), timers, tags, this::timedOut);
         this.leaving = new MergedUnsubscribe(parts, settlements, why -> fail(why.code, why.reason));
         this.resumable = scope.has(Trait.RESUMABLE) && scope.allows(FormatFeature.MERGED_CONSUMERS);

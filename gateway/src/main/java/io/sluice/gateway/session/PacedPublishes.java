@@ -110,6 +110,9 @@ final class PacedPublishes {
                         .sum()
                 + rest.sections().stream().mapToLong(PacedPublishes::heapBytes).sum();
         scope.peer.inflow().hold(one.chargedBytes);
+        if (!one.rest.receipts().isEmpty()) {
+            scope.leases().add(one.rest.receipts());
+        }
     }
 
     private static long heapBytes(Publish.Section section) {
@@ -188,6 +191,9 @@ final class PacedPublishes {
         if (one.chargedBytes > 0) {
             waitedNs = scope.loop.timers().nowNs();
             scope.peer.inflow().hold(-one.chargedBytes);
+            if (!one.rest.receipts().isEmpty()) {
+                scope.leases().remove(one.rest.receipts());
+            }
         }
     }
 

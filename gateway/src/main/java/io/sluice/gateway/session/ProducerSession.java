@@ -489,6 +489,11 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         }
     }
 
+    /** Whether it waits for its turn at the tenant's publish rate. */
+    boolean awaitsCredit() {
+        return scope.flow.publishPace.isAwaitedBy(grant);
+    }
+
     /** Its turn among the producers of its tenant that wait for credit. */
     private void grant() {
         if (!takesCredit()) {

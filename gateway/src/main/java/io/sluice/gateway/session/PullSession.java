@@ -55,7 +55,7 @@ final class PullSession {
             heap.close();
         });
         waiting.put(name, pending);
-        atOperationRate(1, () -> pending.start(wanted, presence));
+        atOperationRate(() -> pending.start(wanted, presence));
         return pending.result.future();
     }
 
@@ -72,9 +72,9 @@ final class PullSession {
         SessionScope.requireHeap(scope.heap.clients, heapBytes);
     }
 
-    /** It costs the shard as much as so many scattered acks. */
-    private void atOperationRate(int acks, Runnable task) {
-        scope.flow.operations.settled(acks);
+    /** It costs the shard as much as a scattered ack. */
+    private void atOperationRate(Runnable task) {
+        scope.flow.operations.settled(1);
         if (!scope.flow.operations.holds(task)) {
             task.run();
         }
@@ -93,12 +93,20 @@ final class PullSession {
     }
 
     Future<List<State>> settle(SettleReceipts.Action action, long delayMs, List<byte[]> sealed) {
+        if (action == SettleReceipts.Action.KEEP) {
+            scope.require(Features.HOLDS, "SETTLE_RECEIPTS");
+        }
         if (!scope.loop.receipts.reserve(scope.principal.tenantId(), sealed.size())) {
             String message = "too many settlements of this tenant are under way; wait for their answers";
             throw new Refusal(ErrorCode.THROTTLED, message, RETRY_MS);
         }
         Settling settling = new Settling(action, delayMs, sealed);
-        atOperationRate(sealed.size(), settling::send);
+        scope.flow.operations.settled(sealed.size());
+        // Leases may end in a pause. So only the answer waits for the rate, and counts as under way until then.
+        settling.paced = scope.flow.operations.gathers(settling::send);
+        if (!settling.paced) {
+            settling.send();
+        }
         return settling.result.future();
     }
 
@@ -118,6 +126,7 @@ final class PullSession {
         private final State[] states;
         private int open;
         private boolean failed;
+        private boolean paced;
 
         Settling(SettleReceipts.Action action, long delayMs, List<byte[]> sealed) {
             this.action = action;
@@ -167,9 +176,12 @@ final class PullSession {
         }
 
         private void close() {
-            if (--open > 0) {
-                return;
+            if (--open == 0 && !(paced && scope.flow.operations.holds(this::answer))) {
+                answer();
             }
+        }
+
+        private void answer() {
             scope.loop.receipts.release(scope.principal.tenantId(), states.length);
             if (failed) {
                 result.fail(Refusal.of(ErrorCode.UNAVAILABLE, "a shard does not answer; settle again"));

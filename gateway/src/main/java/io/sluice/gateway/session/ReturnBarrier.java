@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.flow.OperationPace;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,14 +15,20 @@ final class ReturnBarrier {
     /** Longer than an election. */
     private static final int TIMEOUT_MS = 5_000;
 
+    /** So often the timeout begins again while the rate of operations holds acks back. */
+    private static final int MAX_RESTARTS = 12;
+
     private final MergedFrames frames;
+    private final OperationPace operations;
     private final OwnTimers timers;
     private final Runnable timedOut;
     private final Set<ConsumerPart> barred = new LinkedHashSet<>();
     private long repeatedCount;
     private boolean watches;
+    private int restartCount;
 
-    ReturnBarrier(MergedFrames frames, OwnTimers timers, Runnable timedOut) {
+    ReturnBarrier(MergedFrames frames, OperationPace operations, OwnTimers timers, Runnable timedOut) {
+        this.operations = operations;
         this.frames = frames;
         this.timers = timers;
         this.timedOut = timedOut;
@@ -41,7 +48,9 @@ final class ReturnBarrier {
             watches = true;
             timers.after(TIMEOUT_MS, () -> {
                 watches = false;
-                if (frames.appliedCount() < frame) {
+                boolean late = frames.appliedCount() < frame;
+                restartCount = late ? restartCount + 1 : 0;
+                if (late && (restartCount > MAX_RESTARTS || !operations.wasPausedWithin(TIMEOUT_MS))) {
                     timedOut.run();
                 } else {
                     retry();

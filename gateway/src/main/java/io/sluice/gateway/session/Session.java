@@ -77,6 +77,7 @@ final class Session implements Operations {
     private final @Nullable Long earlierOrigin;
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
     private final Handles<ClientConsumer> consumers = new Handles<>(this::nextHandle);
+    final SessionHolds holds;
     private final PullSession pulls;
     private final DeclareSession declarations;
     private final BrowseSession browsing;
@@ -97,6 +98,7 @@ final class Session implements Operations {
     Session(SessionScope scope, @Nullable Long earlierOrigin) {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
+        this.holds = new SessionHolds(scope, producers, consumers);
         this.pulls = new PullSession(scope);
         this.declarations = new DeclareSession(scope);
         this.browsing = new BrowseSession(scope);
@@ -123,6 +125,7 @@ final class Session implements Operations {
     }
 
     private int nextHandle() {
+        holds.opened();
         return ++lastHandle;
     }
 
@@ -225,7 +228,9 @@ final class Session implements Operations {
 
     @Override
     public Future<Grant> resume(String address, int prefetchCount, int prefetchBytes, Resumption from) {
-        scope.takeOperations(OPERATIONS_EACH);
+        if (earlierOrigin == null || !scope.flow.operations.chargeResume(OPERATIONS_EACH)) {
+            scope.takeOperations(OPERATIONS_EACH);
+        }
         if (earlierOrigin == null || prefetchCount < 1) {
             String message = "nothing to resume: CONNECT showed no resume token, or RESUME_CONSUMER names no queue;"
                     + " subscribe anew";
@@ -471,6 +476,7 @@ final class Session implements Operations {
     void check(long nowNs) {
         scope.published.look(nowNs);
         scope.delivered.look(nowNs);
+        holds.tell(nowNs);
         if (hints != null) {
             hints.check(nowNs);
         }

@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.flow.BatchCredit;
+import io.sluice.gateway.flow.LeaseKeeper;
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.flow.TenantFlow;
@@ -59,6 +60,7 @@ final class SessionScope {
     @Nullable
     BatchCredit batches;
 
+    private @Nullable LeaseKeeper leases;
     private final long features;
     private int toldPublishEpisode;
     private int toldDeliverEpisode;
@@ -87,6 +89,11 @@ final class SessionScope {
     BatchCredit batches() {
         batches = batches == null ? new BatchCredit(flow, rules, loop.timers()) : batches;
         return batches;
+    }
+
+    LeaseKeeper leases() {
+        leases = leases == null ? new LeaseKeeper(connection, loop.timers()) : leases;
+        return leases;
     }
 
     boolean has(Trait trait) {

@@ -1,5 +1,7 @@
 package io.sluice.gateway.spi;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Publishes for one client that must be slowed down rather than refused. Adjacent publishes of a turn with the same
  * target and flags go as one {@link Batch}, and each gets its own outcome. Outcomes may come out of order.
@@ -15,6 +17,10 @@ public interface BatchSender {
     void publish(String group, HeldPublish publish);
 
     boolean isFull();
+
+    /** As {@link ClientConnection#publishHold}, for the connection through which it publishes. */
+    @Nullable
+    Hold publishHold();
 
     /** The client is gone, and hears nothing more. Shared producers still publish what waits, within a bound. */
     void close();

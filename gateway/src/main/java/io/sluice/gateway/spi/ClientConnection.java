@@ -134,4 +134,8 @@ public interface ClientConnection {
 
     /** The same for what it keeps for each unacked delivery. Deliveries wait while that is too much. */
     HeapCharge unackedHeap();
+
+    /** The rate or the memory for which publishes of this client wait now, or would; else null. */
+    @Nullable
+    Hold publishHold();
 }

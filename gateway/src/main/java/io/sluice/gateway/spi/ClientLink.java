@@ -56,6 +56,9 @@ public interface ClientLink extends ConsumerListener {
 
     default void throttled(Throttling throttling) {}
 
+    /** Told at least once a second while it lasts. It needs {@code Features.HOLDS} in the {@link Login}. */
+    default void held(Hold hold) {}
+
     default void presenceLost(String group, Refusal why) {}
 
     /** @param number behind the address of {@link Operations#openReplies} */

@@ -22,8 +22,16 @@ public final class Refusal extends RuntimeException {
 
     public final RefusalCause why;
 
+    /** Whether a rate of the tenant refused, so that the same request will pass in its turn. */
+    public final boolean ofRate;
+
     public Refusal(ErrorCode code, String reason, long retryAfterMs, RefusalCause why) {
+        this(code, reason, retryAfterMs, why, false);
+    }
+
+    private Refusal(ErrorCode code, String reason, long retryAfterMs, RefusalCause why, boolean ofRate) {
         super(reason, null, false, false);
+        this.ofRate = ofRate;
         this.code = code;
         this.reason = reason;
         this.retryAfterMs = (int) Math.min(Integer.MAX_VALUE, retryAfterMs);
@@ -39,7 +47,9 @@ public final class Refusal extends RuntimeException {
     }
 
     public static Refusal of(Verdict.Refused refused) {
-        return new Refusal(refused.code(), refused.message(), refused.retryAfterMs());
+        boolean ofRate =
+                refused.code() == ErrorCode.THROTTLED && refused.limit().endsWith("erSecond");
+        return new Refusal(refused.code(), refused.message(), refused.retryAfterMs(), RefusalCause.OTHER, ofRate);
     }
 
     public static Refusal of(ShardEvent.Failed failed) {

@@ -71,7 +71,7 @@ public final class ClientTrace {
     /** The client settles a receipt now. Run the result once the shard has applied that. */
     public Runnable settling(byte @Nullable [] note, String group, String queue, SettleReceipts.Action action) {
         TenantTrace own = tenant;
-        if (note == null || own == null) {
+        if (note == null || own == null || action == SettleReceipts.Action.KEEP) {
             return () -> {};
         }
         long nowUs = MessageTracer.nowUs();
@@ -103,7 +103,7 @@ public final class ClientTrace {
             case REQUEUE -> TraceStep.Kind.NACKED;
             case DISCARD -> TraceStep.Kind.DISCARDED;
             case RELEASE -> TraceStep.Kind.RELEASED;
-            case EXTEND -> TraceStep.Kind.EXTENDED;
+            case EXTEND, KEEP -> TraceStep.Kind.EXTENDED;
         };
     }
 }

@@ -414,6 +414,25 @@ final class PartitionedConsumingTest {
     }
 
     @Test
+    void aNackThatWaitsForTheRateOfOperationsDoesNotEndItsConsumer() {
+        define("work", 2);
+        fill(2);
+        PartitionClient client = client().subscribe(2, NONE);
+        Got first = client.read().get(0);
+        away(first.run().partition(), true);
+        client.ack(first);
+        client.send(new Nack(client.handle, Nack.Outcome.RELEASE, 0, Ranges.of(2, 2)));
+        rig.tenants.gate(AdapterRig.ACME).operationWaitNs = 8_000_000_000L;
+        client.send(new SetPrefetch(client.handle, 3, 0));
+        rig.tenants.gate(AdapterRig.ACME).operationWaitNs = 0;
+
+        rig.time.pass(11_000);
+        assertThat(client.link.all(ConsumerClosed.class)).isEmpty();
+        rig.time.pass(5_000);
+        assertThat(client.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    }
+
+    @Test
     void anAckInAShardThatIsAwayDoesNotHoldAReturnedKeyForEver() {
         define("work", 2);
         fill(2);

@@ -17,6 +17,7 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.MessageTracer;
+import io.sluice.metrics.Event;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
@@ -135,6 +136,20 @@ public final class AdapterRig {
         socket.wire.uri = uri;
         protocol.open(loop).accept(socket.wire);
         return socket;
+    }
+
+    /** Gives no publish credit from now on, for so long. */
+    public void holdPublishes(long ms) {
+        FakeGate gate = tenants.gate(ACME);
+        gate.publishWaitNs = 1_000_000_000;
+        time.after(ms, () -> gate.publishWaitNs = 0);
+    }
+
+    /** The texts of the tenant's events about clients that have not waited for a hold. */
+    public List<String> timeouts() {
+        return meters.events().find("acme", event -> event.kind() == Event.Kind.CLIENT_TIMED_OUT, 100).stream()
+                .map(Event::text)
+                .toList();
     }
 
     /** The figures of {@link #JOBS}. */

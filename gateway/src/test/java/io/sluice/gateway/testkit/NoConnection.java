@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.PublishRules;
@@ -110,6 +111,11 @@ public abstract class NoConnection implements ClientConnection {
     @Override
     public BatchRoom batchRoom() {
         return new BatchRoom(Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    @Override
+    public Hold publishHold() {
+        return null;
     }
 
     @Override

@@ -4,12 +4,14 @@ import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.QueueAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The publishes of one client until their outcomes. The id of each {@link HeldPublish} is its {@link Outcome}. */
@@ -20,9 +22,11 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
     private final AdapterSession session;
     private @Nullable HeldPublishers producers;
     private @Nullable BatchSender sender;
+    private @Nullable BatchSender lastUsed;
     private @Nullable Promise<Void> idle;
     private String waitReason = "publishes wait for the log";
     private long openBytes;
+    private OptionalLong drainsSinceNs = OptionalLong.empty();
 
     /** Told once. Outcomes may come out of order, and before the publish returns. */
     public interface Outcome {
@@ -59,6 +63,7 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
     /** The same through a sender that answers to this publisher. */
     public void publish(BatchSender through, String group, HeldPublish publish) {
         openBytes += publish.heldBytes();
+        lastUsed = through;
         through.publish(group, publish);
     }
 
@@ -76,6 +81,21 @@ public final class AdapterPublisher implements HeldPublishers.Answers {
     /** Why publishes last had to wait, for people. */
     public String waitReason() {
         return waitReason;
+    }
+
+    /** The rate or the memory for which its publishes without an outcome wait, or null. */
+    public @Nullable Hold hold() {
+        if (openBytes == 0) {
+            return null;
+        }
+        return lastUsed == null ? session.core.publishHold() : lastUsed.publishHold();
+    }
+
+    /** For a client that has left: whether a hold keeps its last publishes, for {@link Hold#MAX_MS} at most. */
+    public boolean isDrainHeld() {
+        long nowNs = session.services.timers().nowNs();
+        drainsSinceNs = OptionalLong.of(drainsSinceNs.orElse(nowNs));
+        return hold() != null && nowNs - drainsSinceNs.getAsLong() < Hold.MAX_MS * 1_000_000L;
     }
 
     /** Of the publishes without an outcome. */

@@ -5,6 +5,7 @@ import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.ConsumerListener.Run;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
@@ -131,9 +132,20 @@ public final class AdapterSession {
 
     /** The adapter hears nothing more. Publishes that are under way go on. */
     public void end() {
+        if (!ended && !sentAway) {
+            reportIfHeld("a client left");
+        }
         ended = true;
         requests.end();
         List.copyOf(consumers.values()).forEach(AdapterConsumer::flushAcks);
+    }
+
+    /** Leaves an event if the node holds publishes back. @param what the client did, as a clause */
+    public void reportIfHeld(String what) {
+        Hold hold = publisher.hold();
+        if (hold != null) {
+            hold.report(services, core, traits, what);
+        }
     }
 
     /** Whether the node ends the connection, for a reason that no message has caused. */

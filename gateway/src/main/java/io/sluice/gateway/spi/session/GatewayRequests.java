@@ -1,6 +1,7 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * The requests of one connection. AMQP and MQTT have no answer "try again", so requests that are
- * throttled or meet an election are repeated for a while.
+ * throttled or meet an election are repeated: for a rate up to {@link Hold#MAX_MS}, else for 20 s.
  */
 public final class GatewayRequests {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
@@ -33,11 +34,11 @@ public final class GatewayRequests {
 
     /** The future completes during the core's answer, before anything that follows from it. */
     public <T> Future<T> ask(Function<Operations, Future<T>> request) {
-        return patiently(() -> askOnce(request), timers.nowNs());
+        return patiently(() -> askOnce(request), timers.nowNs(), 0);
     }
 
     public Future<Void> administer(Supplier<Future<Verdict>> change) {
-        return patiently(() -> change.get().compose(GatewayRequests::admitted), timers.nowNs());
+        return patiently(() -> change.get().compose(GatewayRequests::admitted), timers.nowNs(), 0);
     }
 
     private static Future<Void> admitted(Verdict verdict) {
@@ -65,17 +66,21 @@ public final class GatewayRequests {
         return askOnce(session -> session.reply(address, message, true));
     }
 
-    private <T> Future<T> patiently(Supplier<Future<T>> attempt, long sinceNs) {
+    /** @param heldMs the time since then that it has waited for a rate */
+    private <T> Future<T> patiently(Supplier<Future<T>> attempt, long sinceNs, long heldMs) {
         if (ended) {
             return closed();
         }
         return attempt.get().recover(cause -> {
             if (cause instanceof Refusal refusal
                     && refusal.code.retryable()
-                    && timers.nowNs() - sinceNs < PATIENCE_NS) {
+                    && heldMs < Hold.MAX_MS
+                    && (refusal.ofRate || timers.nowNs() - sinceNs < PATIENCE_NS + heldMs * 1_000_000)) {
+                long pauseMs = Math.max(LEAST_RETRY_MS, refusal.retryAfterMs);
                 Promise<Void> waited = Promise.promise();
-                timers.after(Math.max(LEAST_RETRY_MS, refusal.retryAfterMs), waited::complete);
-                return waited.future().compose(due -> patiently(attempt, sinceNs));
+                timers.after(pauseMs, waited::complete);
+                return waited.future()
+                        .compose(due -> patiently(attempt, sinceNs, heldMs + (refusal.ofRate ? pauseMs : 0)));
             }
             return Future.failedFuture(cause);
         });

@@ -1,0 +1,88 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.flow.Pace;
+import io.sluice.gateway.spi.Hold;
+import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Held;
+import io.sluice.tenantmanager.api.Verdict;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what holds one session's work back, and tells a client that has asked for it, so that its timeouts stand still.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+final class SessionHolds {
+    /** A shard that has no leader for longer is not electing one: it is gone. */
+    private static final long MAX_ELECTION_NS = 15_000_000_000L;
+
+    private final SessionScope scope;
+    private final Handles<ProducerSession> producers;
+    private final Handles<ClientConsumer> consumers;
+    private boolean awaitsShard;
+    private long awaitsSinceNs;
+
+    SessionHolds(SessionScope scope, Handles<ProducerSession> producers, Handles<ClientConsumer> consumers) {
+        this.scope = scope;
+        this.producers = producers;
+        this.consumers = consumers;
+    }
+
+    /** Call it at least once a second. */
+    void tell(long nowNs) {
+        if (scope.wants(Features.HOLDS) && scope.peer.writable()) {
+            Hold publishes = ofPublishes();
+            tell(publishes == null ? ofOpening(nowNs) : publishes);
+            tell(ofDeliveries());
+        }
+    }
+
+    private void tell(@Nullable Hold hold) {
+        if (hold != null) {
+            scope.link.held(hold);
+        }
+    }
+
+    @Nullable
+    Hold ofPublishes() {
+        if (producers.size() > 0
+                && (scope.flow.gate.nearsPublishRefusal()
+                        || producers.open().stream().anyMatch(ProducerSession::awaitsCredit))) {
+            return of(scope.flow.publishPace, "publish.messagesPerSecond");
+        }
+        Hold rule = ofRule(false);
+        return rule == null && !scope.peer.isRead() ? Hold.ofTenant(Held.MEMORY) : rule;
+    }
+
+    private @Nullable Hold ofDeliveries() {
+        Pace pace = scope.flow.deliverPace;
+        return consumers.size() > 0 && pace.waiting() > 0 ? of(pace, "deliver.messagesPerSecond") : ofRule(true);
+    }
+
+    /** @param usual the limit of a pace that has not paused yet on this event loop */
+    private static Hold of(Pace pace, String usual) {
+        Verdict.Paced reason = pace.reason();
+        return Hold.ofTenant(reason == null ? usual : reason.limit());
+    }
+
+    private @Nullable Hold ofRule(boolean deliveries) {
+        return scope.rules.holds().stream()
+                .filter(hold -> hold.concernsDeliveries() == deliveries)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable Hold ofOpening(long nowNs) {
+        if (producers.opening().isEmpty() && consumers.opening().isEmpty()) {
+            return null;
+        }
+        awaitsSinceNs = awaitsShard ? awaitsSinceNs : nowNs;
+        awaitsShard = true;
+        return nowNs - awaitsSinceNs < MAX_ELECTION_NS ? Hold.ofTenant(Held.ELECTION) : null;
+    }
+
+    /** A shard has opened a producer or a consumer. */
+    void opened() {
+        awaitsShard = false;
+    }
+}

@@ -1,0 +1,43 @@
+package io.sluice.gateway.spi;
+
+import io.sluice.protocol.frame.Held;
+import io.sluice.tenantmanager.api.Principal;
+
+/**
+ * Why the node holds work of a client back. No timeout of ours counts that time (docs/adr/0247).
+ *
+ * @param limit see {@link Held}
+ * @param scope {@code tenant}, or the scope of a rule
+ */
+public record Hold(String limit, String scope) {
+    /** The longest that a node keeps a request, a reply or the publishes of a client that is gone, for a rate. */
+    public static final int MAX_MS = 600_000;
+
+    public static Hold ofTenant(String limit) {
+        return new Hold(limit, "tenant");
+    }
+
+    public boolean concernsDeliveries() {
+        return limit.startsWith("deliver");
+    }
+
+    /** A noun phrase for people. */
+    public String describe() {
+        return limit.equals(Held.MEMORY)
+                ? "the node's memory"
+                : "the limit " + limit + " of the " + scope.replace(':', ' ');
+    }
+
+    /** Leaves the tenant an event about a client that has not waited for its publishes. @param what as a clause */
+    public void report(LoopServices services, ClientConnection client, LinkTraits traits, String what) {
+        Principal who = client.principal();
+        if (who != null) {
+            String remedy = limit.equals(Held.MEMORY) ? "publish less at once" : "raise that limit";
+            services.reportTimeout(
+                    who.tenant(),
+                    traits.protocol() + " client of key " + who.keyName(),
+                    what + " while publishes waited for " + describe() + ": " + remedy
+                            + ", or let the client wait longer for its confirms");
+        }
+    }
+}
