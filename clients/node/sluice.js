@@ -20,6 +20,17 @@ const WINDOW_BYTES = 250_000;
 const SUBSCRIPTION_OPTIONS = 4;
 /** Feature bit of servers that tell which queues have partitions. */
 const PARTITIONS = 1 << 24;
+/** Feature bit of servers that say `held`, and keep leases. */
+const HOLDS = 1 << 26;
+/** How long one `held` counts. The server repeats it each second. */
+const HELD_MS = 2_000;
+/** Without progress, a wait ends after this time even if the server holds it back. */
+const MAX_HOLD_MS = 3_600_000;
+/** A transaction that waits keeps its leases: first after this time, then again and again. */
+const FIRST_KEEP_MS = 100;
+const KEEP_EVERY_MS = 3_000;
+const KEEP_MS = 10_000;
+const REQUEST_MS = 5_000;
 /** A producer that has waited for the server for so long is stalled. */
 const STALLED_MS = 1_000;
 /** So much may wait for silent partitions before `ready` waits for them. */
@@ -192,6 +203,10 @@ class Client {
     this.requests = new Requests(this);
     this.pulls = new Pulls(this);
     this.durabilities = new Map();
+    this.patience = new Patience(this);
+    /** The last message that `close` waits for, once the program has finished its work; and the last such outcome. */
+    this.closeOrder = null;
+    this.closeProgressMs = -Infinity;
   }
 
   /** Publishes a message. Fulfilled once it is on disk. */
@@ -200,18 +215,22 @@ class Client {
     return this.produce({ queue: queueName("queue", queue), ...this.encode(body, rest) }, timeoutMs);
   }
 
-  async produce(message, timeoutMs) {
+  async produce(message, timeoutMs, patient) {
     this.needs({ mandatory: message.mandatory });
-    return this.enqueue(message.queue.split("/")[0], { ...message, op: "publish" }, timeoutMs);
+    return this.enqueue(message.queue.split("/")[0], { ...message, op: "publish" }, timeoutMs, patient);
   }
 
-  /** Fulfilled with the number of the message or transaction, once that is on disk. */
-  enqueue(group, fields, timeoutMs = Infinity) {
+  /**
+   * Fulfilled with the number of the message or transaction, once that is on disk.
+   * @param patient whether the timeout is a default, in which a hold does not count
+   */
+  enqueue(group, fields, timeoutMs = Infinity, patient = false) {
     if (this.ended) {
       throw this.ended;
     }
     return new Promise((resolve, reject) => {
-      const cancel = timeoutMs === Infinity ? doNothing : this.later(timeoutMs, () => this.expire(item));
+      const timers = patient ? this.patience : this;
+      const cancel = timeoutMs === Infinity ? doNothing : timers.later(timeoutMs, () => this.expire(item));
       const item = {
         fields,
         timeoutMs,
@@ -229,7 +248,8 @@ class Client {
     item.expired = true;
     item.owner.withdraw(item);
     const unknown = "the outcome is unknown, and the message may still be stored";
-    item.reject(new SluiceError("TIMEOUT", `no confirm within ${item.timeoutMs} ms: ${unknown}`));
+    const why = this.patience.explain(item.timeoutMs);
+    item.reject(new SluiceError("TIMEOUT", `no confirm within ${item.timeoutMs} ms: ${unknown}${why}`));
     this.progress();
   }
 
@@ -290,7 +310,11 @@ class Client {
     const settle = acked.filter(({ receipt }) => !receipt);
     const receipts = acked.flatMap(({ receipt }) => receipt ?? []);
     const ack = receipts.length ? receipts : undefined;
-    return this.enqueue(group, { op: "transaction", group, settle, ack, publish, mandatory });
+    const outcome = this.enqueue(group, { op: "transaction", group, settle, ack, publish, mandatory });
+    if (ack) {
+      this.pulls.keepUntil(ack, outcome);
+    }
+    return outcome;
   }
 
   transactionMessage(name, message) {
@@ -329,9 +353,11 @@ class Client {
 
   /** Publishes a request. Fulfilled with the first reply. */
   async request(queue, body, options) {
+    const beganMs = performance.now();
     const [reply] = await this.ask(queue, body, { ...checked("request", options, REQUEST_OPTIONS), count: 1 });
     if (!reply) {
-      throw new SluiceError("TIMEOUT", `no reply from ${queue} in time: start a consumer, or raise timeoutMs`);
+      const why = this.patience.explain(performance.now() - beganMs);
+      throw new SluiceError("TIMEOUT", `no reply from ${queue} in time: start a consumer, or raise timeoutMs${why}`);
     }
     return reply;
   }
@@ -341,13 +367,15 @@ class Client {
     return this.ask(queue, body, checked("request", options, REQUEST_OPTIONS));
   }
 
-  ask(queue, body, { count = MAX_REPLIES, timeoutMs = 5_000, ...options }) {
+  ask(queue, body, { count = MAX_REPLIES, timeoutMs: givenMs, ...options }) {
     const message = { queue: queueName("queue", queue), ...this.encode(body, options) };
     if (this.ended) {
       throw this.ended;
     }
-    const publish = (to) => this.produce({ ...message, headers: { ...message.headers, "reply-to": to } }, timeoutMs);
-    return this.requests.ask(publish, count, timeoutMs);
+    const [timeoutMs, patient] = [givenMs ?? REQUEST_MS, givenMs === undefined];
+    const publish = (to) =>
+      this.produce({ ...message, headers: { ...message.headers, "reply-to": to } }, timeoutMs, patient);
+    return this.requests.ask(publish, count, timeoutMs, patient);
   }
 
   /** Answers a request, at most once. */
@@ -489,13 +517,29 @@ class Client {
     });
   }
 
+  /** Whether `close` waits for something that the server can hold back. Endless publishing must not keep it. */
+  owesOutcomes() {
+    const isOwed = ({ order, expired }) => !expired && order <= (this.closeOrder ?? Infinity);
+    const owes = ({ waiting, sent, again = [] }) => [...waiting, ...(sent?.values() ?? []), ...again].some(isOwed);
+    return this.pulls.settling.size > 0 || [...this.routers.values(), ...this.producers.values()].some(owes);
+  }
+
+  /** As `later`, for the timeout of a `close`. By default it does not count the wait for publishes that get on. */
+  afterClosingTime(timeoutMs, task, alsoAtEnd = false) {
+    const work = { isExcused: () => this.owesOutcomes(), progressMs: () => this.closeProgressMs };
+    return timeoutMs === undefined
+      ? this.patience.later(CLOSING_MS, task, alsoAtEnd, work)
+      : this.later(timeoutMs, task, alsoAtEnd);
+  }
+
   async leave(timeoutMs) {
-    const timeout = this.pause(timeoutMs ?? CLOSING_MS);
+    const timeout = new Promise((done) => this.afterClosingTime(timeoutMs, done, true));
     this.warnIfHeldUp(() => timeoutMs === undefined && this.isHeldUp());
     const consumed = [...this.consumers.values()].map((consumer) => consumer.stopTaking());
     await Promise.race([timeout, Promise.all([...consumed, this.pulls.drain()])]);
     this.consumers.forEach((consumer) => consumer.giveUp());
     this.pulls.giveUp();
+    this.closeOrder = this.lastOrder;
     await Promise.race([timeout, this.when((producer) => producer.isDone())]);
     await Promise.race([timeout, Promise.allSettled(this.pulls.settling)]);
     if (this.socket) {
@@ -563,7 +607,7 @@ class Client {
         const fail = (reason) => reject(unavailable(reason));
         cancel = this.later(CONNECT_TIMEOUT_MS, () => fail(`no answer within ${CONNECT_TIMEOUT_MS} ms`), true);
         const hello = { op: "connect", tenant: this.tenant, key, client: this.name, resumeToken: this.resumeToken };
-        const wishes = { durability: true, partitions: this.asksForPartitions };
+        const wishes = { durability: true, partitions: this.asksForPartitions, holds: true };
         socket.onopen = () => socket.send(JSON.stringify({ ...hello, ...wishes }));
         // Some platforms close without an error, some fail without a close.
         socket.onerror = ({ message }) =>
@@ -644,6 +688,7 @@ class Client {
       abandon(this.socket);
       this.socket = null;
       this.consumersByHandle.clear();
+      this.patience.disconnected();
       this.requests.disconnected();
       this.pulls.disconnected();
       this.producers.forEach((producer) => producer.disconnected());
@@ -707,6 +752,7 @@ class Client {
   received(message) {
     // Ids are "publish GROUP SEQUENCE", "open GROUP", "subscribe NUMBER" and "pull NUMBER".
     const [request, name, number] = String(message.id ?? "").split(" ");
+    this.patience.heard(message);
     if (request === "pull") {
       return this.pulls.answered(message);
     }
@@ -753,7 +799,7 @@ class Client {
           return this.requests.failAll(error);
         }
         return request === "subscribe" ? consumer?.refused(error) : this.onError(error);
-      default: // "heartbeat", or what a newer server says.
+      default: // "heartbeat", "held", or what a newer server says.
     }
   }
 
@@ -784,26 +830,89 @@ class Client {
   }
 }
 
+/** Times the default waits. One ends when its whole timeout has passed without progress, and without a hold. */
+class Patience {
+  constructor(client) {
+    Object.assign(this, { client, heldUntilMs: -Infinity, reason: "" });
+  }
+
+  /** A refusal is a hold if it names a rate. Others, as for a full disk, may never pass. */
+  heard({ op, limit, scope, waitMs, message, retryAfterMs }) {
+    if (op === "held" || (op === "throttled" && waitMs > 0)) {
+      this.held(limit, scope, op === "held" || this.client.features & HOLDS ? 0 : waitMs);
+    } else if (retryAfterMs > 0) {
+      const [, rate] = /limit '([a-z]+\.[a-zA-Z]*erSecond)'/.exec(message) ?? [];
+      rate && this.held(rate, "", retryAfterMs);
+    }
+  }
+
+  held(limit, scope, waitMs) {
+    if (!limit.startsWith("deliver")) {
+      const of = scope ? ` of the ${scope.replace(":", " ")}` : "";
+      this.reason = limit.includes(".") ? `the limit ${limit}${of}` : `the server's ${limit}`;
+      this.heldUntilMs = Math.max(this.heldUntilMs, performance.now() + waitMs + HELD_MS);
+    }
+  }
+
+  disconnected() {
+    this.heldUntilMs = Math.min(this.heldUntilMs, performance.now());
+  }
+
+  /** For the end of an error's text: what has held this client back within so many ms, or an empty text. */
+  explain(withinMs) {
+    return this.heldUntilMs > performance.now() - withinMs ? `; this client was held back by ${this.reason}` : "";
+  }
+
+  /** As the client's `later`. A hold counts while `isExcused`. `progressMs` tells when the work last got on. */
+  later(ms, task, alsoAtEnd = false, { isExcused = () => true, progressMs = () => -Infinity } = {}) {
+    const beganMs = performance.now();
+    let heldMs = beganMs;
+    let cancel = doNothing;
+    const look = () => {
+      const nowMs = performance.now();
+      const sinceMs = Math.max(beganMs, progressMs());
+      heldMs = this.heldUntilMs > heldMs && isExcused() ? Math.min(nowMs, this.heldUntilMs) : heldMs;
+      const leftMs = Math.max(sinceMs, Math.min(heldMs, sinceMs + MAX_HOLD_MS)) + ms - nowMs;
+      if (leftMs > 0 && !this.client.ended) {
+        cancel = this.client.later(Math.min(leftMs, HELD_MS / 2), look, alsoAtEnd);
+      } else if (alsoAtEnd || !this.client.ended) {
+        task();
+      }
+    };
+    look();
+    return () => cancel();
+  }
+}
+
 /** Requests that wait for replies. Their address ends with its connection, so those that were published fail then. */
 class Requests {
   constructor(client) {
     Object.assign(this, { client, waiting: new Map(), lastNumber: 0, address: null, opening: false });
   }
 
-  ask(publish, count, timeoutMs) {
+  /** @param patient whether the time for the replies begins when the request is stored */
+  ask(publish, count, timeoutMs, patient) {
+    const { client } = this;
     return new Promise((resolve, reject) => {
       const number = ++this.lastNumber;
       const replies = [];
       const finish = (error) => {
-        clearTimeout(timer);
+        cancel();
         this.waiting.delete(number);
         error ? reject(error) : resolve(replies);
       };
       const unsent = () => new SluiceError("UNAVAILABLE", `the request could not be sent within ${timeoutMs} ms`);
-      const timer = setTimeout(() => finish(this.address ? null : unsent()), timeoutMs);
+      const late = () => finish(this.address ? null : unsent());
+      let cancel = (patient ? client.patience : client).later(timeoutMs, late);
+      const stored = () => {
+        if (patient && this.waiting.has(number)) {
+          cancel();
+          cancel = client.later(timeoutMs, late);
+        }
+      };
       // The timer above reports the timeout. That of the publish only keeps it from going out later.
       const failed = (error) => error.code === "TIMEOUT" || finish(error);
-      const send = () => publish(`${this.address}.${number}`).catch(failed);
+      const send = () => publish(`${this.address}.${number}`).then(stored, failed);
       this.waiting.set(number, { count, replies, finish, send });
       this.address ? send() : this.open();
     });
@@ -900,6 +1009,19 @@ class Pulls {
     return message;
   }
 
+  /** Keeps the leases of what a transaction acks until its outcome, since it may wait for a rate. */
+  keepUntil(receipts, outcome) {
+    const { client } = this;
+    const keep = () => {
+      if (client.features & HOLDS) {
+        client.send({ op: "settleReceipts", id: "pull 0", action: "keep", delayMs: KEEP_MS, receipts });
+      }
+      cancel = client.later(KEEP_EVERY_MS, keep);
+    };
+    let cancel = client.later(FIRST_KEEP_MS, keep);
+    void outcome.catch(doNothing).then(() => cancel());
+  }
+
   /** Lets `close` wait for a message for so long from now. */
   hold(receipt, ms) {
     this.held.get(receipt)?.();
@@ -932,7 +1054,7 @@ class Pulls {
   }
 
   settle(request) {
-    const outcome = this.retry(() => this.ask(request), performance.now())
+    const outcome = this.retry(() => this.ask(request), performance.now(), true)
       .then(({ states: [state] }) => {
         if (state === "invalid") {
           throw new SluiceError("FORBIDDEN", "the receipt is not valid: check that the key may consume its queue");
@@ -944,12 +1066,14 @@ class Pulls {
     return outcome;
   }
 
-  /** Repeats an attempt whose failure may pass, until some time after `untilMs`. */
-  async retry(attempt, untilMs) {
+  /** Repeats an attempt whose failure may pass, until some time after `untilMs`. A settlement outlasts throttling. */
+  async retry(attempt, untilMs, settles = false) {
+    const lastMs = untilMs + MAX_HOLD_MS;
     for (let failures = 0; ; failures++) {
       try {
         return await attempt();
       } catch (error) {
+        untilMs = settles && error.code === "THROTTLED" ? Math.min(performance.now(), lastMs) : untilMs;
         if (this.client.ended || !error.retryable || performance.now() > untilMs + CONNECT_TIMEOUT_MS) {
           throw this.client.ended ?? error;
         }
@@ -1395,7 +1519,10 @@ class Producer {
   confirmed(sequence) {
     this.failures = 0;
     this.window = Math.min(2 * this.window, this.client.maxInFlight);
-    this.take([sequence]).forEach((item) => item.resolve(sequence));
+    for (const item of this.take([sequence])) {
+      this.client.closeProgressMs = item.order <= this.client.closeOrder ? this.sinceMs : this.client.closeProgressMs;
+      item.resolve(sequence);
+    }
     this.client.progress();
   }
 
@@ -1792,7 +1919,7 @@ class Consumer {
     // By default a job may take any time, but not once its message is settled: its handler may be awaiting this.
     const onlySettled = timeoutMs === undefined && this.autoAck;
     if (timeoutMs !== Infinity) {
-      void this.closed.then(this.client.later(timeoutMs ?? CLOSING_MS, () => this.giveUp(onlySettled)));
+      void this.closed.then(this.client.afterClosingTime(timeoutMs, () => this.giveUp(onlySettled)));
     }
     return this.stopTaking();
   }

@@ -59,6 +59,11 @@ __all__ = [
 ]
 __version__ = "0.6.0"
 
+
+class _Usual(float):
+    """A timeout that the caller has not given. It does not count the time in which the server holds the client back."""
+
+
 SUBPROTOCOL = "sluice.v1.json"
 CONNECT_TIMEOUT_S = 10
 CLOSE_TIMEOUT_S = 2
@@ -99,8 +104,18 @@ MAX_HANDLER_THREADS = 1_000
 MOST_PUBLISH_PAUSE_S = 1
 # How long ``close`` waits for unfinished work, unless it is given a timeout.
 CLOSING_S = 30
-# The same as a default argument, which ``is`` tells from a timeout that the caller gave.
-_USUAL_TIMEOUT_S = float(CLOSING_S)
+_USUAL_TIMEOUT_S = _Usual(CLOSING_S)
+_USUAL_REQUEST_S = _Usual(5)
+# Feature bit of servers that say ``held``, and keep leases.
+_HOLDS = 1 << 26
+# How long one ``held`` counts. The server repeats it each second.
+_HELD_S = 2
+# Without progress, a wait ends after this time even if the server holds it back.
+_MAX_HOLD_S = 3_600
+# A transaction that waits keeps its leases: first after this time, then again and again.
+_FIRST_KEEP_S = 0.1
+_KEEP_EVERY_S = 3
+_KEEP_MS = 10_000
 # A ``close`` that waits for the program for so long gets a warning, unless it was given a timeout.
 SLOW_CLOSE_S = 2
 # Nothing signals that the program has dropped a message, or that a thread has ended. So ``close`` looks so often.
@@ -227,6 +242,10 @@ class Client:
         self._closing = None
         self._close_timeout = None
         self._close_expired = self._loop.create_future()
+        # The last message that ``close`` waits for, once the program has finished its work; and the last such outcome.
+        self._close_order = None
+        self._close_progress_s = -math.inf
+        self._patience = _Patience(self)
         # Whether the loop is that of a blocking client, and not the program's.
         self._owns_loop = False
         self._stall_warning = ""
@@ -386,6 +405,8 @@ class Client:
             self._on_loop(_fail, done, SluiceError("CONFLICT", problem))
         else:
             self._on_loop(self._enqueue, request["group"], request, math.inf, done)
+            if request.get("ack"):
+                self._on_loop(self._pulls.keep_until, request["ack"], done, _FIRST_KEEP_S)
         return outcome
 
     def _produce(self, group: str, fields: dict, timeout_ms: float) -> asyncio.Future:
@@ -401,10 +422,14 @@ class Client:
             return
         self._last_order += 1
         item = _Item(fields, done, self._last_order)
-        timer = timeout_ms < math.inf and self._loop.call_later(timeout_ms / 1000, _time_out, done, timeout_ms)
+        timer = timeout_ms < math.inf and self._loop.call_later(timeout_ms / 1000, self._time_out, done, timeout_ms)
         done.add_done_callback(lambda _: self._withdraw(item, timer))
         is_routed = self._forget_producer and "~" not in group
         (self._router_of(group) if is_routed else self._producer_of(group)).add(item)
+
+    def _time_out(self, done: asyncio.Future, timeout_ms: float) -> None:
+        problem = f"no confirm within {timeout_ms} ms, so the outcome is unknown: the message may still be stored"
+        _fail(done, SluiceError("TIMEOUT", problem + self._patience.explain(timeout_ms / 1000)))
 
     def _withdraw(self, item: _Item, timer: asyncio.TimerHandle | Literal[False]) -> None:
         """Forgets a publish that nobody waits for. One that has a sequence keeps it, and is sent until it is used."""
@@ -455,24 +480,27 @@ class Client:
         else:
             _call_soon(self._loop, task, *arguments)
 
-    async def request(self, queue: str, body: Any, *, timeout: float = 5, **options: object) -> Reply:
+    async def request(self, queue: str, body: Any, *, timeout: float = _USUAL_REQUEST_S, **options: object) -> Reply:
         """Publishes a request, and returns the first reply. Raises TIMEOUT if none comes within so many seconds.
 
+        :param timeout: by default 5 s from the time at which the request is stored
         :param options: those of ``publish``
         """
         replies = await self.request_many(queue, body, count=1, timeout=timeout, **options)
         if not replies:
-            raise SluiceError("TIMEOUT", f"no reply from {queue} in {timeout} s: start a consumer, or raise timeout")
+            problem = f"no reply from {queue} in {float(timeout):g} s: start a consumer, or raise timeout"
+            raise SluiceError("TIMEOUT", problem + self._patience.explain(float(timeout)))
         return replies[0]
 
     async def request_many(
-        self, queue: str, body: Any, *, count: int = MAX_REPLIES, timeout: float = 5, **options: object
+        self, queue: str, body: Any, *, count: int = MAX_REPLIES, timeout: float = _USUAL_REQUEST_S, **options: object
     ) -> list[Reply]:
         """As ``request``, but returns ``count`` replies, or fewer or none when the time is over."""
         if self._ended:
             raise self._ended
         count = _whole("count", count, 1, MAX_REPLIES)
-        timeout = _number("timeout", timeout, math.ulp(0), 86_400, "seconds above 0, and at most a day")
+        if not isinstance(timeout, _Usual):
+            timeout = _number("timeout", timeout, math.ulp(0), 86_400, "seconds above 0, and at most a day")
         group, fields, timeout_ms = self._encode(queue, body, **options)
 
         def publish(to: str) -> asyncio.Future:
@@ -697,6 +725,7 @@ class Client:
         What has no outcome after the timeout (in seconds, None for none) fails. Called by a handler or in a loop, it
         returns at once: the client closes when that message is finished, and the timeout begins then. That holds only
         for their own task or thread: through another task, as ``wait_for`` may make one, they wait until the timeout.
+        The default timeout does not count the time in which the server holds publishes back.
         """
         timeout = self._closing_time(timeout)
         self._pulls.drop(_caller())
@@ -704,9 +733,10 @@ class Client:
 
     def _closing_time(self, timeout: float | None) -> float:
         """A caller that gives a timeout expects to wait, and gets no warning."""
+        if isinstance(timeout, _Usual):
+            return timeout
         seconds = _close_timeout(timeout)
-        if timeout is not _USUAL_TIMEOUT_S:
-            self._warns_of_close = False
+        self._warns_of_close = False
         return seconds
 
     async def _close(self, timeout: float, interrupts: bool = False) -> bool:
@@ -724,7 +754,10 @@ class Client:
             own._after.append(self._start_close_timer)
             return False
         if self._pulls.held_by(_caller()):
-            await asyncio.wait([self._when(lambda each: each.is_idle())], timeout=_or_none(self._close_timeout))
+            late = self._loop.create_future()
+            self._finish_after(self._close_timeout, late)
+            await asyncio.wait([self._when(lambda each: each.is_idle()), late], return_when=asyncio.FIRST_COMPLETED)
+            _finish(late)
             return False
         self._start_close_timer()
         if interrupts and any(consumer._settles_later() for consumer in self._consumers.values()):
@@ -745,8 +778,20 @@ class Client:
         await asyncio.wait([closed])
 
     def _start_close_timer(self) -> None:
-        if self._close_timeout < math.inf and not self._ended:
-            self._later(self._close_timeout, lambda: _finish(self._close_expired))
+        self._finish_after(self._close_timeout, self._close_expired)
+
+    def _finish_after(self, timeout: float, late: asyncio.Future) -> None:
+        """Times a ``close``."""
+        if timeout < math.inf and not self._ended:
+            self._patience.finish_after(timeout, late, self._owes_outcomes, lambda: self._close_progress_s)
+
+    def _owes_outcomes(self) -> bool:
+        """Whether ``close`` waits for something that the server can hold back. Endless publishing must not keep it."""
+        last = math.inf if self._close_order is None else self._close_order
+        lines = [each.waiting.values() for each in [*self._routers.values(), *self._producers.values()]]
+        lines += [line for each in self._producers.values() for line in (each.sent.values(), each.again)]
+        owed = (item.order <= last and not item.done.done() for line in lines for item in line)
+        return bool(self._pulls.settling) or any(owed)
 
     def _drop_callers_messages(self) -> None:
         """The caller is through with this client, so it will not come back to its loops and received messages."""
@@ -776,6 +821,7 @@ class Client:
             await asyncio.shield(consumer._closed)
         while self._pulls.in_hand() and not self._ended:
             await asyncio.sleep(POLL_S)
+        self._close_order = self._last_order
         await self._when(lambda each: each.is_idle())
         if self._pulls.settling:
             await asyncio.wait(self._pulls.settling)
@@ -872,6 +918,7 @@ class Client:
                 raise SluiceError("UNAVAILABLE", "another connection was faster")
             hello = {"op": "connect", "tenant": self._tenant, "key": key, "client": self._name, "durability": True}
             hello["partitions"] = self._asks_for_partitions
+            hello["holds"] = True
             hello["heartbeatMs"] = self._asked_heartbeat_ms or 0
             await socket.send(json.dumps({**hello, "resumeToken": self._resume_token}))
             return socket, json.loads(await socket.recv())
@@ -953,6 +1000,7 @@ class Client:
             self._socket = None
             self._consumers_by_handle.clear()
             self._requests.disconnected()
+            self._patience.disconnected()
             self._pulls.disconnected()
             for producer in self._producers.values():
                 producer.disconnected()
@@ -1011,6 +1059,7 @@ class Client:
 
     def _received(self, message):
         # Ids are "publish GROUP SEQUENCE", "open GROUP", "subscribe NUMBER" and "pull NUMBER".
+        self._patience.heard(message)
         op = message["op"]
         request, name, number = (str(message.get("id", "")).split(" ") + ["", ""])[:3]
         error = _error_of(message) if "code" in message else None
@@ -1077,6 +1126,65 @@ class Client:
         self._later(seconds, lambda: task() if self._socket is socket else None)
 
 
+class _Patience:
+    """Times waits. A usual one ends when its whole timeout has passed without progress, and without a hold."""
+
+    def __init__(self, client: Client) -> None:
+        self.client = client
+        self.held_until_s = -math.inf
+        self.reason = ""
+
+    def heard(self, message: dict) -> None:
+        """A refusal is a hold if it names a rate. Others, as for a full disk, may never pass."""
+        if message["op"] == "held" or (message["op"] == "throttled" and message["waitMs"] > 0):
+            wait_ms = 0 if self.client._features & _HOLDS else message.get("waitMs", 0)
+            self.held(message["limit"], message["scope"], wait_ms)
+        elif message.get("retryAfterMs") and (rate := re.search(r"limit '(\w+\.\w*erSecond)'", message["message"])):
+            self.held(rate[1], "", message["retryAfterMs"])
+
+    def held(self, limit: str, scope: str, wait_ms: float) -> None:
+        if not limit.startswith("deliver"):
+            owner = f" of the {scope.replace(':', ' ')}" if scope else ""
+            self.reason = f"the limit {limit}{owner}" if "." in limit else f"the server's {limit}"
+            self.held_until_s = max(self.held_until_s, time.monotonic() + wait_ms / 1000 + _HELD_S)
+
+    def disconnected(self) -> None:
+        self.held_until_s = min(self.held_until_s, time.monotonic())
+
+    def explain(self, within_s: float) -> str:
+        """For the end of an error's text: what has held this client back within so many seconds, or an empty text."""
+        was_held = self.held_until_s > time.monotonic() - within_s
+        return f"; this client was held back by {self.reason}" if was_held else ""
+
+    def finish_after(
+        self,
+        timeout: float,
+        late: asyncio.Future,
+        is_excused: Callable[[], bool] = lambda: True,
+        progress_s: Callable[[], float] = lambda: -math.inf,
+    ) -> None:
+        """Finishes the future when the time is over, unless it is done before.
+
+        :param is_excused: whether a hold concerns this wait now
+        :param progress_s: when its work last got on
+        """
+        began_s = held_s = time.monotonic()
+
+        def look() -> None:
+            nonlocal held_s
+            now_s, since_s = time.monotonic(), began_s
+            if isinstance(timeout, _Usual):
+                since_s = max(began_s, progress_s())
+                held_s = min(now_s, self.held_until_s) if self.held_until_s > held_s and is_excused() else held_s
+            left_s = max(since_s, min(held_s, since_s + _MAX_HOLD_S)) + timeout - now_s
+            if left_s <= 0:
+                _finish(late)
+            elif not late.done():
+                self.client._later(min(left_s, _HELD_S / 2), look)
+
+        self.client._later(min(timeout, _HELD_S / 2), look)
+
+
 class _Requests:
     """Requests that wait for replies. Their address ends with its connection, so published ones fail then."""
 
@@ -1090,19 +1198,31 @@ class _Requests:
     async def ask(self, publish: Callable[[str], asyncio.Future], count: int, timeout: float) -> list[Reply]:
         self.last_number = number = self.last_number + 1
         request = SimpleNamespace(publish=publish, count=count, replies=[], done=self.client._loop.create_future())
+        request.stored = self.client._loop.create_future()
         self.waiting[number] = request
         try:
             if self.address:
                 self.send(number, request)
             else:
                 self.open()
-            await asyncio.wait_for(request.done, timeout)
+            is_stored = not isinstance(timeout, _Usual) or await self.await_stored(request, timeout)
+            await asyncio.wait_for(request.done, timeout if is_stored else 0)
         except asyncio.TimeoutError:
             if not self.address:
                 raise SluiceError("UNAVAILABLE", f"the request could not be sent within {timeout} s") from None
         finally:
             del self.waiting[number]
         return request.replies
+
+    async def await_stored(self, request: SimpleNamespace, timeout: float) -> bool:
+        """Returns whether the request was stored, or has ended, in time."""
+        late = self.client._loop.create_future()
+        self.client._patience.finish_after(timeout, late)
+        try:
+            await asyncio.wait([request.stored, request.done, late], return_when=asyncio.FIRST_COMPLETED)
+            return not late.done()
+        finally:
+            _finish(late)
 
     def open(self) -> None:
         if self.client._socket and not self.opening and self.waiting:
@@ -1116,6 +1236,7 @@ class _Requests:
             _fail(request.done, error)
         else:
             published.add_done_callback(lambda done: done.exception() and _fail(request.done, done.exception()))
+            published.add_done_callback(lambda _: _finish(request.stored))
 
     def received(self, message: dict) -> None:
         if message["op"] == "error":
@@ -1173,6 +1294,18 @@ class _Pulls:
             if message._owner is owner:
                 del self.held[message.receipt]
 
+    def keep_until(self, receipts: list[str], outcome: asyncio.Future, pause_s: float) -> None:
+        """Keeps the leases of what a transaction acks until its outcome, since it may wait for a rate."""
+
+        def keep() -> None:
+            if not outcome.done():
+                if self.client._features & _HOLDS:
+                    fields = {"action": "keep", "delayMs": _KEEP_MS, "receipts": receipts}
+                    self.client._send({"op": "settleReceipts", "id": "pull 0", **fields})
+                self.keep_until(receipts, outcome, _KEEP_EVERY_S)
+
+        self.client._later(pause_s, keep)
+
     def settled(self, receipts: Iterable[str]) -> None:
         for receipt in receipts:
             self.held.pop(receipt, None)
@@ -1221,12 +1354,17 @@ class _Pulls:
         return task
 
     async def retry(self, attempt: Callable[[], Awaitable], until_s: float, receives: bool = False) -> Any:
-        """Repeats an attempt whose failure may pass, until some time after ``until_s``."""
-        failures = 0
+        """Repeats an attempt whose failure may pass, until some time after ``until_s``.
+
+        A settlement outlasts throttling.
+        """
+        failures, last_s = 0, until_s + _MAX_HOLD_S
         while True:
             try:
                 return await attempt()
             except SluiceError as error:
+                if error.code == "THROTTLED" and not receives:
+                    until_s = min(time.monotonic(), last_s)
                 stopped = self.client._ended or (receives and self.client._closing)
                 if stopped or not error.retryable or time.monotonic() > until_s + CONNECT_TIMEOUT_S:
                     raise self.client._ended or error from None
@@ -1662,6 +1800,8 @@ class _Producer:
         self.failures = 0
         self.window = min(2 * self.window, self.client._max_in_flight)
         for item in self.take([sequence]):
+            if item.order <= (self.client._close_order or 0):
+                self.client._close_progress_s = self.since_s
             _finish(item.done, item.number if item.router and item.router.was_divided else sequence)
         self.client._progress_soon()
 
@@ -2458,7 +2598,7 @@ class BlockingClient:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._close(CLOSING_S, through=True)
+        self._close(_USUAL_TIMEOUT_S, through=True)
 
     def publish(self, queue: str, body: Any, **options: Any) -> int:
         """Returns the message's number once it is on disk."""
@@ -2542,8 +2682,8 @@ class BlockingClient:
         """Also cuts short a ``close`` that has returned early: no handler or loop runs any more."""
         client = self._client
         if self._thread.is_running():
-            _call_soon(client._loop, client._later, CLOSE_TIMEOUT_S, lambda: _finish(client._close_expired))
-        self._close(CLOSE_TIMEOUT_S, through=True)
+            _call_soon(client._loop, client._finish_after, _Usual(CLOSE_TIMEOUT_S), client._close_expired)
+        self._close(_Usual(CLOSE_TIMEOUT_S), through=True)
 
     def _closed(self, _: object) -> None:
         self._thread.stop()
@@ -2982,15 +3122,6 @@ def _is_final(error):
 
 def _closed_error() -> SluiceError:
     return SluiceError("UNAVAILABLE", "the client was closed")
-
-
-def _time_out(done: asyncio.Future, timeout_ms: float) -> None:
-    problem = f"no confirm within {timeout_ms} ms, so the outcome is unknown: the message may still be stored"
-    _fail(done, SluiceError("TIMEOUT", problem))
-
-
-def _or_none(seconds: float) -> float | None:
-    return seconds if seconds < math.inf else None
 
 
 def _call_soon(loop: asyncio.AbstractEventLoop, task: Callable, *arguments: object) -> None:

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>One client at a time holds the current value as an unacked message. Each transaction acks that message and
  * publishes the next value. So the server refuses the transactions of a former holder.
  *
- * <p>Methods block for up to a minute, and throw {@link SluiceException}. After a failure, close the checkpoint and
- * open it again: its value tells whether the last transaction was stored. <em>Confined to:</em> one thread at a time.
+ * <p>Methods block for up to a minute, not counting the time in which the server holds the client back, and throw
+ * {@link SluiceException}. After a failure, close the checkpoint and open it again: its value tells whether the last
+ * transaction was stored. <em>Confined to:</em> one thread at a time.
  */
 public final class Checkpoint implements AutoCloseable {
     /** Most messages beside the value in one transaction. */
@@ -37,6 +38,7 @@ public final class Checkpoint implements AutoCloseable {
     private static final Set<ErrorCode> REFUSALS =
             Set.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.THROTTLED, ErrorCode.TOO_LARGE, ErrorCode.FORBIDDEN);
 
+    private final SluiceClient client;
     private final String queue;
     private final String id;
     private final BlockingQueue<Delivery> arrivals = new LinkedBlockingQueue<>();
@@ -50,6 +52,7 @@ public final class Checkpoint implements AutoCloseable {
     private String stored = "";
 
     private Checkpoint(SluiceClient client, String queue, String id, String filter) {
+        this.client = client;
         this.queue = queue;
         this.id = id;
         ConsumerOptions alone = ConsumerOptions.DEFAULT
@@ -74,9 +77,11 @@ public final class Checkpoint implements AutoCloseable {
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
-        confirm(client.transaction()
-                .publish(queue, Message.of(token() + " ").withKey(id))
-                .commit());
+        confirm(
+                client,
+                client.transaction()
+                        .publish(queue, Message.of(token() + " ").withKey(id))
+                        .commit());
         return id;
     }
 
@@ -96,15 +101,19 @@ public final class Checkpoint implements AutoCloseable {
             // Keys take turns. So a checkpoint that is only slow arrives before another key has arrived three times.
             String marker = id + ".probe";
             for (int turn = 0; turn < 3 && (next == null || !next.key().equals(id)); turn++) {
-                confirm(acking(client, next)
-                        .publish(queue, Message.of("?").withKey(marker))
-                        .commit());
+                confirm(
+                        client,
+                        acking(client, next)
+                                .publish(queue, Message.of("?").withKey(marker))
+                                .commit());
                 next = probe.nextAfter(next);
             }
             boolean gone = next != null && next.key().equals(marker);
             Transaction last =
                     acking(client, next).publish(queue, Message.of("").withKey(marker));
-            confirm((gone ? last.publish(queue, Message.of(token() + " ").withKey(id)) : last).commit());
+            confirm(
+                    client,
+                    (gone ? last.publish(queue, Message.of(token() + " ").withKey(id)) : last).commit());
             return gone;
         }
     }
@@ -143,7 +152,9 @@ public final class Checkpoint implements AutoCloseable {
 
     /** Deletes a checkpoint that nobody holds or will open again. */
     public static void delete(SluiceClient client, String queue, String id) throws InterruptedException {
-        confirm(client.transaction().publish(queue, Message.of("").withKey(id)).commit());
+        confirm(
+                client,
+                client.transaction().publish(queue, Message.of("").withKey(id)).commit());
     }
 
     /**
@@ -209,7 +220,7 @@ public final class Checkpoint implements AutoCloseable {
             return;
         }
         try {
-            confirm(outcome);
+            confirm(client, outcome);
         } catch (SluiceException e) {
             if (acked != null && REFUSALS.contains(e.code())) {
                 held = acked;
@@ -228,7 +239,8 @@ public final class Checkpoint implements AutoCloseable {
     }
 
     private @Nullable Delivery next() throws InterruptedException {
-        for (long waitedMs = 0; waitedMs < WAIT_MS; waitedMs += POLL_MS) {
+        Patience.Wait wait = client.session().patience().begin(WAIT_MS, Patience.Awaited.DELIVERY);
+        while (wait.stepMs() > 0) {
             Delivery next = arrivals.poll(POLL_MS, TimeUnit.MILLISECONDS);
             if (next != null) {
                 return next;
@@ -239,12 +251,14 @@ public final class Checkpoint implements AutoCloseable {
         return null;
     }
 
-    private static void confirm(CompletableFuture<Confirmation> outcome) throws InterruptedException {
+    private static void confirm(SluiceClient client, CompletableFuture<Confirmation> outcome)
+            throws InterruptedException {
         try {
-            outcome.get(WAIT_MS, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            throw new SluiceException(ErrorCode.UNAVAILABLE, "no confirm within " + WAIT_MS + " ms");
+            client.session().patience().limit(outcome, WAIT_MS).get();
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException late) {
+                throw new SluiceException(ErrorCode.UNAVAILABLE, "no confirm " + late.getMessage());
+            }
             throw e.getCause() instanceof PublishRejectedException rejected
                     ? new SluiceException(rejected.code(), rejected.reason())
                     : new SluiceException(ErrorCode.INTERNAL, String.valueOf(e.getCause()));

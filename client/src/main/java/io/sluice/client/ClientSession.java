@@ -6,11 +6,13 @@ import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Close;
 import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.protocol.frame.GroupDurability;
 import io.sluice.protocol.frame.GroupPartitions;
 import io.sluice.protocol.frame.Heartbeat;
+import io.sluice.protocol.frame.Held;
 import io.sluice.protocol.frame.LeaderHint;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.protocol.frame.RepliesOpened;
@@ -48,11 +50,13 @@ final class ClientSession {
     private final Vertx vertx;
     private final Context loop;
     private final Callbacks callbacks;
+    private final Patience patience;
     private final Dialer dialer;
     private final NodeRotation endpoints;
     private final JitteredBackoff backoff;
     private final Router router = new Router();
     private final ReplyChannel replies = new ReplyChannel(this);
+    private final ReceiptChannel receipts = new ReceiptChannel(this);
     private final Map<String, Durability> durabilities = new ConcurrentHashMap<>();
     private final Set<Channel> channels = new LinkedHashSet<>();
     private final Map<Integer, PendingRequest> requests = new HashMap<>();
@@ -72,7 +76,8 @@ final class ClientSession {
     private volatile long features;
     private volatile int maxMessageBytes = Integer.MAX_VALUE;
 
-    ClientSession(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks) {
+    ClientSession(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks, Patience patience) {
+        this.patience = patience;
         this.options = options;
         this.vertx = vertx;
         this.loop = loop;
@@ -132,6 +137,11 @@ final class ClientSession {
                 + ": upgrade all its nodes and raise a held format version, then connect again";
     }
 
+    /** Any thread. */
+    Patience patience() {
+        return patience;
+    }
+
     Router router() {
         return router;
     }
@@ -149,6 +159,11 @@ final class ClientSession {
     /** Any thread. */
     ReplyChannel replies() {
         return replies;
+    }
+
+    /** Any thread. */
+    ReceiptChannel receipts() {
+        return receipts;
     }
 
     /** Any thread: what the server last said of the group. */
@@ -331,6 +346,7 @@ final class ClientSession {
             case GOAWAY -> goAway((GoAway) frame);
             case LEADER_HINT -> follow((LeaderHint) frame);
             case THROTTLED -> throttled((Throttled) frame);
+            case HELD -> patience.held(((Held) frame).limit(), ((Held) frame).scope(), 0);
             case HEARTBEAT, CONNECTED -> {}
             case CLOSED -> lost("the server closed the session");
             default -> router.route(frame);
@@ -345,6 +361,7 @@ final class ClientSession {
     }
 
     private void refused(Failure failure) {
+        patience.refused(failure.message(), failure.retryAfterMs());
         PendingRequest request = requests.remove(failure.requestId());
         if (request != null) {
             request.refused().accept(failure);
@@ -354,6 +371,9 @@ final class ClientSession {
     }
 
     private void throttled(Throttled frame) {
+        if (frame.waitMs() > 0) {
+            patience.held(frame.limit(), frame.scope(), has(Features.HOLDS) ? 0 : frame.waitMs());
+        }
         callbacks.throttled(new ClientListener.Throttle(
                 frame.limit(), frame.scope(), frame.waitMs(), frame.tokensLeft(), frame.perSecond()));
     }
@@ -435,6 +455,7 @@ final class ClientSession {
         link = null;
         old.close();
         vertx.cancelTimer(heartbeatTimer);
+        patience.disconnected();
         requests.clear();
         router.clear();
         new ArrayList<>(channels).forEach(Channel::disconnected);

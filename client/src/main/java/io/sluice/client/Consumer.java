@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 10_000;
-    private static final long COMMIT_WAIT_MS = 2_000;
+    /** Longer than an election. */
+    private static final long COMMIT_WAIT_MS = 8_000;
 
     private final ClientSession session;
     private final String queue;
@@ -138,8 +138,9 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Stops, lets the handler finish the message that it has, sends the acks that gathered and unsubscribes. What is
-     * not acked by then goes back to the queue, without a failure. Waits up to 10 s. If the connection is lost and does
-     * not come back in time, the acks are lost: the client's listener is told, and {@link #ended} fails. Called by the
+     * not acked by then goes back to the queue, without a failure. Waits up to 10 s, not counting the time in which
+     * the server holds this client back. If the connection is lost and does not come back in time,
+     * the acks are lost: the client's listener is told, and {@link #ended} fails. Called by the
      * handler itself or on the event loop it does not wait: it then takes effect when the handler returns.
      */
     @Override
@@ -151,7 +152,7 @@ public final class Consumer implements AutoCloseable {
         CompletableFuture<Void> handled = beginClose();
         if (mayWait) {
             await(handled);
-            closeAfterCommits();
+            await(closeAfterCommits());
             await(ended);
         }
     }
@@ -179,17 +180,22 @@ public final class Consumer implements AutoCloseable {
         CompletableFuture<Void> handled = new CompletableFuture<>();
         executor.execute(() -> {
             dispatcher.finish();
-            closeAfterCommits();
+            var unused = closeAfterCommits();
             handled.complete(null);
         });
         return handled;
     }
 
     /** UNSUBSCRIBE would overtake transactions that are under way, and make them fail. */
-    private void closeAfterCommits() {
-        var unused = CompletableFuture.allOf(commits.values().toArray(new CompletableFuture<?>[0]))
-                .orTimeout(COMMIT_WAIT_MS, TimeUnit.MILLISECONDS)
+    private CompletableFuture<Void> closeAfterCommits() {
+        return session.patience()
+                .limit(CompletableFuture.allOf(commits.values().toArray(new CompletableFuture<?>[0])), COMMIT_WAIT_MS)
+                .exceptionally(toldElsewhere -> null)
                 .whenComplete((done, failure) -> session.onLoop(channel::close));
+    }
+
+    Patience patience() {
+        return session.patience();
     }
 
     String queue() {
@@ -217,13 +223,14 @@ public final class Consumer implements AutoCloseable {
 
     private void await(CompletableFuture<Void> future) {
         try {
-            future.get(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS);
+            session.patience().limit(future, CLOSE_WAIT_MS).get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            // The listener was told why the consumer ended.
-        } catch (TimeoutException e) {
-            session.callbacks().error(new IllegalStateException(this + " did not end in time", e));
+            // The listener was told of any other reason why the consumer ended.
+            if (e.getCause() instanceof TimeoutException late) {
+                session.callbacks().error(new IllegalStateException(this + " did not end in time", late));
+            }
         }
     }
 

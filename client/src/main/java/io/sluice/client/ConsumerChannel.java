@@ -399,7 +399,9 @@ final class ConsumerChannel implements Channel {
         } else if (settlements.isEmpty()) {
             end(null);
         }
-        session.later(CLOSE_WAIT_MS, () -> end(undelivered()));
+        var unused = session.patience()
+                .limit(ended, CLOSE_WAIT_MS)
+                .whenComplete((done, late) -> session.onLoop(() -> end(undelivered())));
     }
 
     /** What the application must know as the consumer ends without the server; null where there is nothing. */

@@ -34,6 +34,7 @@ final class Dialer {
             | Features.REPLIES
             | Features.DURABILITY
             | Features.PARTITIONS
+            | Features.HOLDS
             | Features.SUBSCRIPTION_OPTIONS;
 
     private final Vertx vertx;

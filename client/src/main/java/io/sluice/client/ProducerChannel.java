@@ -190,7 +190,11 @@ final class ProducerChannel implements Channel {
             return;
         }
         long oldestNow = buffer.ask(Outbox::oldestSent);
-        if (oldestNow >= 0 && oldestNow == oldest && handle >= 0) {
+        // What waits for a rate would lose its turn.
+        if (oldestNow >= 0
+                && oldestNow == oldest
+                && handle >= 0
+                && !session.patience().isHeld()) {
             startOver(0);
         }
         session.later(options.outcomeTimeoutMs(), () -> watch(oldestNow));
@@ -315,6 +319,7 @@ final class ProducerChannel implements Channel {
             rejectedForGood(frame);
             return;
         }
+        session.patience().refused(frame.message(), frame.retryAfterMs());
         runner.tellOfStandstill(frame);
         DueCallbacks outcomes = rejection(frame);
         buffer.change(outbox -> outbox.setAside(frame.firstSequence(), frame.lastSequence(), outcomes));

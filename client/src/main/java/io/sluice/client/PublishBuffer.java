@@ -35,6 +35,9 @@ final class PublishBuffer {
     /** Since when a partition has had messages under way without an outcome; 0 while it has none. */
     private volatile long busySinceNs;
 
+    /** When a message last got its outcome, by the clock of {@link Patience}. Only that of the plain name is set. */
+    private volatile long outcomeMs = Long.MIN_VALUE;
+
     private boolean sendScheduled;
     private volatile @Nullable PublishRejectedException failure;
 
@@ -155,6 +158,11 @@ final class PublishBuffer {
         }
     }
 
+    /** A wait that begins again with each outcome. */
+    Patience.Wait beginWait(long timeoutMs) {
+        return session.patience().begin(timeoutMs, Patience.Awaited.RESPONSE, () -> outcomeMs);
+    }
+
     /** Gives up what was never sent, so surely not stored; takes no further messages. */
     void cancelUnsent() {
         var cancelled = new PublishRejectedException(ErrorCode.THROTTLED, "cancelled while it waited to be sent", 0);
@@ -208,6 +216,9 @@ final class PublishBuffer {
         try {
             int before = outbox.pending();
             T answer = change.apply(outbox);
+            if (outbox.pending() < before) {
+                home.outcomeMs = session.patience().nowMs();
+            }
             if (home != this && outbox.pending() < before) {
                 busySinceNs = outbox.pending() == 0 ? 0 : System.nanoTime();
                 if (home.followsPartitions) {

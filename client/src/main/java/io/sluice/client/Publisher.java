@@ -90,25 +90,35 @@ public final class Publisher implements AutoCloseable {
     /** @param publish publishes the request in place of this publisher, on the event loop */
     CompletableFuture<ReplyMessage> request(
             String queue, Message message, long timeoutMs, BiConsumer<Message, PublishCallback> publish) {
-        return ask(message, 1, timeoutMs, publish)
+        return ask(message, 1, timeoutMs, false, publish)
                 .thenCompose(replies -> replies.isEmpty()
-                        ? CompletableFuture.failedFuture(
-                                new TimeoutException("no reply from " + queue + " within " + timeoutMs + " ms"))
+                        ? CompletableFuture.failedFuture(new TimeoutException("no reply from " + queue + " within "
+                                + timeoutMs + " ms" + session.patience().explain(timeoutMs)))
                         : CompletableFuture.completedFuture(replies.get(0)));
     }
 
     /** As {@link #request}, but completes with {@code count} replies, or with fewer or none when the time is over. */
     public CompletableFuture<List<ReplyMessage>> requestMany(String queue, Message message, int count, long timeoutMs) {
-        return ask(message, count, timeoutMs, (addressed, callback) -> publish(queue, addressed, callback));
+        return ask(message, count, timeoutMs, false, (addressed, callback) -> publish(queue, addressed, callback));
+    }
+
+    /**
+     * As {@link #requestMany}, but the time for the replies begins when the request is stored. Until then it waits as
+     * {@link SluiceClient#orTimeoutUnlessHeld} does, and fails with {@link SluiceException}.
+     */
+    public CompletableFuture<List<ReplyMessage>> requestPatiently(
+            String queue, Message message, int count, long timeoutMs) {
+        return ask(message, count, timeoutMs, true, (addressed, callback) -> publish(queue, addressed, callback));
     }
 
     private CompletableFuture<List<ReplyMessage>> ask(
-            Message message, int count, long timeoutMs, BiConsumer<Message, PublishCallback> publish) {
+            Message message, int count, long timeoutMs, boolean patient, BiConsumer<Message, PublishCallback> publish) {
         Message toSend = compressed(message);
         return session.replies()
                 .ask(
                         count,
                         timeoutMs,
+                        patient,
                         (address, callback) -> publish.accept(toSend.withHeader(SendReply.HEADER, address), callback));
     }
 
@@ -127,6 +137,8 @@ public final class Publisher implements AutoCloseable {
         PublishRejectedException refusal = channel.buffer().append(content, pending);
         if (refusal != null) {
             pending.onOutcome(0, refusal);
+        } else {
+            session.receipts().keepUntil(content.receipts(), pending);
         }
         return pending;
     }
@@ -166,7 +178,16 @@ public final class Publisher implements AutoCloseable {
         channel.partitions().stop().forEach(each -> each.buffer().cancelUnsent());
     }
 
-    /** Waits up to 30 s for outcomes, then fails what has none. On the client's event loop it does not wait. */
+    /** The wait of {@link #close}. */
+    Patience.Wait beginCloseWait() {
+        return channel.buffer().beginWait(CLOSE_WAIT_MS);
+    }
+
+    /**
+     * Waits for all outcomes, also under a rate. Fails what has none after 30 s in which no outcome came and the server
+     * did not hold this client back. To leave sooner, call {@link #cancelUnsent} first. On the client's event loop it
+     * does not wait.
+     */
     @Override
     public void close() {
         onClose.accept(this);
@@ -174,7 +195,11 @@ public final class Publisher implements AutoCloseable {
             return;
         }
         try {
-            channel.buffer().awaitOutcomes(CLOSE_WAIT_MS);
+            Patience.Wait wait = beginCloseWait();
+            long stepMs = session.isLoop() ? 0 : wait.stepMs();
+            while (stepMs > 0 && !channel.buffer().awaitOutcomes(stepMs)) {
+                stepMs = wait.stepMs();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
@@ -22,9 +23,18 @@ import org.jspecify.annotations.Nullable;
 final class ReceiptChannel implements Channel {
     private static final int RETRY_MS = 50;
 
+    /** Most transactions have their outcome sooner, and cost nothing. */
+    private static final int FIRST_KEEP_MS = 100;
+
+    private static final int RENEW_MS = 3_000;
+    private static final int KEEP_MS = 10_000;
+
     private final ClientSession session;
     private final Set<Batch> open = new LinkedHashSet<>();
     private final List<CompletableFuture<Void>> awaitingEnd = new ArrayList<>();
+    /** Transactions that were committed since the last look. */
+    private final List<Commit> commits = new ArrayList<>();
+
     private List<Decision> gathered = new ArrayList<>();
     private @Nullable Link link;
     private @Nullable SluiceException end;
@@ -34,6 +44,8 @@ final class ReceiptChannel implements Channel {
             return action == other.action && delayMs == other.delayMs;
         }
     }
+
+    private record Commit(List<byte[]> receipts, CompletableFuture<?> outcome) {}
 
     /** Equal decisions in one frame. */
     private static final class Batch {
@@ -63,6 +75,42 @@ final class ReceiptChannel implements Channel {
     /** The client returns a message that the application does not see; nobody waits for the outcome. */
     void giveBack(byte[] receipt, Action action) {
         var unused = settle(receipt, action, Nack.QUEUE_BACKOFF);
+    }
+
+    /** Any thread: keeps the leases of what a transaction acks until its outcome. It may wait for credit here. */
+    void keepUntil(List<byte[]> receipts, CompletableFuture<?> outcome) {
+        if (!receipts.isEmpty()) {
+            session.onLoop(() -> {
+                if (commits.isEmpty()) {
+                    session.later(FIRST_KEEP_MS, () -> {
+                        keep(List.copyOf(commits));
+                        commits.clear();
+                    });
+                }
+                commits.add(new Commit(receipts, outcome));
+            });
+        }
+    }
+
+    private void keep(List<Commit> due) {
+        List<Commit> waiting =
+                due.stream().filter(each -> !each.outcome.isDone()).toList();
+        if (waiting.isEmpty() || end != null) {
+            return;
+        }
+        List<byte[]> receipts =
+                waiting.stream().flatMap(each -> each.receipts.stream()).toList();
+        for (int from = 0;
+                link != null && session.has(Features.HOLDS) && from < receipts.size();
+                from += SettleReceipts.MAX_RECEIPTS) {
+            List<byte[]> part = receipts.subList(from, Math.min(receipts.size(), from + SettleReceipts.MAX_RECEIPTS));
+            // The next renewal makes up for a refusal.
+            session.request(
+                    link,
+                    new PendingRequest(kept -> {}, refusal -> {}),
+                    id -> new SettleReceipts(id, Action.KEEP, KEEP_MS, part));
+        }
+        session.later(RENEW_MS, () -> keep(waiting));
     }
 
     /** Any thread: done when every decision has an answer. */

@@ -49,9 +49,15 @@ final class ReplyChannel implements Channel {
         final List<ReplyMessage> replies = new ArrayList<>(1);
         final BiConsumer<String, PublishCallback> publish;
         final int wantedCount;
+        final long timeoutMs;
+        /** Whether its timeout begins when it is stored. */
+        final boolean patient;
+
         Runnable cancelTimeout = () -> {};
 
-        Question(BiConsumer<String, PublishCallback> publish, int wantedCount) {
+        Question(BiConsumer<String, PublishCallback> publish, int wantedCount, long timeoutMs, boolean patient) {
+            this.timeoutMs = timeoutMs;
+            this.patient = patient;
             this.publish = publish;
             this.wantedCount = wantedCount;
         }
@@ -64,24 +70,26 @@ final class ReplyChannel implements Channel {
     /**
      * Any thread.
      *
+     * @param patient see {@link Publisher#requestPatiently}
      * @param publish publishes the request with the given address
      */
-    CompletableFuture<List<ReplyMessage>> ask(int count, long timeoutMs, BiConsumer<String, PublishCallback> publish) {
+    CompletableFuture<List<ReplyMessage>> ask(
+            int count, long timeoutMs, boolean patient, BiConsumer<String, PublishCallback> publish) {
         if (count < 1 || count > MOST_REPLIES) {
             throw new IllegalArgumentException("count: must be 1 to " + MOST_REPLIES + ", is " + count);
         }
         if (timeoutMs < 1 || timeoutMs > MOST_TIMEOUT_MS) {
             throw new IllegalArgumentException("timeoutMs: must be 1 to " + MOST_TIMEOUT_MS + ", is " + timeoutMs);
         }
-        Question question = new Question(publish, count);
-        session.onLoop(() -> begin(question, timeoutMs));
+        Question question = new Question(publish, count, timeoutMs, patient);
+        session.onLoop(() -> begin(question));
         if (session.callbacks().isClosed()) {
             question.result.completeExceptionally(ClientSession.closed());
         }
         return question.result;
     }
 
-    private void begin(Question question, long timeoutMs) {
+    private void begin(Question question) {
         if (end != null || questions.size() >= MOST_REQUESTS) {
             question.result.completeExceptionally(
                     end != null
@@ -93,19 +101,43 @@ final class ReplyChannel implements Channel {
         }
         long number = ++lastNumber;
         questions.put(number, question);
-        question.cancelTimeout = session.timer(
-                timeoutMs,
-                () -> finish(
-                        number,
-                        address != null
-                                ? null
-                                : new SluiceException(
-                                        ErrorCode.UNAVAILABLE,
-                                        "the request could not be sent within " + timeoutMs + " ms")));
+        if (question.patient) {
+            awaitStored(number, question, session.patience().begin(question.timeoutMs, Patience.Awaited.RESPONSE));
+        } else {
+            awaitReplies(number, question);
+        }
         if (address == null) {
             open();
         } else {
             publish(number, question);
+        }
+    }
+
+    private void awaitStored(long number, Question question, Patience.Wait wait) {
+        long stepMs = wait.stepMs();
+        if (stepMs == 0) {
+            finish(number, late(address == null ? "sent" : "confirmed", question));
+        } else {
+            question.cancelTimeout = session.timer(stepMs, () -> awaitStored(number, question, wait));
+        }
+    }
+
+    private void awaitReplies(long number, Question question) {
+        question.cancelTimeout = session.timer(
+                question.timeoutMs, () -> finish(number, address == null ? late("sent", question) : null));
+    }
+
+    private SluiceException late(String participle, Question question) {
+        String why = session.patience().explain(question.timeoutMs);
+        return new SluiceException(
+                ErrorCode.UNAVAILABLE,
+                "the request could not be " + participle + " within " + question.timeoutMs + " ms" + why);
+    }
+
+    private void stored(long number, Question question) {
+        if (questions.containsKey(number)) {
+            question.cancelTimeout.run();
+            awaitReplies(number, question);
         }
     }
 
@@ -132,6 +164,8 @@ final class ReplyChannel implements Channel {
         question.publish.accept(address + "." + number, (sequence, rejection) -> {
             if (rejection != null) {
                 session.onLoop(() -> finish(number, rejection));
+            } else if (question.patient) {
+                session.onLoop(() -> stored(number, question));
             }
         });
     }

@@ -17,12 +17,14 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to Sluice that restores itself: the place to get publishers and consumers from.
@@ -50,13 +52,17 @@ public final class SluiceClient implements AutoCloseable {
 
     /** Reads the files for TLS, and does not connect yet. */
     SluiceClient(ClientOptions options, ClientListener listener, Vertx vertx, boolean ownVertx) {
+        this(options, listener, vertx, ownVertx, new Patience(System::nanoTime));
+    }
+
+    SluiceClient(ClientOptions options, ClientListener listener, Vertx vertx, boolean ownVertx, Patience patience) {
         this.options = options;
         this.vertx = vertx;
         this.ownVertx = ownVertx;
         this.callbacks = new Callbacks(options.name(), listener);
         Context loop = VertxRuntime.newDetachedContext(vertx);
-        this.session = new ClientSession(options, vertx, loop, callbacks);
-        this.receipts = new ReceiptChannel(session);
+        this.session = new ClientSession(options, vertx, loop, callbacks, patience);
+        this.receipts = session.receipts();
         this.pulls = new PullChannel(session, receipts);
         session.onLoop(() -> {
             session.register(receipts);
@@ -272,12 +278,40 @@ public final class SluiceClient implements AutoCloseable {
         session.replies().reply(address, reply);
     }
 
-    private static CompletableFuture<Void> within(CompletableFuture<Void> future, long timeoutMs, String late) {
-        return future.copy()
-                .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+    /**
+     * Limits a wait for a confirm, as the client limits its own waits. The timeout begins again as long as the server
+     * holds this client's publishes back, for up to an hour. Dependents must not block.
+     *
+     * @return completes as the future does, or fails with a {@link TimeoutException}; the future stays as it is
+     */
+    public <T> CompletableFuture<T> orTimeoutUnlessHeld(CompletableFuture<T> future, long timeoutMs) {
+        return session.patience().limit(future, timeoutMs);
+    }
+
+    /**
+     * As {@link BlockingQueue#poll(long, TimeUnit)}, for what a consumer of this client puts into the queue. The timeout
+     * begins again as long as the server holds this client's publishes or deliveries back, for up to an hour.
+     */
+    public <T> @Nullable T pollUnlessHeld(BlockingQueue<T> arrivals, long timeoutMs) throws InterruptedException {
+        Patience.Wait wait = session.patience().begin(timeoutMs, Patience.Awaited.DELIVERY);
+        T next = arrivals.poll();
+        while (next == null && wait.stepMs() > 0) {
+            next = arrivals.poll(wait.stepMs(), TimeUnit.MILLISECONDS);
+        }
+        return next;
+    }
+
+    /** Whether the server holds this client's publishes or deliveries back now, for example for a rate. */
+    public boolean isHeldBack() {
+        return session.patience().isHeld() || session.patience().areDeliveriesHeld();
+    }
+
+    private CompletableFuture<Void> within(CompletableFuture<Void> future, long timeoutMs, String late) {
+        return session.patience()
+                .limit(future, timeoutMs)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
-                                ? new SluiceException(ErrorCode.UNAVAILABLE, late + " within " + timeoutMs + " ms")
+                                ? new SluiceException(ErrorCode.UNAVAILABLE, late + " " + failure.getMessage())
                                 : failure));
     }
 
@@ -321,8 +355,9 @@ public final class SluiceClient implements AutoCloseable {
         requireOtherThread();
         if (!closing.compareAndSet(false, true)) {
             // Not for long: the other caller may wait for this one's handler.
-            released.copy()
-                    .completeOnTimeout(null, CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)
+            session.patience()
+                    .limit(released, CLOSE_WAIT_MS)
+                    .exceptionally(late -> null)
                     .join();
             return;
         }

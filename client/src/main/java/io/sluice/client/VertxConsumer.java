@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VertxConsumer implements ReadStream<VertxDelivery> {
     private static final long SETTLE_WAIT_MS = 5_000;
+    /** Stands for {@link #SETTLE_WAIT_MS}, in which a hold does not count. */
+    private static final long USUAL_WAIT = Long.MIN_VALUE;
 
     private final CallerContext owner;
     private final DeliveryFlow flow;
     private final boolean autoAck;
     private final CompletableFuture<Void> ended;
-    private volatile long closeWaitMs = SETTLE_WAIT_MS;
+    private volatile long closeWaitMs = USUAL_WAIT;
     private volatile boolean piped;
     private @Nullable Handler<Throwable> exceptionHandler;
     private @Nullable Handler<Void> endHandler;
@@ -160,7 +162,10 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         return new SettlingPipe(this, ReadStream.super.pipe()).to(destination, convert);
     }
 
-    /** How long {@link #close()} and undeploying wait for the messages in hand, 5 s by default. */
+    /**
+     * How long {@link #close()} and undeploying wait for the messages in hand. By default they wait for 5 s, not counting
+     * the time in which the server holds this client back.
+     */
     public VertxConsumer setCloseWaitMs(long waitMs) {
         if (waitMs < 0) {
             throw new IllegalArgumentException("waitMs: must not be negative, is " + waitMs);
@@ -189,9 +194,10 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         if (ended.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
-        var unused = flow.stop()
-                .thenCompose(idle -> consumer.settlements().applied())
-                .orTimeout(waitMs, TimeUnit.MILLISECONDS)
+        var settled = flow.stop().thenCompose(idle -> consumer.settlements().applied());
+        var unused = (waitMs == USUAL_WAIT
+                        ? consumer.patience().limit(settled, SETTLE_WAIT_MS)
+                        : settled.orTimeout(waitMs, TimeUnit.MILLISECONDS))
                 .handle((done, late) -> late)
                 .thenCompose(waited -> consumer.beginClose());
         // The end handlers are two tasks away.

@@ -9,7 +9,6 @@ import io.vertx.core.streams.WriteStream;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the bodies, see {@link #write}
  */
 public final class VertxPublisher<T> implements WriteStream<T> {
-    private static final long CLOSE_WAIT_MS = 30_000;
 
     private final CallerContext loop;
     private final Vertx vertx;
@@ -174,7 +172,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     }
 
     /**
-     * Takes no further message, and waits up to 30 s for the outcomes of the others.
+     * Takes no further message, and waits for the outcomes of the others, as {@link Publisher#close} does.
      *
      * @return fails if a write fails whose future was not complete at this call. So a pipe succeeds only if all
      *     was stored.
@@ -194,8 +192,10 @@ public final class VertxPublisher<T> implements WriteStream<T> {
 
     CompletableFuture<Void> closing() {
         if (closing.compareAndSet(false, true)) {
-            var unused = writes.close()
-                    .completeOnTimeout(null, CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)
+            var unused = publisher
+                    .beginCloseWait()
+                    .limit(writes.close())
+                    .exceptionally(late -> null)
                     // It does not wait on the event loop, and ends in a task of its own.
                     .thenRun(() -> loop.run(publisher::close))
                     .thenCompose(begun -> loop.passed())

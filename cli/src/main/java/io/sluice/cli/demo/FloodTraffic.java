@@ -79,6 +79,7 @@ final class FloodTraffic implements AutoCloseable {
     @Override
     public void close() {
         running.set(false);
+        publisher.cancelUnsent();
         client.close();
     }
 }

@@ -129,7 +129,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
             if (!receipts.isEmpty()) {
                 return publishAndAck(client, publisher.transaction(), ackGroup == null ? parts[1] : address);
             }
-            Publishing publishing = new Publishing(publisher, parts[1], skip);
+            Publishing publishing = new Publishing(client, publisher, parts[1], skip);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(publishing, ended)));
             publishing.start(new Input());
             return finish(publishing, notes, new ProgressLine(err));
@@ -169,7 +169,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
 
     private static int finish(Publishing publishing, ConnectionNotes notes, ProgressLine progress)
             throws InterruptedException {
-        while (!publishing.awaitEnd(TICK_MS, notes.throttle() != null)) {
+        while (!publishing.awaitEnd(TICK_MS)) {
             Throttle throttle = notes.throttle();
             if (throttle != null) {
                 progress.heldUpBy(throttle.limit() + throttle.perSecond());

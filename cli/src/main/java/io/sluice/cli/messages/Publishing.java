@@ -6,9 +6,11 @@ import io.sluice.cli.terminal.Figures;
 import io.sluice.client.ClientListener.Throttle;
 import io.sluice.client.PublishRejectedException;
 import io.sluice.client.Publisher;
+import io.sluice.client.SluiceClient;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Publishing {
     private static final long STALLED_MS = 60_000;
-    /** Many producers may take turns at a low rate. */
-    private static final long STALLED_BY_RATE_MS = 600_000;
 
     private static final long LAST_ANSWERS_MS = 8_000;
 
+    private final SluiceClient client;
     private final Publisher publisher;
     private final String queue;
     private final StoredMessages stored;
@@ -31,7 +32,8 @@ final class Publishing {
     private long taken;
     private long answered;
     private long unknown;
-    private long answeredNs = System.nanoTime();
+    /** The wait for the next outcome, if one has begun. */
+    private @Nullable CompletableFuture<Void> nextAnswer;
     /** When and after how many answers a rate was first seen to hold this back. */
     private long heldNs;
 
@@ -48,7 +50,8 @@ final class Publishing {
         long number();
     }
 
-    Publishing(Publisher publisher, String queue, long skipped) {
+    Publishing(SluiceClient client, Publisher publisher, String queue, long skipped) {
+        this.client = client;
         this.publisher = publisher;
         this.queue = queue;
         this.stored = new StoredMessages(skipped);
@@ -78,9 +81,6 @@ final class Publishing {
 
     private void publish(Message message, long number) {
         synchronized (this) {
-            if (taken == answered) {
-                answeredNs = System.nanoTime();
-            }
             taken++;
         }
         publisher.publish(queue, message, (sequence, rejection) -> answered(number, rejection));
@@ -89,7 +89,10 @@ final class Publishing {
     private void answered(long number, @Nullable PublishRejectedException rejection) {
         synchronized (this) {
             answered++;
-            answeredNs = System.nanoTime();
+            if (nextAnswer != null) {
+                nextAnswer.complete(null);
+                nextAnswer = null;
+            }
             if (rejection == null) {
                 stored.add(number);
                 return;
@@ -119,32 +122,31 @@ final class Publishing {
         return problem;
     }
 
-    /**
-     * Waits for so long at the most; answers whether all has its outcome, or will not get one.
-     *
-     * @param heldBack whether a rate is known to hold this back
-     */
-    boolean awaitEnd(long waitMs, boolean heldBack) throws InterruptedException {
+    /** Waits for so long at the most; answers whether all has its outcome, or will not get one. */
+    boolean awaitEnd(long waitMs) throws InterruptedException {
         if (problem() != null) {
             var unused = publisher.awaitOutcomes(LAST_ANSWERS_MS);
             return true;
         }
         if (!inputEnded.await(waitMs, TimeUnit.MILLISECONDS)) {
-            stopAfter(heldBack ? STALLED_BY_RATE_MS : STALLED_MS);
+            stopIfStalled();
             return false;
         }
         boolean done = publisher.awaitOutcomes(waitMs);
-        stopAfter(heldBack ? STALLED_BY_RATE_MS : STALLED_MS);
+        stopIfStalled();
         return done && problem() == null;
     }
 
-    private void stopAfter(long silentMs) {
+    private void stopIfStalled() {
         boolean stalled;
         synchronized (this) {
-            stalled = taken > answered && System.nanoTime() - answeredNs > TimeUnit.MILLISECONDS.toNanos(silentMs);
+            stalled = nextAnswer != null && nextAnswer.isCompletedExceptionally();
+            if (nextAnswer == null && taken > answered) {
+                nextAnswer = client.orTimeoutUnlessHeld(new CompletableFuture<>(), STALLED_MS);
+            }
         }
         if (stalled) {
-            stop("no answer from the server for " + Figures.duration(silentMs));
+            stop("no answer from the server for " + Figures.duration(STALLED_MS));
         }
     }
 

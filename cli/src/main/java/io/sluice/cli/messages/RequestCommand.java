@@ -5,6 +5,7 @@ import io.sluice.cli.options.Addresses;
 import io.sluice.cli.options.Durations;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.StandardOutput;
+import io.sluice.client.ClientListener.Throttle;
 import io.sluice.client.Publisher;
 import io.sluice.client.ReplyMessage;
 import io.sluice.client.SluiceClient;
@@ -29,6 +30,8 @@ import picocli.CommandLine.Spec;
             "Fails if fewer replies come in time than were asked for."
         })
 public final class RequestCommand implements Callable<Integer> {
+    private static final int MAX_REPLIES = 10_000;
+
     @Mixin
     private TenantConnection connection;
 
@@ -70,19 +73,28 @@ public final class RequestCommand implements Callable<Integer> {
             throw CliException.usage("--count and --timeout: must be above 0");
         }
         Message request = Message.of(body).withKey(key).withHeaders(headers);
-        try (SluiceClient client =
-                connection.connect(new ConnectionNotes(spec.commandLine().getErr()))) {
+        ConnectionNotes notes = new ConnectionNotes(spec.commandLine().getErr());
+        try (SluiceClient client = connection.connect(notes)) {
             Publisher publisher = client.publisher(queue[0]);
-            List<ReplyMessage> replies = all
-                    ? publisher.requestAll(queue[1], request, timeoutMs).join()
-                    : publisher.requestMany(queue[1], request, count, timeoutMs).join();
+            int wanted = all ? MAX_REPLIES : count;
+            List<ReplyMessage> replies = spec.commandLine().getParseResult().hasMatchedOption("--timeout")
+                    ? publisher
+                            .requestMany(queue[1], request, wanted, timeoutMs)
+                            .join()
+                    : publisher
+                            .requestPatiently(queue[1], request, wanted, timeoutMs)
+                            .join();
+            // A request that still waits for a rate is of no use any more.
+            publisher.cancelUnsent();
             StandardOutput out = new StandardOutput();
             for (ReplyMessage reply : replies) {
                 out.write(out.kind().line(reply.body()));
             }
             if (replies.size() < count) {
+                Throttle throttle = notes.throttle();
                 throw new CliException(replies.size() + " of " + count + " replies came within " + timeout
-                        + ": check that a consumer of " + address + " replies, or give a longer --timeout");
+                        + ": check that a consumer of " + address + " replies, or give a longer --timeout"
+                        + (throttle == null ? "" : "; the limit " + throttle.limit() + " held the request back"));
             }
         }
         return 0;

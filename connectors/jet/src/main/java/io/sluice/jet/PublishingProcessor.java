@@ -10,7 +10,6 @@ import io.sluice.protocol.MessageWriter;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,7 @@ final class PublishingProcessor extends AbstractProcessor {
     static final long MAX_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private static final int BATCH_BYTES = 512 << 10;
-    private static final long CONFIRM_WAIT_SECONDS = 60;
+    private static final long CONFIRM_WAIT_MS = 60_000;
 
     private final MemberClient client;
     private final String queue;
@@ -175,9 +174,8 @@ final class PublishingProcessor extends AbstractProcessor {
                 bytes += record.heapBytes();
             }
             if (counter == null) {
-                transaction
-                        .commit()
-                        .orTimeout(CONFIRM_WAIT_SECONDS, TimeUnit.SECONDS)
+                client.get()
+                        .orTimeoutUnlessHeld(transaction.commit(), CONFIRM_WAIT_MS)
                         .join();
             } else {
                 counter.commit(transaction, String.valueOf(count(counter) + next - first));

@@ -10,11 +10,11 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.QueueAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes to any queue of the tenant, named as {@code group/queue}. Safe for any thread. */
@@ -41,15 +41,14 @@ public final class SluiceTemplate {
     }
 
     /**
-     * Returns when the message is confirmed.
+     * Returns when the message is confirmed. The wait for a rate does not count for the timeout.
      *
      * @throws PublishRejectedException if it is not; after {@code UNAVAILABLE} it may still be stored
      * @throws SluiceException if the group cannot be opened
      */
     public void send(String queue, Message message) {
         try {
-            sendAsync(queue, message)
-                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            client.orTimeoutUnlessHeld(sendAsync(queue, message), timeout.toMillis())
                     .join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof PublishRejectedException rejected
@@ -80,19 +79,21 @@ public final class SluiceTemplate {
      */
     public <T> @Nullable T request(String queue, Object body, Class<T> replyType) {
         QueueAddress address = QueueAddress.of(queue);
+        List<ReplyMessage> replies;
         try {
-            ReplyMessage reply = publisher(address)
-                    .request(address.queue(), convert(body), timeout.toMillis())
+            replies = publisher(address)
+                    .requestPatiently(address.queue(), convert(body), 1, timeout.toMillis())
                     .join();
-            return replyType.cast(bodies.read(reply.body(), replyType));
         } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException refusal
-                    ? refusal
-                    : new SluiceException(
-                            ErrorCode.UNAVAILABLE,
-                            "no reply from " + queue + " within " + timeout.toMillis()
-                                    + " ms: start a listener, or raise sluice.send-timeout");
+            throw e.getCause() instanceof RuntimeException refusal ? refusal : e;
         }
+        if (replies.isEmpty()) {
+            throw new SluiceException(
+                    ErrorCode.UNAVAILABLE,
+                    "no reply from " + queue + " within " + timeout.toMillis()
+                            + " ms: start a listener, or raise sluice.send-timeout");
+        }
+        return replyType.cast(bodies.read(replies.get(0).body(), replyType));
     }
 
     /** Blocks only to open a group, and while too many messages are unconfirmed. */

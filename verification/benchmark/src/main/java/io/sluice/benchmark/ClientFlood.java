@@ -59,6 +59,7 @@ final class ClientFlood implements AutoCloseable {
     @Override
     public void close() {
         stopped = true;
+        publisher.cancelUnsent();
         client.close();
     }
 }

@@ -72,6 +72,9 @@ final class PacedSender implements AutoCloseable {
         stopped = true;
         try {
             thread.join();
+            if (!publisher.awaitOutcomes(30_000)) {
+                publisher.cancelUnsent();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

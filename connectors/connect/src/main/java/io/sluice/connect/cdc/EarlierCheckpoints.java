@@ -10,14 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The checkpoints that a capture of the same name has left in Sluice. They are its only trace once the database is back
  * at a time before its first start.
  */
 record EarlierCheckpoints(Tenure tenure, ConnectorSpec spec) {
-    private static final long WAIT_SECONDS = 60;
+    private static final long WAIT_MS = 60_000;
 
     /** Keys take turns. So all others have arrived when the present checkpoint has arrived so often. */
     private static final int TURNS = 3;
@@ -30,7 +29,7 @@ record EarlierCheckpoints(Tenure tenure, ConnectorSpec spec) {
         try (Consumer unused = tenure.client().consumer(spec.positions(), options, arrivals::add)) {
             int turns = 0;
             while (turns < TURNS) {
-                Delivery next = arrivals.poll(WAIT_SECONDS, TimeUnit.SECONDS);
+                Delivery next = tenure.client().pollUnlessHeld(arrivals, WAIT_MS);
                 if (next == null) {
                     throw new ConnectorProblem(spec.positions() + " stopped delivering: resume it if it is paused");
                 }

@@ -10,9 +10,10 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -45,34 +46,46 @@ public final class PublishProbe {
 
     private static @Nullable Throwable refusal(SluiceClient client, String positions, String queue, Message message) {
         String key = "check-" + UUID.randomUUID();
-        CompletableFuture<Delivery> arrival = new CompletableFuture<>();
-        try (Consumer unused = client.consumer(positions, QueueProbes.idle(key).withFilter(key), arrival::complete)) {
-            await(client.transaction()
-                    .publish(positions, Message.of(key).withKey(key))
-                    .commit());
-            Delivery held = await(arrival);
-            await(client.transaction()
-                    .ack(held)
-                    .publish(positions, Message.of("").withKey(key))
-                    .commit());
-            await(client.transaction().ack(held).publish(queue, message).commit());
+        BlockingQueue<Delivery> arrivals = new LinkedBlockingQueue<>();
+        try (Consumer unused = client.consumer(positions, QueueProbes.idle(key).withFilter(key), arrivals::add)) {
+            await(
+                    client,
+                    client.transaction()
+                            .publish(positions, Message.of(key).withKey(key))
+                            .commit());
+            Delivery held = client.pollUnlessHeld(arrivals, WAIT_SECONDS * 1_000);
+            if (held == null) {
+                throw silent(positions);
+            }
+            await(
+                    client,
+                    client.transaction()
+                            .ack(held)
+                            .publish(positions, Message.of("").withKey(key))
+                            .commit());
+            await(client, client.transaction().ack(held).publish(queue, message).commit());
             return null;
         } catch (ExecutionException | IllegalArgumentException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            if (cause instanceof TimeoutException) {
+                throw silent(positions);
+            }
             return cause instanceof PublishRejectedException rejected && rejected.code() == ErrorCode.CONFLICT
                     ? null
                     : cause;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ConnectorProblem("the check was interrupted");
-        } catch (TimeoutException e) {
-            throw new ConnectorProblem(
-                    positions + " did not answer within " + WAIT_SECONDS + " s: if it is paused, resume it");
         }
     }
 
-    private static <T> T await(CompletableFuture<T> outcome)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        return outcome.get(WAIT_SECONDS, TimeUnit.SECONDS);
+    private static ConnectorProblem silent(String positions) {
+        return new ConnectorProblem(
+                positions + " did not answer within " + WAIT_SECONDS + " s: if it is paused, resume it");
+    }
+
+    private static void await(SluiceClient client, CompletableFuture<?> outcome)
+            throws InterruptedException, ExecutionException {
+        client.orTimeoutUnlessHeld(outcome, WAIT_SECONDS * 1_000).get();
     }
 }

@@ -95,11 +95,13 @@ final class StreamWatch {
 
     /** Called while nothing arrives, since a purge leaves no message that would show the gap. */
     boolean isAtTheEnd() {
-        if (System.nanoTime() - probeAtNs >= 0) {
+        if (owed && tenure.client().isHeldBack()) {
+            probeAtNs = System.nanoTime() + PATIENCE_NS;
+        } else if (System.nanoTime() - probeAtNs >= 0) {
             requireLast();
             if (owed) {
                 policy.missing(queue + " does not deliver message " + (lastOffset + 1)
-                        + ". Unless it is paused or throttled, it no longer has that message");
+                        + ". Unless it is paused, it no longer has that message");
             }
             owed = !owed && hasGivenOut(lastOffset + 1) && !extent().endsAt(lastOffset);
             probeAtNs = System.nanoTime() + (owed ? PATIENCE_NS : PROBE_NS);

@@ -1,0 +1,69 @@
+package io.sluice.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.client.Patience.Awaited;
+import org.junit.jupiter.api.Test;
+
+/** Waits of 30 s. */
+class PatienceTest {
+    private static final String PUBLISH = "publish.messagesPerSecond";
+
+    private long nowMs = -5_000;
+    private long progressMs = Long.MIN_VALUE;
+    private final Patience patience = new Patience(() -> nowMs * 1_000_000);
+    private final Patience.Wait wait = patience.begin(30_000, Awaited.RESPONSE, () -> progressMs);
+
+    private void assertEndsAfter(Patience.Wait which, long ms) {
+        nowMs += ms - 1;
+        assertThat(which.stepMs()).isOne();
+        nowMs++;
+        assertThat(which.stepMs()).isZero();
+    }
+
+    @Test
+    void beginsAgainWithProgress() {
+        nowMs += 20_000;
+        progressMs = nowMs;
+        assertEndsAfter(wait, 30_000);
+    }
+
+    @Test
+    void beginsAgainAtTheEndOfAHoldAndNamesIt() {
+        nowMs += 29_000;
+        patience.held(PUBLISH, "queue:g/q", 0);
+        assertThat(patience.explain(1)).endsWith("the limit publish.messagesPerSecond of the queue g/q");
+        assertEndsAfter(wait, 32_000);
+        assertThat(patience.explain(1_000)).isEmpty();
+    }
+
+    @Test
+    void endsAfterAnHourWithoutProgress() {
+        patience.held(PUBLISH, "tenant", 86_400_000);
+        assertEndsAfter(wait, Patience.MAX_HOLD_MS + 30_000);
+    }
+
+    @Test
+    void aHoldEndsWithItsConnection() {
+        patience.held(PUBLISH, "tenant", 600_000);
+        nowMs += 40_000;
+        patience.disconnected();
+        assertEndsAfter(wait, 30_000);
+    }
+
+    @Test
+    void aRateOfDeliveriesHoldsOnlyWaitsForDeliveries() {
+        Patience.Wait delivery = patience.begin(30_000, Awaited.DELIVERY);
+        patience.held("deliver.messagesPerSecond", "tenant", 8_000);
+        assertEndsAfter(wait, 30_000);
+        assertEndsAfter(delivery, 10_000);
+    }
+
+    @Test
+    void onlyARefusalThatNamesARateIsAHold() {
+        patience.refused("the node is short of disk", 60_000);
+        assertThat(patience.isHeld()).isFalse();
+        patience.refused("limit 'operations.perSecond' of tenant 't' is 1 (burst 1): try again in 8000 ms", 8_000);
+        assertEndsAfter(wait, 40_000);
+    }
+}
