@@ -1,4 +1,4 @@
-// Waits that a server holds back. This script plays the server, with a fast clock. NodeClientIT of system-tests runs it.
+// Waits that a server holds back. This script plays the server and the clock. NodeClientIT of system-tests runs it.
 import assert from "node:assert/strict";
 import { connect } from "../sluice.js";
 import { finish, until } from "./support.js";

@@ -8,8 +8,7 @@ from unittest import TestCase
 
 import websockets
 
-CLIENT = str(Path(__file__).parent.parent)
-sys.path.insert(0, CLIENT)
+sys.path.insert(0, str(Path(__file__).parent.parent))
 import sluice
 
 raises = TestCase().assertRaisesRegex
@@ -68,7 +67,8 @@ async def closing_waits_for_a_held_publish_but_not_for_ever(url):
 
 async def the_end_of_a_program_waits_for_a_held_publish(url):
     program = f"import sluice; sluice.connect_blocking({url!r}, tenant='exit', key='k').publish_nowait('g/q', '4')"
-    process = await asyncio.create_subprocess_exec(sys.executable, "-B", "-c", program, cwd=CLIENT)
+    folder = Path(sluice.__file__).parent
+    process = await asyncio.create_subprocess_exec(sys.executable, "-B", "-c", program, cwd=folder)
     assert await process.wait() == 0
     assert "confirmed" in seen["exit"], seen
 

@@ -289,8 +289,8 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * As {@link BlockingQueue#poll(long, TimeUnit)}, for what a consumer of this client puts into the queue. The timeout
-     * begins again as long as the server holds this client's publishes or deliveries back, for up to an hour.
+     * As {@link BlockingQueue#poll(long, TimeUnit)}, for what a consumer of this client puts into the queue.
+     * The timeout begins again while the server holds publishes or deliveries back, for up to an hour.
      */
     public <T> @Nullable T pollUnlessHeld(BlockingQueue<T> arrivals, long timeoutMs) throws InterruptedException {
         Patience.Wait wait = session.patience().begin(timeoutMs, Patience.Awaited.DELIVERY);

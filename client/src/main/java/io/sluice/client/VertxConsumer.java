@@ -163,8 +163,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     /**
-     * How long {@link #close()} and undeploying wait for the messages in hand. By default they wait for 5 s, not counting
-     * the time in which the server holds this client back.
+     * How long {@link #close()} and undeploying wait for the messages in hand. By default they wait for 5 s, not
+     * counting the time in which the server holds this client back.
      */
     public VertxConsumer setCloseWaitMs(long waitMs) {
         if (waitMs < 0) {
