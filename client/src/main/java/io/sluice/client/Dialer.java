@@ -35,6 +35,7 @@ final class Dialer {
             | Features.DURABILITY
             | Features.PARTITIONS
             | Features.OVERDUE_ACKS
+            | Features.HOLDS
             | Features.SUBSCRIPTION_OPTIONS;
 
     private final Vertx vertx;

@@ -35,10 +35,10 @@ final class JsonRequestParser {
 
     private static final Set<String> MESSAGE_FIELDS = names(OF_MESSAGE);
     private static final Set<String> SETTLEMENT_FIELDS = names("consumer tags outcome requeue delayMs");
-    private static final Set<String> RECEIVED_FIELDS = names("tag count partition partitionTag");
-    private static final Set<String> REQUEST_FIELDS = names(
+    static final Set<String> RECEIVED_FIELDS = names("tag count partition partitionTag");
+    static final Set<String> REQUEST_FIELDS = names(
             OF_MESSAGE,
-            "op id tenant client heartbeatMs resumeToken durability partitions ackOverdue",
+            "op id tenant client heartbeatMs resumeToken durability partitions holds ackOverdue",
             "group producer seq overRate forget ack publish settle",
             "subscription filter where start expireAfterMs exclusive seek durable delete",
             "consumer consumerId prefetch prefetchBytes lastTag received tags outcome requeue postpone",

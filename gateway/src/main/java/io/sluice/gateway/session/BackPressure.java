@@ -42,6 +42,6 @@ final class BackPressure {
         return !scope.peer.isRead()
                 || scope.peer.inflow().isHolding()
                 || !producers.opening().isEmpty()
-                || producers.open().stream().anyMatch(ProducerSession::waitsForCredit);
+                || producers.open().stream().anyMatch(each -> each.awaitsCredit() || each.room() <= 0);
     }
 }

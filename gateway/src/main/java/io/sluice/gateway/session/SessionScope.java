@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.flow.BatchCredit;
+import io.sluice.gateway.flow.LeaseKeeper;
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.flow.TenantFlow;
@@ -62,6 +63,7 @@ final class SessionScope {
     /** Of the last consumer that lost a message to its ack timeout, since its client may subscribe again. */
     AckTimeout.@Nullable Late late;
 
+    private @Nullable LeaseKeeper leases;
     private final long features;
     private int toldPublishEpisode;
     private int toldDeliverEpisode;
@@ -90,6 +92,11 @@ final class SessionScope {
     BatchCredit batches() {
         batches = batches == null ? new BatchCredit(flow, rules, loop.timers()) : batches;
         return batches;
+    }
+
+    LeaseKeeper leases() {
+        leases = leases == null ? new LeaseKeeper(connection, loop.timers()) : leases;
+        return leases;
     }
 
     boolean has(Trait trait) {

@@ -3,6 +3,13 @@ package io.sluice.gateway.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.TreeSet;
+import java.util.Set;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.gateway.testkit.AdapterRig;
@@ -146,5 +153,19 @@ final class JsonRequestParserTest {
     void malformedUtf8IsRefused() {
         Buffer latin = Buffer.buffer(json("{'body':'ü'}"), "ISO-8859-1");
         assertThatThrownBy(() -> JsonRequestParser.parse(latin)).isInstanceOf(DecodeException.class);
+    }
+
+    /** The parser drops a field that it does not list, so an operation would silently take its default. */
+    @Test
+    void listsEachFieldThatAnOperationReads() throws IOException {
+        Pattern read = Pattern.compile("fields\\.\\w+\\(\"(\\w+)\"");
+        Set<String> names = new TreeSet<>();
+        try (Stream<Path> files = Files.list(Path.of("src/main/java/io/sluice/gateway/json"))) {
+            for (Path file : files.toList()) {
+                read.matcher(Files.readString(file)).results().forEach(found -> names.add(found.group(1)));
+            }
+        }
+        names.removeAll(JsonRequestParser.RECEIVED_FIELDS);
+        assertThat(names).contains("holds", "postpone").isSubsetOf(JsonRequestParser.REQUEST_FIELDS);
     }
 }

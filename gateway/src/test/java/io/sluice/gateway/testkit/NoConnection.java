@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.PublishRules;
@@ -120,6 +121,11 @@ public abstract class NoConnection implements ClientConnection {
     @Override
     public long msSinceHeldBack() {
         return 0;
+    }
+
+    @Override
+    public Hold publishHold() {
+        return null;
     }
 
     @Override

@@ -36,7 +36,10 @@ public final class Features {
     public static final long LEADER_HINTS = 1 << 25;
 
     /** The server sends {@link AckOverdue}, and a release can have the delay {@link Nack#QUEUE_BACKOFF}. */
-    public static final long OVERDUE_ACKS = 1 << 26;
+    public static final long OVERDUE_ACKS = 1 << 27;
+
+    /** The server sends {@link Held}, and takes {@link SettleReceipts.Action#KEEP}. */
+    public static final long HOLDS = 1 << 26;
 
     /** The bits that each format version brought, from version 1 on. */
     private static final long[] BROUGHT = {
@@ -45,7 +48,7 @@ public final class Features {
         REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | EXCHANGES | PRESENCES,
         WIDE_MESSAGES | PARTITIONS | LEADER_HINTS,
         0,
-        OVERDUE_ACKS
+        HOLDS | OVERDUE_ACKS
     };
 
     private Features() {}
