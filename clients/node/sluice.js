@@ -1637,7 +1637,7 @@ class Consumer {
     this.stopped = false;
     /** Whether the server was asked, under this handle, to deliver no more. */
     this.halted = false;
-    /** Whether that is so until a handler is free, since none was for a whole ack timeout. */
+    /** Whether that is so until a handler is free, after a message has timed out. */
     this.blocked = false;
     /** When the socket was last known to be read, and whether handlers wait for that now. */
     this.readMs = performance.now();
@@ -1804,7 +1804,10 @@ class Consumer {
     const waiting = this.buffer.find((message) => message.tag === tag);
     if (this.leaving) {
       return;
-    } else if (started) {
+    } else if (!this.hasRoom() && !this.blocked) {
+      this.setBlocked(true);
+    }
+    if (started) {
       started.timeOut();
     } else if (waiting && this.hasRoom()) {
       // It waits for its key. If it came back at once, that key could fill the whole prefetch.
@@ -1812,7 +1815,6 @@ class Consumer {
       this.nack(waiting, { outcome: "release", postpone: true });
     } else if (waiting) {
       const all = this.buffer.splice(0);
-      this.setBlocked(true);
       this.flush();
       this.release(all);
       const keyed = all.filter(({ key }) => this.orderByKey && key !== undefined);

@@ -1919,7 +1919,7 @@ class Consumer:
         self._stopped = False
         # Whether the server was asked, under this handle, to deliver no more.
         self._halted = False
-        # Whether that is so until a handler is free, since none was for a whole ack timeout.
+        # Whether that is so until a handler is free, after a message has timed out.
         self._blocked = False
         # When the socket was last known to be read, and whether handlers wait for that now.
         self._read_s = time.monotonic()
@@ -2181,6 +2181,8 @@ class Consumer:
         waiting = next((message for message in self._buffer if message._tag == tag), None)
         if self._leaving:
             return
+        if not self._has_room() and not self._blocked:
+            self._set_blocked(True)
         if tag in self._started:
             self._nack(tag, self._started[tag], {"outcome": "requeue"})
             self._started = {later: key for later, key in self._started.items() if later > tag}
@@ -2189,7 +2191,6 @@ class Consumer:
             self._buffer.remove(waiting)
             self._nack(tag, waiting.key, {"outcome": "release", "postpone": True})
         elif waiting:
-            self._set_blocked(True)
             self._flush()
             self._release(self._buffer)
             if self._order_by_key:

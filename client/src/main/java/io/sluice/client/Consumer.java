@@ -355,6 +355,7 @@ public final class Consumer implements AutoCloseable {
         /** Only a message that the application has started fails. */
         @Override
         public void overdue(long generation, long tag) {
+            inbox.pauseIfBusy();
             if (!dispatcher.hasBegun(generation, tag)) {
                 inbox.giveBackWaiting();
             } else if (!channel.ordersByKey()) {

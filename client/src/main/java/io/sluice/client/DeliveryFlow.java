@@ -41,7 +41,7 @@ final class DeliveryFlow implements Inbox {
     private long waitingBytes;
     /** A server before format 6 takes messages back without notice, and sends others in their place. */
     private boolean overfull;
-    /** From {@link #giveBackWaiting} until the handler can take a message. */
+    /** From {@link #pauseIfBusy} until the handler can take a message. */
     private boolean blocked;
 
     private int limit = Integer.MAX_VALUE;
@@ -85,16 +85,21 @@ final class DeliveryFlow implements Inbox {
     }
 
     @Override
+    public synchronized void pauseIfBusy() {
+        if (draining || !hasRoom()) {
+            blocked = true;
+            consumer.channel().limit(0);
+        }
+    }
+
+    @Override
     public synchronized void giveBackWaiting() {
-        blocked = true;
-        consumer.channel().limit(0);
         while (!waiting.isEmpty()) {
             DeliveredRun run = take();
             if (consumer.holds(run)) {
                 consumer.giveBackUndecided(new DeliveryBatch(consumer, run), Outcome.RELEASE, 0);
             }
         }
-        wake();
     }
 
     /** Takes no more than so many messages at once. With 0, those that wait or still arrive return to the queue. */

@@ -11,9 +11,9 @@ interface Inbox {
     /** The consumer has a connection again, so handlers may start further messages. */
     void attached();
 
-    /**
-     * No handler has been free for a whole ack timeout. Returns all waiting messages to their queue, and takes no more
-     * until a handler is free.
-     */
+    /** A message has timed out. If no handler is free, takes no further message until one is. */
+    void pauseIfBusy();
+
+    /** No handler has been free for a whole ack timeout. Returns all waiting messages to their queue. */
     void giveBackWaiting();
 }

@@ -52,11 +52,17 @@ final class SerialInbox implements Inbox {
     }
 
     @Override
+    public void pauseIfBusy() {
+        if (!runs.isEmpty()) {
+            consumer.channel().limit(0);
+            executor.execute(() -> session.onLoop(() -> consumer.channel().limit(Integer.MAX_VALUE)));
+        }
+    }
+
+    @Override
     public void giveBackWaiting() {
-        consumer.channel().limit(0);
         for (DeliveredRun rest : runner.withdraw(runs)) {
             consumer.giveBackUndecided(new DeliveryBatch(consumer, rest), Outcome.RELEASE, 0);
         }
-        executor.execute(() -> session.onLoop(() -> consumer.channel().limit(Integer.MAX_VALUE)));
     }
 }

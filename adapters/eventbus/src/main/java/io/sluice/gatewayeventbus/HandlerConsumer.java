@@ -76,13 +76,16 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
     /** @param done false counts a failure, and returns the message after its queue's back-off */
     void settle(long tag, boolean done) {
         timer.settled(tag, tag);
-        conclude(tag, done);
+        conclude(tag, done ? TagOutcome.ACK : TagOutcome.REQUEUE, done ? 0 : Nack.QUEUE_BACKOFF);
     }
 
     private void expired(long tag) {
+        long code = timer.requeueCode();
         timer.beginGrace(false);
         client.parts().owed().forget(Objects.requireNonNull(unackedAddresses.get(tag)));
-        conclude(tag, false);
+        conclude(tag, TagOutcome.REQUEUE, code);
+        // The timer of the queue's ackTimeoutMs takes that requeue for a sign of life.
+        source.grantGrace((long) AckTimer.GRACE_TIMEOUTS * handler.options.timeoutMs());
     }
 
     private void timeOldest() {
@@ -90,10 +93,10 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
         timer.enforce(handler.options.timeoutMs());
     }
 
-    private void conclude(long tag, boolean done) {
+    private void conclude(long tag, TagOutcome outcome, long delayMs) {
         unackedAddresses.remove(tag);
         timeOldest();
-        source.settle(done ? TagOutcome.ACK : TagOutcome.REQUEUE, done ? 0 : Nack.QUEUE_BACKOFF, tag, tag);
+        source.settle(outcome, delayMs, tag, tag);
         if (stopping && unackedAddresses.isEmpty()) {
             close();
         }

@@ -311,8 +311,10 @@ final class BridgeMessagesTest {
         assertThat(stored()).isZero();
     }
 
-    @Test
-    void oneLateJobFailsNoJobBehindIt() {
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2_500, 3_000, 5_000})
+    void oneLateJobFailsNoJobBehindIt(long ackTimeoutMs) {
+        rig.admin.makeQueue(JOBS, Map.of("ackTimeoutMs", ackTimeoutMs));
         RigBridgeClient handler = client().register(JOBS, "'headers':{'ack':'reply','timeout':3000}");
         client().send(JOBS, "'body':1").send(JOBS, "'body':2");
         List<JsonObject> jobs = handler.all();

@@ -291,15 +291,12 @@ final class JsonRequests implements WireReceiver {
         long given = nack ? fields.number("delayMs", Nack.QUEUE_BACKOFF, 0, MessageValidator.MAX_DURATION_MS) : 0;
         int handle = handle(fields);
         Nack.Outcome outcome = nack ? outcome(fields) : null;
-        long delayMs = outcome == Nack.Outcome.RELEASE ? releaseDelay(fields) : given;
+        long ofRelease = nack && fields.flag("postpone", false) ? Nack.QUEUE_BACKOFF : 0;
+        long delayMs = outcome == Nack.Outcome.RELEASE ? ofRelease : given;
         Ranges tags = tags(fields);
         if (fields.problem() == null) {
             connection.run(session -> session.settle(handle, outcome, delayMs, tags));
         }
-    }
-
-    private static long releaseDelay(JsonFields fields) {
-        return fields.flag("postpone", false) ? Nack.QUEUE_BACKOFF : 0;
     }
 
     /** {@code "requeue": false} is the short form of {@code "outcome": "discard"}. */

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.ConsumerControl.AckTiming;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.session.AckTimer;
 import io.sluice.protocol.SubscriptionSpec;
@@ -13,8 +14,11 @@ import io.sluice.protocol.frame.Features;
  * <p>A client with {@link Features#OVERDUE_ACKS} is asked to return the message. Only that client knows whether a
  * handler has started the message, and it then also knows what it has lost. <em>Confined to:</em> one event loop.
  */
-final class AckTimeout {
+final class AckTimeout implements AckTiming {
     static final int RESPONSE_WAIT_MS = 2_000;
+
+    /** A client that has missed a notice is frozen, and starts no message. Its heartbeats usually end sooner. */
+    static final int FROZEN_WAIT_MS = 60_000;
 
     final AckTimer timer;
 
@@ -35,9 +39,10 @@ final class AckTimeout {
         /**
          * Fails the message, and lets the timer watch the next one.
          *
+         * @param code see {@link AckTimer#requeueCode}
          * @param mayClose whether to close the consumer if later messages of the key return too
          */
-        void takeBack(long tag, boolean mayClose);
+        void takeBack(long tag, long code, boolean mayClose);
     }
 
     /** A client may still be working on a message of that queue. */
@@ -55,8 +60,13 @@ final class AckTimeout {
         }
     }
 
-    /** See {@link io.sluice.gateway.spi.ConsumerControl#written}. */
-    void written(long tag) {
+    @Override
+    public void grantGrace(long ms) {
+        timer.shareGrace(ms);
+    }
+
+    @Override
+    public void written(long tag) {
         if (writtenTag < timer.tag() && timer.tag() <= tag) {
             timer.restart();
         }
@@ -70,10 +80,11 @@ final class AckTimeout {
     private void expired(long tag) {
         if (scope.wants(Features.OVERDUE_ACKS) && askedTag != tag) {
             askedTag = tag;
-            timer.expireAgainIn(RESPONSE_WAIT_MS);
+            timer.expireAgainIn(timer.isSilent() ? FROZEN_WAIT_MS : RESPONSE_WAIT_MS);
             scope.link.ackOverdue(owner.handle(), tag);
             return;
         }
+        long code = timer.requeueCode();
         timer.beginGrace(owner.ordersByKey());
         // A client that can resume also subscribes again when its consumer is closed, and drops what it has prefetched.
         boolean mayClose = scope.has(Trait.RESUMABLE)
@@ -82,6 +93,6 @@ final class AckTimeout {
         if (mayClose && owner.ordersByKey()) {
             scope.late = new Late(queue.address(), timer);
         }
-        owner.takeBack(tag, mayClose);
+        owner.takeBack(tag, code, mayClose);
     }
 }

@@ -288,8 +288,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     @Override
-    public void written(long tag) {
-        deliveries.written(tag);
+    public AckTiming ackTiming() {
+        return deliveries.ackTimeout();
     }
 
     private void followPrefetch() {

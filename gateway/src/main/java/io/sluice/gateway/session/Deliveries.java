@@ -19,6 +19,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,19 +94,18 @@ final class Deliveries {
     void divert(ConsumerOutlet to) {
         outlet = to;
         stopTimeout();
+        timeout = null;
     }
 
     private void stopTimeout() {
         if (timeout != null) {
             timeout.close();
-            timeout = null;
         }
     }
 
-    void written(long tag) {
-        if (timeout != null) {
-            timeout.written(tag);
-        }
+    /** Only for a consumer that has a handle. */
+    AckTimeout ackTimeout() {
+        return Objects.requireNonNull(timeout).timeout;
     }
 
     ConsumerListener listener() {

@@ -10,8 +10,9 @@ import io.sluice.protocol.frame.Ranges;
  * <p><em>Confined to:</em> one event loop.
  */
 final class MergedAckTimeout {
+    final AckTimeout timeout;
+
     private final MergedTags tags;
-    private final AckTimeout timeout;
 
     MergedAckTimeout(SessionScope scope, QueueRef home, MergedTags tags, AckTimeout.Owner consumer) {
         this.tags = tags;
@@ -29,10 +30,6 @@ final class MergedAckTimeout {
         for (int i = 0; i < ranges.count(); i++) {
             timeout.timer.settled(ranges.first(i), ranges.last(i));
         }
-    }
-
-    void written(long tag) {
-        timeout.written(tag);
     }
 
     void overdue(long timeoutMs) {

@@ -372,8 +372,8 @@ final class MergedConsumer implements ClientConsumer, AckTimeout.Owner {
     }
 
     @Override
-    public void takeBack(long tag, boolean mayClose) {
-        if (state == State.ACTIVE && settlements.fail(tag) && mayClose) {
+    public void takeBack(long tag, long code, boolean mayClose) {
+        if (state == State.ACTIVE && settlements.fail(tag, code) && mayClose) {
             fail(ErrorCode.UNAVAILABLE, TimeOutCommand.CLOSED);
         } else if (state == State.ACTIVE) {
             tagsChanged();
@@ -381,8 +381,8 @@ final class MergedConsumer implements ClientConsumer, AckTimeout.Owner {
     }
 
     @Override
-    public void written(long tag) {
-        ackTimeout.written(tag);
+    public AckTiming ackTiming() {
+        return ackTimeout.timeout;
     }
 
     private void logTags() {
@@ -586,7 +586,7 @@ final class MergedConsumer implements ClientConsumer, AckTimeout.Owner {
             // Such messages are from before the queue had partitions, and only their shard knows which are still out.
             long uncounted = adopted == null ? 0 : tags.uncounted(part, overdue.tag());
             if (uncounted > 0) {
-                takeBack(uncounted, false);
+                takeBack(uncounted, -1, false);
             } else if (state == State.ACTIVE) {
                 ackTimeout.overdue(overdue.timeoutMs());
             }

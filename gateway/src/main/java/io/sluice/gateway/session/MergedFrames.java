@@ -70,10 +70,10 @@ final class MergedFrames {
         parts.forEach(part -> end(part, frame));
     }
 
-    /** Returns a message as failed, in no frame of the client. */
-    static void fail(MergedTags.Stretch message, List<MergedTags.Stretch> followers) {
+    /** Returns a message as failed, in no frame of the client. @param code in place of a delay */
+    static void fail(MergedTags.Stretch message, long code, List<MergedTags.Stretch> followers) {
         message.part().session.recall();
-        add(message, Outcome.REQUEUE, -1);
+        add(message, Outcome.REQUEUE, code);
         followers.forEach(each -> add(each, Outcome.RELEASE, 0));
         message.part().session.endFrame();
     }

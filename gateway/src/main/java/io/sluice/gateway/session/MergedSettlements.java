@@ -66,11 +66,11 @@ final class MergedSettlements {
     }
 
     /** The message returns as failed, without a word from the client. Returns whether others return behind it. */
-    boolean fail(long tag) {
+    boolean fail(long tag, long code) {
         List<MergedTags.Stretch> named = new ArrayList<>();
         tags.take(tag, tag, named);
         List<MergedTags.Stretch> followers = followers(Outcome.REQUEUE, named);
-        named.forEach(each -> MergedFrames.fail(each, followers));
+        named.forEach(each -> MergedFrames.fail(each, code, followers));
         return !followers.isEmpty();
     }
 

@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.UnackedShare;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
+import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.TimeOutCommand;
 
 /**
@@ -14,11 +15,12 @@ import io.sluice.queuegroups.api.command.TimeOutCommand;
  * <em>Confined to:</em> one event loop.
  */
 final class PlainAckTimeout implements AckTimeout.Owner {
+    final AckTimeout timeout;
+
     private final ConsumerSession consumer;
     private final int handle;
     private final boolean ordersByKey;
     private final UnackedShare unacked;
-    private final AckTimeout timeout;
 
     PlainAckTimeout(SessionScope scope, QueueRef queue, ConsumerSession consumer, int handle, boolean ordersByKey) {
         this.consumer = consumer;
@@ -32,10 +34,6 @@ final class PlainAckTimeout implements AckTimeout.Owner {
         if (timeout.timer.tag() == 0) {
             timeout.timer.watch(unacked.oldestTag());
         }
-    }
-
-    void written(long tag) {
-        timeout.written(tag);
     }
 
     /** Call it when the tags have left the list of unacked ones. */
@@ -74,10 +72,11 @@ final class PlainAckTimeout implements AckTimeout.Owner {
 
     /** If the command is lost, the shard's next notice names the same message. */
     @Override
-    public void takeBack(long tag, boolean mayClose) {
+    public void takeBack(long tag, long code, boolean mayClose) {
         consumer.deliveries().forget(tag, tag);
         timeout.timer.watch(unacked.oldestTag());
-        consumer.commands().timeOut(new TimeOutCommand(consumer.settles().epoch(), tag, mayClose));
+        boolean again = code == SettleCommand.TIMED_OUT_AGAIN;
+        consumer.commands().timeOut(new TimeOutCommand(consumer.settles().epoch(), tag, mayClose, again));
     }
 
     void close() {

@@ -25,9 +25,17 @@ public interface ConsumerControl {
      */
     void failUnsettledAtEnd(LongSupplier lastTag);
 
-    /**
-     * For a protocol that may keep deliveries back: the client was sent the messages up to this tag. From the first
-     * call on, later ones count as held back for their {@link io.sluice.gateway.spi.session.AckTimer}.
-     */
-    void written(long tag);
+    AckTiming ackTiming();
+
+    /** What a protocol knows that bears on the queue's {@code ackTimeoutMs}. */
+    interface AckTiming {
+        /**
+         * For a protocol that may keep deliveries back: the client was sent the messages up to this tag. From the first
+         * call on, later ones count as held back.
+         */
+        void written(long tag);
+
+        /** The protocol's own timeout has requeued a message. No other one expires while the client ends that job. */
+        void grantGrace(long ms);
+    }
 }

@@ -319,6 +319,42 @@ final class AckTimeoutTest {
         assertThat(worker.drain()).containsExactly("k:0");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void theJobsBehindAHungOneGoToAnotherWorkerWithoutAFailure(int partitions) {
+        define(partitions, ofOwnKeys(5));
+        client(PLAIN).subscribe(10, NONE);
+        PartitionClient healthy = client(PLAIN).subscribe(10, NONE);
+        List<String> done = new ArrayList<>();
+        for (int ms = 0; ms < 12 * TIMEOUT_MS; ms += STEP_MS) {
+            rig.passEverywhere(STEP_MS);
+            done.addAll(healthy.drain());
+        }
+        assertThat(done).containsExactly(ofOwnKeys(5));
+        assertThat(healthy.link.all(Deliver.class))
+                .extracting(Deliver::failureCount)
+                .containsExactly(1, 0, 0, 0, 0);
+    }
+
+    @Test
+    void aMessageKeepsFailingIfAllConsumersAreSilent() {
+        define(1, "k:0");
+        PartitionClient first = client(PLAIN).subscribe(1, NONE);
+        PartitionClient second = client(PLAIN).subscribe(1, NONE);
+        rig.passEverywhere(25 * TIMEOUT_MS);
+        assertThat(mostFailures(first, second)).isGreaterThan(3);
+    }
+
+    @Test
+    void aFrozenClientFailsOnlyTheJobThatItHasStarted() {
+        define(1, ofOwnKeys(3));
+        PartitionClient frozen = client(CURRENT).subscribe(10, NONE);
+        rig.passEverywhere(AckTimeout.FROZEN_WAIT_MS);
+        assertThat(frozen.read())
+                .filteredOn(got -> got.run().failureCount() > 0)
+                .hasSize(1);
+    }
+
     @Test
     void aTimeoutThatIsLostOnTheBusIsRepeated() {
         define(1, "k:0");

@@ -89,8 +89,8 @@ class HeldBackTest {
     }
 
     private List<Long> timeOut(int epoch) {
-        return h.ids(
-                h.apply(new TimeOutCommand(epoch, 1, true).from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 1)));
+        return h.ids(h.apply(
+                new TimeOutCommand(epoch, 1, true, false).from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 1)));
     }
 
     @Test

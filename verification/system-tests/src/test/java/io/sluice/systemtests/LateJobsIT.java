@@ -106,8 +106,9 @@ class LateJobsIT {
         fill(language, TIMEOUT_MS);
         Worker worker = new Worker("worker", port);
         assertThat(worker.nextJob()).isZero();
-        // The worker gives the redeliveries back at the second timeout, and takes no others.
         await("unacked", 0);
+        assertThat(worker.jobs.poll(2 * TIMEOUT_MS, TimeUnit.MILLISECONDS)).isNull();
+        assertThat(figure("unacked")).as("a busy worker takes no redelivery").isZero();
         worker.decide("ack");
         assertAllDoneBy(worker);
     }

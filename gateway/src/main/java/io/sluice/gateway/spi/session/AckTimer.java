@@ -1,6 +1,7 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.Timers;
+import io.sluice.queuegroups.api.command.SettleCommand;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -110,6 +111,23 @@ public final class AckTimer {
             graceEndMs = nowMs() + GRACE_TIMEOUTS * timeoutMs;
             lateTag = holdsKey ? tag : 0;
         }
+    }
+
+    /** Whether the client has settled nothing since it last lost a message. It may be hung. */
+    public boolean isSilent() {
+        return !settledSinceGrace;
+    }
+
+    /** The delay with which the expired message is requeued. Call it before {@link #beginGrace}. */
+    public long requeueCode() {
+        return isSilent() ? SettleCommand.TIMED_OUT_AGAIN : SettleCommand.TIMED_OUT;
+    }
+
+    /** Another timer has taken a message from the same client, and gives it this grace. */
+    public void shareGrace(long ms) {
+        settledSinceGrace = false;
+        graceEndMs = Math.max(graceEndMs, nowMs() + ms);
+        lateTag = 0;
     }
 
     /** Continues the grace of the consumer that this one replaces. The late message can no longer be settled. */

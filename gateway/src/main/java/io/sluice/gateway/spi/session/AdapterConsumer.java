@@ -41,7 +41,7 @@ public final class AdapterConsumer {
         this.handle = granted.handle();
         this.unackedBytes = new UnackedBytes(
                 granted.prefetchBytes(), bytes -> control().ifPresent(core -> core.widenPrefetch(bytes)));
-        control().ifPresent(core -> core.written(0));
+        control().ifPresent(core -> core.ackTiming().written(0));
     }
 
     /** @param onEnd told also after {@link #close} */
@@ -68,7 +68,7 @@ public final class AdapterConsumer {
      */
     public void written(DeliveryBuffer.Delivery<?> delivery, long unackedCount) {
         writtenTag = Math.max(writtenTag, delivery.tag());
-        control().ifPresent(core -> core.written(delivery.tag()));
+        control().ifPresent(core -> core.ackTiming().written(delivery.tag()));
         unackedBytes.written(delivery.sizeBytes(), unackedCount);
     }
 
@@ -78,6 +78,11 @@ public final class AdapterConsumer {
      */
     public void failUnsettledAtEnd() {
         control().ifPresent(core -> core.failUnsettledAtEnd(() -> session.isSentAway() ? 0 : writtenTag));
+    }
+
+    /** See {@link ConsumerControl.AckTiming#grantGrace}. */
+    public void grantGrace(long ms) {
+        control().ifPresent(core -> core.ackTiming().grantGrace(ms));
     }
 
     /** See {@link ConsumerControl#sharePrefetch}. */

@@ -38,6 +38,12 @@ public record SettleCommand(
      */
     public static final long POSTPONED = -6;
 
+    /** In place of the delay of a {@code REQUEUE} of one message, which has timed out. Before format 6 it is as -1. */
+    public static final long TIMED_OUT = -7;
+
+    /** The same if the client has settled nothing since its last timeout, and so may not have started the message. */
+    public static final long TIMED_OUT_AGAIN = -8;
+
     private static final int HEAD_BYTES = 20;
     private static final int SETTLEMENT_BYTES = 25;
 

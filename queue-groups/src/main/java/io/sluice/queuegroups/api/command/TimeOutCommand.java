@@ -7,11 +7,12 @@ import io.sluice.queuegroups.api.CommandType;
  * A consumer's gateway has found that {@code ackTimeoutMs} has passed for a message, which therefore fails. The command
  * has no response, and no effect unless the consumer still has the message.
  *
- * <p>Layout 6: {@code u32 epoch, u64 tag, u8 mayClose}.
+ * <p>Layout 6: {@code u32 epoch, u64 tag, u8 mayClose, u8 again}.
  *
  * @param mayClose whether the consumer is closed if later messages of the key return too, so that its client drops them
+ * @param again see {@link SettleCommand#TIMED_OUT_AGAIN}
  */
-public record TimeOutCommand(int epoch, long tag, boolean mayClose) implements Payload {
+public record TimeOutCommand(int epoch, long tag, boolean mayClose, boolean again) implements Payload {
     /** The reason that such a closed consumer is given. */
     public static final String CLOSED =
             "a message outlasted ackTimeoutMs, and returned with the later ones of its key; subscribe again";
@@ -28,11 +29,11 @@ public record TimeOutCommand(int epoch, long tag, boolean mayClose) implements P
 
     @Override
     public void write(PayloadWriter out) {
-        out.i32(epoch).i64(tag).u8(mayClose ? 1 : 0);
+        out.i32(epoch).i64(tag).u8(mayClose ? 1 : 0).u8(again ? 1 : 0);
     }
 
     public static TimeOutCommand read(PayloadReader in) {
-        TimeOutCommand read = in.whole(new TimeOutCommand(in.i32(), in.i64(), in.u8() != 0));
+        TimeOutCommand read = in.whole(new TimeOutCommand(in.i32(), in.i64(), in.u8() != 0, in.u8() != 0));
         if (read.tag < 1 || read.tag == Long.MAX_VALUE) {
             throw in.malformed("tag " + read.tag);
         }

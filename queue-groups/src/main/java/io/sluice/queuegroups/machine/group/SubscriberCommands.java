@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the commands of a group's consumers, and answers each. */
 final class SubscriberCommands {
+    /** If all consumers are silent, a message that times out must still become a dead letter. */
+    private static final int MAX_EXCUSED_DELIVERIES = 10;
+
     private final GroupContext context;
     private final Queues queues;
     private final Consumers consumers;
@@ -224,6 +227,12 @@ final class SubscriberCommands {
         Subscription subscription = consumers.subscription(subscriber);
         long acked = 0;
         for (Settlement s : settlements) {
+            boolean again = s.delayMs() == SettleCommand.TIMED_OUT_AGAIN;
+            if ((again || s.delayMs() == SettleCommand.TIMED_OUT)
+                    && context.shard().has(FormatFeature.GATEWAY_ACK_TIMEOUTS)) {
+                takeOverdue(subscriber, s.firstTag(), again);
+                continue;
+            }
             long lastTag =
                     s.delayMs() == SettleCommand.UNSENT && context.shard().has(FormatFeature.PARTITIONS)
                             ? subscriber.state().lastTag()
@@ -242,13 +251,32 @@ final class SubscriberCommands {
             return;
         }
         Subscription subscription = consumers.subscription(subscriber);
-        long returnedCount = subscription.settle(subscriber, Outcome.REQUEUE, -1, late.tag(), late.tag());
+        long returnedCount = takeOverdue(subscriber, late.tag(), late.again());
         if (returnedCount > 1 && late.mayClose()) {
             consumers.remove(subscriber);
             subscription.announceClosed(subscriber, ErrorCode.UNAVAILABLE, TimeOutCommand.CLOSED);
         } else {
             consumers.touch(subscriber);
         }
+    }
+
+    /**
+     * Returns a message that has timed out, and lines its consumer up behind the others.
+     *
+     * @param again whether the client may be hung, so that another consumer is to try the message before it fails
+     * @return the number of returned messages
+     */
+    private long takeOverdue(Subscriber subscriber, long tag, boolean again) {
+        Subscription subscription = consumers.subscription(subscriber);
+        int deliveryCount = subscriber.deliveriesOf(tag);
+        if (deliveryCount == 0) {
+            return 0;
+        }
+        boolean excused = again && subscription.consumerCount() > 1 && deliveryCount <= MAX_EXCUSED_DELIVERIES;
+        subscription.leaveLine(subscriber);
+        long count = subscription.settle(subscriber, excused ? Outcome.RELEASE : Outcome.REQUEUE, -1, tag, tag);
+        subscription.changed(subscriber);
+        return count;
     }
 
     void detach(CommandReader command) {

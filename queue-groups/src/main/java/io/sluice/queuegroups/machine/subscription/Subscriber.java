@@ -291,6 +291,12 @@ public final class Subscriber {
         return leases.holds(tag) ? leases.find(tag) : null;
     }
 
+    /** How often that message was delivered; 0 unless it is checked out. */
+    public int deliveriesOf(long tag) {
+        Lease lease = leaseOf(tag);
+        return lease == null ? 0 : lease.attempts().deliveries();
+    }
+
     boolean holds(long tag) {
         return leases.holds(tag);
     }

@@ -305,7 +305,7 @@ class CommandLayoutsTest {
                         new SettleReceiptsCommand.Settlement(1, 9, 2, 5, SettleReceiptsCommand.Action.KEEP, 3))),
                 new DetachConsumerCommand(0, 2, true, false, 0, Standing.BEHIND, 0),
                 new DetachConsumerCommand(1, 2, false, false, 3, Standing.BEHIND, 4),
-                new TimeOutCommand(1, 2, true),
+                new TimeOutCommand(1, 2, true, false),
                 new UnsubscribeCommand(true, 3, 4));
     }
 
