@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's pattern in RE2's syntax, which must match the whole name of a topic or a whole transactional id.
  *
- * <p>Format 5 took the syntax of policies, which has lookaround and other limits. A {@link NamePattern} matches those
- * of its patterns that RE2/J does not take (ADR 0246). <em>Confined to:</em> one thread.
+ * <p>Format 5 took the syntax of policies, which has lookaround and other limits. A {@link NamePattern} still matches
+ * its patterns, and RE2/J the others (ADR 0246). <em>Confined to:</em> one thread.
  */
 public final class TopicPattern {
     private static final String ANY_CASE = "(?i)";
@@ -30,6 +30,10 @@ public final class TopicPattern {
 
     /** @throws IllegalArgumentException with cause and remedy */
     public static TopicPattern compile(String text) {
+        NamePattern former = ofFormat5(text);
+        if (former != null) {
+            return new TopicPattern(former::isFoundIn, former.stateCount(), (long) STATE_BYTES * former.stateCount());
+        }
         String problem;
         try {
             problem = Re2Limits.problemOfText(text);
@@ -46,12 +50,7 @@ public final class TopicPattern {
         } catch (PatternSyntaxException e) {
             problem = e.getDescription() + "; use the syntax of RE2";
         }
-        NamePattern former = ofFormat5(text);
-        if (former == null) {
-            throw new IllegalArgumentException(
-                    String.format(Locale.ROOT, "invalid pattern '%.80s': %s", text, problem));
-        }
-        return new TopicPattern(former::isFoundIn, former.stateCount(), (long) STATE_BYTES * former.stateCount());
+        throw new IllegalArgumentException(String.format(Locale.ROOT, "invalid pattern '%.80s': %s", text, problem));
     }
 
     /** Null unless a coordinator of format 5 takes the pattern. */

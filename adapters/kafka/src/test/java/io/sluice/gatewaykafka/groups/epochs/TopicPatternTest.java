@@ -58,6 +58,12 @@ class TopicPatternTest {
         assertThat(matchCount).isGreaterThan(5_000);
     }
 
+    @Test
+    void aClassOfBothCasesBesideOneOfItsLettersKeepsItsMeaning() {
+        assertThat(TopicPattern.compile("P[0-9]+|[Pp]ay.*").matches("payments")).isTrue();
+        assertThat(TopicPattern.compile("[Pp]ay.*|P[0-9]+").matches("p1")).isFalse();
+    }
+
     private static String some(List<String> parts, int maxCount, Random random) {
         return random.ints(1 + random.nextInt(maxCount), 0, parts.size())
                 .mapToObj(parts::get)
