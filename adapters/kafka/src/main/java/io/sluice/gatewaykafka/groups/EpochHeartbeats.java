@@ -13,7 +13,6 @@ import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
-import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
@@ -35,8 +34,6 @@ record EpochHeartbeats(GroupCoordinators coordinators) implements KafkaHandler {
     private static final int BRINGS_ID = 1;
 
     private static final int MAX_ID_CHARS = 255;
-
-    private record Timed(BeatOutcome outcome, long elapsedNs) {}
 
     @Override
     public Future<KafkaAnswer> handle(KafkaRequest request) {
@@ -133,22 +130,10 @@ record EpochHeartbeats(GroupCoordinators coordinators) implements KafkaHandler {
         return text == null || !text.isEmpty() && text.length() <= MAX_ID_CHARS;
     }
 
-    /** Matching and assigning happen on the group's loop, and count in the tenant's turn afterwards. */
     private Future<BeatOutcome> pass(KafkaClient client, String groupId, MemberBeat beat) {
         Permissions permissions = client.principal().permissions();
         return coordinators
-                .callAs(client, groupId, beat.who().memberId(), group -> {
-                    long startNs = group.nowNs();
-                    Future<BeatOutcome> answer = group.heartbeat(beat, permissions);
-                    long elapsedNs = group.nowNs() - startNs;
-                    return answer.map(outcome -> new Timed(outcome, elapsedNs));
-                })
-                .map(timed -> {
-                    if (!client.gateway().hasEnded()) {
-                        client.worked(RequestCosts.timedBytes(timed.elapsedNs));
-                    }
-                    return timed.outcome;
-                })
+                .callAs(client, groupId, beat.who().memberId(), group -> group.heartbeat(beat, permissions))
                 .recover(GroupRefusal.as(error -> BeatOutcome.refused(error, null)));
     }
 

@@ -7,6 +7,7 @@ import io.sluice.gatewaykafka.brokers.KafkaCluster;
 import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
@@ -14,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,14 +83,25 @@ public final class GroupCoordinators {
         return visit(client.services(), loop, () -> loop.load(key, remoteHost).compose(call));
     }
 
-    /** A {@link #call} that names a member, or none by an empty id. The group notes the client's connection. */
+    /**
+     * A {@link #call} that names a member, or none by an empty id. The group notes the client's connection. The time on
+     * the group's loop counts in the tenant's turn afterwards, since even a small request can match and assign.
+     */
     public <T> Future<T> callAs(
             KafkaClient client, String groupId, String memberId, Function<CoordinatedGroup, Future<T>> call) {
         ConnectionHold hold = memberId.isEmpty() ? ConnectionHold.NONE : client.hold();
-        return call(client, groupId, group -> {
+        AtomicLong elapsedNs = new AtomicLong();
+        Future<T> called = call(client, groupId, group -> {
+            long startNs = group.nowNs();
             Future<T> answer = call.apply(group);
             group.heardOn(memberId, hold);
+            elapsedNs.set(group.nowNs() - startNs);
             return answer;
+        });
+        return called.andThen(done -> {
+            if (!client.gateway().hasEnded()) {
+                client.worked(RequestCosts.timedBytes(elapsedNs.get()));
+            }
         });
     }
 
