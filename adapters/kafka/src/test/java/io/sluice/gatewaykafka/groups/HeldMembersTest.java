@@ -89,6 +89,7 @@ class HeldMembersTest {
         assertThat(member.committed()).isEqualTo(Errors.NONE);
         assertThat(heartbeatAnswer(member)).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
         assertThat(rigs.get(0).events()).contains("its own timeouts may expire");
+        assertThat(node.timeouts()).as("the client has waited to the end").isEmpty();
     }
 
     @Test
