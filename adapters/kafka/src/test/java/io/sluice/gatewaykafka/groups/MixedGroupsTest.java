@@ -251,6 +251,50 @@ class MixedGroupsTest {
     }
 
     @Test
+    void anExpelledMemberThatKeepsItsPartitionsIsAdmittedAndMustGiveThemUp() {
+        List<Integer> stale = mix();
+        node.time.pass(GroupClient.SESSION_MS + 1_500);
+        EpochClient.settle(modern);
+        beginJoin(classic, stale);
+        assertThat(classic.link.answer(JoinGroupResponseData.class).errorCode())
+                .isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
+        classic.memberId = "";
+
+        assertThat(rejoin(classic, stale)).isEmpty();
+        EpochClient.settle(modern);
+        moveCoordinator();
+        assertThat(rejoin(classic, stale)).isEmpty();
+        assertThat(commit(classic, classic.generation, stale.get(0))).isEqualTo(Errors.ILLEGAL_GENERATION);
+
+        List<Integer> owned = rejoin(classic, List.of());
+        assertThat(owned).hasSize(2).doesNotContainAnyElementsOf(modern.owned());
+        assertThat(commit(classic, classic.generation, owned.get(0))).isEqualTo(Errors.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theGroupKeepsItsEpochsUntilEachMemberHasFetchedItsAssignment(boolean moves) {
+        mix();
+        beginJoin(second, List.of());
+        second.joined();
+        rejoin(classic, List.of());
+        beginJoin(second, List.of());
+        second.joined();
+        rejoin(classic, List.of());
+        modern.beat(-1);
+        if (moves) {
+            moveCoordinator();
+            classic.heartbeat();
+        }
+
+        node.time.pass(500);
+        assertThat(listed()).startsWith("consumer ");
+        sync(second, new Assignment(List.of()));
+        node.time.pass(500);
+        assertThat(listed()).startsWith("classic ");
+    }
+
+    @Test
     void aClassicMemberFollowsItsTopicAndMayLeave() {
         mix();
         node.admin.makeQueue("kafka/t", Map.of("form", "stream", "partitions", 6L));

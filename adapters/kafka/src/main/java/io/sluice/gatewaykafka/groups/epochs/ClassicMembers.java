@@ -4,6 +4,8 @@ import io.sluice.gatewaykafka.groups.members.GroupProtocol;
 import io.sluice.gatewaykafka.groups.members.JoinOutcome;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
+import io.sluice.gatewaykafka.groups.members.MemberStanding;
+import io.sluice.gatewaykafka.groups.members.OfferedIds;
 import io.sluice.gatewaykafka.groups.members.SyncOutcome;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
@@ -23,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * it may use.
  */
 record ClassicMembers(EpochMembership group) {
-    /** Above the length of the ids that a coordinator offers. */
-    private static final int MAX_ID_CHARS = 400;
-
     /** @param newId for a member that has none */
     Future<JoinOutcome> join(
             MemberIdentity who,
@@ -35,14 +34,14 @@ record ClassicMembers(EpochMembership group) {
             boolean takesOffer,
             TopicCatalog catalog) {
         EpochMember known = group.roster.find(who);
-        KafkaError error = checkJoin(who, profile, subscription, known);
+        KafkaError error = checkJoin(who, profile, known);
         if (error != KafkaError.NONE) {
             return group.afterStoring("", JoinOutcome.refused(error, who.memberId()));
         }
         boolean isNew = who.memberId().isEmpty();
         MemberIdentity identity = isNew ? new MemberIdentity(newId.get(), who.instanceId()) : who;
         if (isNew && takesOffer && who.instanceId() == null) {
-            return Future.succeededFuture(JoinOutcome.refused(KafkaError.MEMBER_ID_REQUIRED, identity.memberId()));
+            return Future.succeededFuture(offer(identity.memberId(), profile));
         }
         EpochMember asked = EpochMember.classic(
                 identity, profile, group.interestOf(subscription.topics(), "", null, catalog.access()));
@@ -50,11 +49,20 @@ record ClassicMembers(EpochMembership group) {
         if (error != KafkaError.NONE) {
             return group.afterStoring("", JoinOutcome.refused(error, who.memberId()));
         }
-        return reconcile(group.accept(asked, known, isNew, catalog), subscription);
+        group.offeredIds.remove(identity.memberId());
+        return reconcile(group.accept(asked, known, isNew, catalog), subscription, known == null);
     }
 
-    private KafkaError checkJoin(
-            MemberIdentity who, MemberProfile profile, ClassicSubscription subscription, @Nullable EpochMember known) {
+    private JoinOutcome offer(String id, MemberProfile profile) {
+        if (!group.offeredIds.hasRoom(group.roster.byId.size())) {
+            return JoinOutcome.refused(KafkaError.GROUP_MAX_SIZE_REACHED, "");
+        }
+        return group.host.reserve(OfferedIds.HEAP_BYTES)
+                ? group.offeredIds.offer(id, profile)
+                : JoinOutcome.refused(KafkaError.COORDINATOR_LOAD_IN_PROGRESS, "");
+    }
+
+    private KafkaError checkJoin(MemberIdentity who, MemberProfile profile, @Nullable EpochMember known) {
         if (!profile.hasValidSession()) {
             return KafkaError.INVALID_SESSION_TIMEOUT;
         }
@@ -68,28 +76,16 @@ record ClassicMembers(EpochMembership group) {
         if (shared.isEmpty()) {
             return KafkaError.INCONSISTENT_GROUP_PROTOCOL;
         }
-        // Offered ids are not kept. An expelled member must first learn that it has lost its partitions.
-        boolean mayBeOffered = known == null
-                && who.instanceId() == null
-                && who.memberId().length() <= MAX_ID_CHARS
-                && !subscription.ownsAny();
-        return who.memberId().isEmpty() || mayBeOffered ? KafkaError.NONE : check(who, known);
+        return who.memberId().isEmpty() || known == null && group.offeredIds.contains(who)
+                ? KafkaError.NONE
+                : MemberStanding.check(who, standing(who, known));
     }
 
-    private static KafkaError check(MemberIdentity who, @Nullable EpochMember known) {
-        if (known == null) {
-            return KafkaError.UNKNOWN_MEMBER_ID;
-        } else if (known.id().equals(who.memberId())) {
-            return known.classic == null ? KafkaError.UNKNOWN_MEMBER_ID : KafkaError.NONE;
-        }
-        // A client that is fenced stops for good, and a classic group gives out ids before it stores them.
-        return known.heard ? KafkaError.FENCED_INSTANCE_ID : KafkaError.UNKNOWN_MEMBER_ID;
-    }
-
-    private static KafkaError check(MemberIdentity who, int generation, @Nullable EpochMember known) {
-        return known != null && check(who, known) == KafkaError.NONE && known.epoch != generation
-                ? KafkaError.ILLEGAL_GENERATION
-                : check(who, known);
+    /** The id of a member of the other protocol is unknown to classic requests. */
+    private static @Nullable MemberStanding standing(MemberIdentity who, @Nullable EpochMember known) {
+        return known == null || known.classic == null && known.id().equals(who.memberId())
+                ? null
+                : new MemberStanding(known.id(), known.epoch, known.heard);
     }
 
     /** Answers a JoinGroup that was open in the classic group which has handed this member over, or replaced it. */
@@ -97,22 +93,26 @@ record ClassicMembers(EpochMembership group) {
         EpochMember member = group.roster.byId.get(who.memberId());
         return member == null
                 ? group.afterStoring("", JoinOutcome.refused(KafkaError.FENCED_INSTANCE_ID, who.memberId()))
-                : reconcile(member, Objects.requireNonNull(ClassicSubscription.read(profile.metadata())));
+                : reconcile(member, Objects.requireNonNull(ClassicSubscription.read(profile.metadata())), false);
     }
 
-    private Future<JoinOutcome> reconcile(EpochMember member, ClassicSubscription subscription) {
+    private Future<JoinOutcome> reconcile(EpochMember member, ClassicSubscription subscription, boolean enters) {
         EpochRoster roster = group.roster;
+        boolean hadStaleClaims = member.hasStaleClaims();
         if (member.epoch != roster.generation) {
             member.epoch = roster.generation;
             roster.changedMembers.add(member.id());
         }
-        Set<AssignedPartition> owned = ProtocolChange.byId(subscription.owned(), group.host);
-        releaseUnless(owned, member);
-        if (member.revoking.isEmpty() && roster.revoke(member)) {
-            member.revocation.start(member.details.rebalanceTimeoutMs());
-            releaseUnless(owned, member);
+        Set<AssignedPartition> owned = ProtocolChange.byId(subscription.owned(), group.host::topic);
+        if ((enters || hadStaleClaims) && !owned.isEmpty()) {
+            // franz-go keeps its partitions when it is expelled. An empty assignment makes it give them up.
+            member.noteStaleClaims();
+        } else {
+            if (hadStaleClaims) {
+                roster.release(member);
+            }
+            moveTowardsTarget(member, owned);
         }
-        roster.grant(member);
         member.owesSync = true;
         member.step.start(member.details.rebalanceTimeoutMs());
         GroupProtocol protocol = new GroupProtocol(
@@ -123,6 +123,15 @@ record ClassicMembers(EpochMembership group) {
                 new JoinOutcome(KafkaError.NONE, member.epoch, protocol, "", false, member.id(), List.of()));
     }
 
+    private void moveTowardsTarget(EpochMember member, Set<AssignedPartition> owned) {
+        releaseUnless(owned, member);
+        if (member.revoking.isEmpty() && group.roster.revoke(member)) {
+            member.revocation.start(member.details.rebalanceTimeoutMs());
+            releaseUnless(owned, member);
+        }
+        group.roster.grant(member);
+    }
+
     private void releaseUnless(Set<AssignedPartition> owned, EpochMember member) {
         if (!member.revoking.isEmpty() && Collections.disjoint(owned, member.revoking)) {
             group.roster.release(member);
@@ -131,7 +140,7 @@ record ClassicMembers(EpochMembership group) {
 
     Future<SyncOutcome> sync(MemberIdentity who, int generation, GroupProtocol protocol) {
         EpochMember member = group.roster.find(who);
-        KafkaError error = check(who, generation, member);
+        KafkaError error = MemberStanding.check(who, generation, standing(who, member));
         if (member == null || member.classic == null || error != KafkaError.NONE) {
             return group.afterStoring("", SyncOutcome.refused(error));
         }
@@ -150,7 +159,7 @@ record ClassicMembers(EpochMembership group) {
 
     Future<KafkaError> heartbeat(MemberIdentity who, int generation, TopicCatalog catalog) {
         EpochMember member = group.roster.find(who);
-        KafkaError error = check(who, generation, member);
+        KafkaError error = MemberStanding.check(who, generation, standing(who, member));
         if (member == null || error != KafkaError.NONE) {
             return group.afterStoring("", error);
         }
@@ -174,6 +183,7 @@ record ClassicMembers(EpochMembership group) {
     private boolean mustJoin(EpochMember member) {
         EpochRoster roster = group.roster;
         return member.owesSync
+                || member.hasStaleClaims()
                 || !member.revoking.isEmpty()
                 || !member.target.containsAll(member.assigned)
                 || !roster.grantable(member).isEmpty()

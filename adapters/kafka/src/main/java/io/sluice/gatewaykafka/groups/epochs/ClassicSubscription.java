@@ -3,6 +3,7 @@ package io.sluice.gatewaykafka.groups.epochs;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.sluice.gatewaykafka.groups.members.SubscribedTopics;
 import io.sluice.protocol.KafkaNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,9 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
     /** Of one subscription or assignment. */
     static final int MAX_BYTES = 256 << 10;
 
+    /** The version, the count of topics, and the length of the user data. */
+    private static final int FRAME_BYTES = 10;
+
     private static final int NAMES_OWNED = 1;
     private static final int NULL = -1;
 
@@ -35,11 +39,8 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
             return null;
         }
         try {
-            int version = in.readShort();
             Set<String> topics = new TreeSet<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                topics.add(text(in));
-            }
+            int version = SubscribedTopics.read(in, topics::add);
             skipUserData(in);
             // Some clients name a version that has the partitions, and leave them out.
             return new ClassicSubscription(
@@ -75,7 +76,7 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
     private static Map<String, List<Integer>> partitions(ByteBuf in) {
         Map<String, List<Integer>> topics = new HashMap<>();
         for (int topicsLeft = in.readInt(); topicsLeft > 0; topicsLeft--) {
-            List<Integer> indexes = topics.computeIfAbsent(text(in), absent -> new ArrayList<>());
+            List<Integer> indexes = topics.computeIfAbsent(SubscribedTopics.readName(in), absent -> new ArrayList<>());
             for (int left = in.readInt(); left > 0; left--) {
                 indexes.add(in.readInt());
             }
@@ -83,12 +84,18 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
         return topics;
     }
 
-    private static String text(ByteBuf in) {
-        return in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
+    /** An upper bound for what {@link #write} makes of a subscription, beside its assignment. */
+    static long topicsBytes(TopicInterest interest) {
+        return FRAME_BYTES + interest.nameChars + (long) Short.BYTES * interest.names.size();
     }
 
-    boolean ownsAny() {
-        return owned.values().stream().anyMatch(indexes -> !indexes.isEmpty());
+    /** An upper bound for what {@link #writeAssignment} makes of so many partitions of the subscription's topics. */
+    static long assignmentBytes(TopicInterest interest, int partitionCount) {
+        long topicCount = Math.min(partitionCount, interest.names.size());
+        return FRAME_BYTES
+                + Math.min(interest.nameChars, topicCount * KafkaNames.MAX_TOPIC_CHARS)
+                + (Short.BYTES + Integer.BYTES) * topicCount
+                + (long) Integer.BYTES * partitionCount;
     }
 
     ByteBuffer write() {

@@ -97,6 +97,16 @@ final class EpochMember {
         }
     }
 
+    /** A classic member has entered with partitions from before its expulsion, and not given them up yet. */
+    boolean hasStaleClaims() {
+        return commitEpoch > epoch;
+    }
+
+    /** From now on, {@link #hasStaleClaims} holds. The member holds nothing, so none of its commits passes. */
+    void noteStaleClaims() {
+        commitEpoch = epoch + 1;
+    }
+
     boolean isSettled() {
         return revoking.isEmpty() && assigned.equals(target);
     }

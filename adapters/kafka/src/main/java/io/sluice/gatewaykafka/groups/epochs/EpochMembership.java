@@ -4,6 +4,7 @@ import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupPhase;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.gatewaykafka.groups.members.OfferedIds;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
@@ -45,6 +46,7 @@ public final class EpochMembership implements GroupMembers {
 
     final EpochHost host;
     final EpochRoster roster;
+    final OfferedIds offeredIds = new OfferedIds();
 
     private final RosterWriter writer;
 
@@ -355,7 +357,7 @@ public final class EpochMembership implements GroupMembers {
         for (MemberIdentity who : leavers) {
             EpochMember member = roster.find(who);
             if (member == null) {
-                errors.add(KafkaError.UNKNOWN_MEMBER_ID);
+                errors.add(offeredIds.remove(who.memberId()) ? KafkaError.NONE : KafkaError.UNKNOWN_MEMBER_ID);
             } else if (who.memberId().isEmpty() || who.memberId().equals(member.id())) {
                 expel(member);
                 errors.add(KafkaError.NONE);
@@ -374,6 +376,7 @@ public final class EpochMembership implements GroupMembers {
     @Override
     public void pass(long elapsedMs, Predicate<String> held) {
         nowMs += elapsedMs;
+        offeredIds.pass(elapsedMs);
         roster.all().forEach(member -> member.pass(elapsedMs, held.test(member.id())));
         roster.hasUnknownOwners &= nowMs <= inheritedEndMs;
         roster.all().stream().filter(EpochMember::isOverdue).toList().forEach(this::expel);
@@ -439,6 +442,8 @@ public final class EpochMembership implements GroupMembers {
 
     @Override
     public long heapBytes() {
-        return roster.heapBytes() + (long) PARTITION_BYTES * Math.max(targetCount, roster.held.size());
+        return roster.heapBytes()
+                + offeredIds.heapBytes()
+                + (long) PARTITION_BYTES * Math.max(targetCount, roster.held.size());
     }
 }

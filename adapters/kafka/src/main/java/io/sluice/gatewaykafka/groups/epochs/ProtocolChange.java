@@ -1,7 +1,9 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
+import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.MemberHandover;
 import io.sluice.gatewaykafka.groups.members.MemberProfile;
+import io.sluice.protocol.TextHeap;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,12 +12,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the classic members of a group, with all partitions that they may use, into a roster and back. */
 final class ProtocolChange {
     /** Bounds the time for which a change blocks its event loop. */
     static final int MAX_BYTES = 1 << 20;
+
+    /** Of a group that becomes classic. The rest of its limit is left for the user data that its members will bring. */
+    private static final int MAX_CLASSIC_BYTES = GroupMembership.MAX_BYTES / 2;
 
     /** Of a subscription whose member has not shown its permissions yet. */
     private static final String UNKNOWN_ACCESS = "";
@@ -31,7 +37,7 @@ final class ProtocolChange {
     private ProtocolChange() {}
 
     /** Charges the roster to the heap account. The members keep what they were assigned, and release the rest. */
-    static Outcome toRoster(MemberHandover handover, EpochHost host) {
+    static Outcome toRoster(MemberHandover handover, EpochHost host, BoundedLookup lookup) {
         if (handover.sizeBytes() > MAX_BYTES) {
             return new Refused("the classic members have over 1 MB of subscriptions and assignments");
         }
@@ -48,11 +54,11 @@ final class ProtocolChange {
                 return new Refused("the assignor of the classic members uses data of its own");
             }
             EpochMember member =
-                    EpochMember.classic(each.identity(), each.profile(), interest(subscription, roster, host));
+                    EpochMember.classic(each.identity(), each.profile(), interest(subscription, roster, lookup));
             member.heard = each.heard();
             member.epoch = generation;
             member.commitEpoch = generation;
-            member.assigned = unheld(byId(assignment, host), roster);
+            member.assigned = unheld(byId(assignment, lookup::topic), roster);
             member.target = member.assigned;
             long interestBytes = member.interest.memberCount == 0 ? member.interest.heapBytes() : 0;
             long partitionBytes = (long) EpochMembership.PARTITION_BYTES * member.assigned.size();
@@ -60,7 +66,10 @@ final class ProtocolChange {
                 return new Refused("its tenant lacks heap");
             }
             roster.add(member);
-            owned.put(member, byId(subscription.owned(), host));
+            owned.put(member, byId(subscription.owned(), lookup::topic));
+            if (lookup.isExceeded()) {
+                return new Refused("the classic members name over " + BoundedLookup.MAX_NAMES + " topics");
+            }
         }
         owned.forEach((member, partitions) -> {
             member.revoking = unheld(partitions, roster);
@@ -76,7 +85,7 @@ final class ProtocolChange {
     }
 
     /** It keeps partitions in the target of its members, but grants none. */
-    private static TopicInterest interest(ClassicSubscription subscription, EpochRoster roster, EpochHost host) {
+    private static TopicInterest interest(ClassicSubscription subscription, EpochRoster roster, BoundedLookup lookup) {
         TopicInterest asked = new TopicInterest(subscription.topics(), "", UNKNOWN_ACCESS);
         TopicInterest known = roster.interests.get(asked.key);
         if (known != null) {
@@ -84,25 +93,27 @@ final class ProtocolChange {
         }
         asked.topics = new TreeMap<>();
         subscription.topics().stream()
-                .map(host::topic)
+                .map(lookup::topic)
                 .filter(Objects::nonNull)
                 .forEach(topic -> asked.topics.put(topic.id(), topic.partitionCount()));
         return asked;
     }
 
     /**
-     * Null until only classic members are left, which have nothing to release and the same generation. Older
-     * cooperative assignors take the partitions of a member with a lower generation for free.
+     * Null until only classic members are left, which have nothing to release and know the same generation. Older
+     * cooperative assignors take the partitions of a member with a lower generation for free. Also null while the
+     * classic group would be too large for its limit or for the heap account.
      */
     static @Nullable MemberHandover toClassic(EpochMembership group) {
         EpochRoster roster = group.roster;
-        boolean ready = roster.hasOnlyClassicMembers()
-                && group.isAtRest()
-                && roster.all().stream()
-                        .allMatch(each -> each.epoch == roster.generation
-                                && each.revoking.isEmpty()
-                                && each.target.containsAll(each.assigned));
-        return ready
+        if (!roster.hasOnlyClassicMembers()
+                || !group.isAtRest()
+                || !roster.all().stream().allMatch(each -> isReady(each, roster))) {
+            return null;
+        }
+        long bytes =
+                roster.all().stream().mapToLong(ProtocolChange::classicBytes).sum();
+        return bytes <= MAX_CLASSIC_BYTES && group.host.reserve(bytes)
                 ? new MemberHandover(
                         roster.generation,
                         roster.epoch,
@@ -110,6 +121,28 @@ final class ProtocolChange {
                                 .map(each -> handOver(each, group.host))
                                 .toList())
                 : null;
+    }
+
+    /** A member that this coordinator has not heard may owe a SyncGroup to the former one. */
+    private static boolean isReady(EpochMember member, EpochRoster roster) {
+        return member.epoch == roster.generation
+                && member.heard
+                && !member.owesSync
+                && !member.hasStaleClaims()
+                && member.interest.knowsNames()
+                && member.revoking.isEmpty()
+                && member.target.containsAll(member.assigned);
+    }
+
+    /** An upper bound for the heap of the member after {@link #handOver}, which shares no subscription. */
+    private static long classicBytes(EpochMember member) {
+        ClassicTerms terms = Objects.requireNonNull(member.classic);
+        long assignmentBytes = ClassicSubscription.assignmentBytes(member.interest, member.assigned.size());
+        long metadataBytes = ClassicSubscription.topicsBytes(member.interest) + assignmentBytes;
+        return MemberHandover.heapBytes(terms.protocols().size(), metadataBytes, assignmentBytes)
+                + terms.heapBytes()
+                + member.details.heapBytes()
+                + TextHeap.bytes(member.identity.instanceId());
     }
 
     /** The metadata stand in until the member joins again. */
@@ -131,10 +164,11 @@ final class ProtocolChange {
     }
 
     /** Leaves out the partitions that do not exist. */
-    static Set<AssignedPartition> byId(Map<String, List<Integer>> byName, EpochHost host) {
+    static Set<AssignedPartition> byId(
+            Map<String, List<Integer>> byName, Function<String, TopicCatalog.@Nullable Listed> lookup) {
         Set<AssignedPartition> partitions = new HashSet<>();
         byName.forEach((name, indexes) -> {
-            TopicCatalog.Listed topic = host.topic(name);
+            TopicCatalog.Listed topic = lookup.apply(name);
             for (int index : indexes) {
                 if (topic != null && index >= 0 && index < topic.partitionCount()) {
                     partitions.add(new AssignedPartition(topic.id(), index));
@@ -146,15 +180,14 @@ final class ProtocolChange {
 
     /** Leaves out the topics that are deleted, or that the member no longer names. */
     static Map<String, List<Integer>> assignedByName(EpochMember member, EpochHost host) {
-        Map<Long, List<Integer>> byId = AssignedPartition.byTopic(member.assigned);
         Map<String, List<Integer>> byName = new LinkedHashMap<>();
-        for (String name : member.interest.names) {
-            TopicCatalog.Listed topic = host.topic(name);
-            List<Integer> indexes = topic == null ? null : byId.get(topic.id());
-            if (indexes != null) {
-                byName.put(name, indexes);
+        AssignedPartition.byTopic(member.assigned).forEach((id, indexes) -> {
+            String name = member.interest.nameOf(id, host);
+            TopicCatalog.Listed topic = name == null ? null : host.topic(name);
+            if (topic != null && topic.id() == id) {
+                byName.put(topic.name(), indexes);
             }
-        }
+        });
         return byName;
     }
 }

@@ -30,6 +30,9 @@ public final class ProtocolSwitch {
     /** After a change, or an attempt at one, the next attempt waits a millisecond for so many bytes that were read. */
     private static final int READ_BYTES_PER_MS = 1_024;
 
+    /** It also waits a millisecond for so many names that were looked up. */
+    private static final int NAMES_PER_MS = 10;
+
     private static final String TOO_EARLY = "not all nodes know mixed groups yet: " + FormatVersion.REMEDY;
 
     private final GroupMembership.Host classicHost;
@@ -123,8 +126,10 @@ public final class ProtocolSwitch {
             return Future.succeededFuture(BeatOutcome.refused(
                     KafkaError.COORDINATOR_LOAD_IN_PROGRESS, "the consumer group can change its protocol in a moment"));
         }
-        pauseMs = Math.min(handover.sizeBytes(), ProtocolChange.MAX_BYTES) / READ_BYTES_PER_MS;
-        ProtocolChange.Outcome outcome = ProtocolChange.toRoster(handover, epochHost);
+        BoundedLookup lookup = new BoundedLookup(epochHost);
+        ProtocolChange.Outcome outcome = ProtocolChange.toRoster(handover, epochHost, lookup);
+        pauseMs = Math.min(handover.sizeBytes(), ProtocolChange.MAX_BYTES) / READ_BYTES_PER_MS
+                + lookup.nameCount() / NAMES_PER_MS;
         if (outcome instanceof ProtocolChange.Refused refused) {
             return await(refused.reason());
         }

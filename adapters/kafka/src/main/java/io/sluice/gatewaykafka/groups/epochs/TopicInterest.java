@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.groups.epochs;
 
 import io.sluice.protocol.MappedNames;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A subscription and the topics that it covers. Members with the same subscription and permissions share one. */
 final class TopicInterest {
-    /** For a topic's entry here, and in a search that is under way. */
+    /** For a topic's entries here, and in a search that is under way. */
     static final int TOPIC_BYTES = 200;
 
     private static final int BASE_BYTES = 600;
@@ -26,6 +27,7 @@ final class TopicInterest {
 
     final String key;
     final List<String> names;
+    final long nameChars;
     final String pattern;
     final String access;
     int memberCount;
@@ -36,15 +38,23 @@ final class TopicInterest {
     /** Until then, the topics are those of its first member's former subscription. */
     boolean resolved;
 
+    /** Those of {@link #names} that a search has found, by the id of their topic. This is not stored. */
+    private @Nullable Map<Long, String> namesById;
+
     private final long textBytes;
     private @Nullable TopicPattern matcher;
     private long revision = -1;
     private @Nullable Search search;
 
-    private record Search(Iterator<String> names, Iterator<TopicCatalog.Listed> others, Map<Long, Integer> found) {}
+    private record Search(
+            Iterator<String> names,
+            Iterator<TopicCatalog.Listed> others,
+            Map<Long, Integer> found,
+            Map<Long, String> namesById) {}
 
     TopicInterest(List<String> names, String pattern, String access) {
         this.names = names;
+        this.nameChars = names.stream().mapToLong(String::length).sum();
         this.pattern = pattern;
         this.access = access;
         StringBuilder all = new StringBuilder();
@@ -70,12 +80,16 @@ final class TopicInterest {
         if (search == null && revision != catalog.revision()) {
             revision = catalog.revision();
             search = new Search(
-                    names.iterator(), compiled == null ? Collections.emptyIterator() : catalog.all(), new TreeMap<>());
+                    names.iterator(),
+                    compiled == null ? Collections.emptyIterator() : catalog.all(),
+                    new TreeMap<>(),
+                    new HashMap<>());
         }
         Search open = search;
         for (int steps = 0; open != null && steps < MOST_STEPS; steps += STEPS_OF_A_TOPIC) {
             TopicCatalog.Listed topic;
-            if (open.names.hasNext()) {
+            boolean named = open.names.hasNext();
+            if (named) {
                 topic = catalog.find(open.names.next());
             } else if (compiled != null && open.others.hasNext()) {
                 TopicCatalog.Listed other = open.others.next();
@@ -83,13 +97,38 @@ final class TopicInterest {
                 topic = compiled.matches(other.name()) ? other : null;
             } else {
                 search = null;
+                namesById = open.namesById;
                 return open.found;
             }
             if (topic != null) {
-                open.found.put(topic.id(), topic.partitionCount());
+                Long id = topic.id();
+                open.found.put(id, topic.partitionCount());
+                if (named) {
+                    open.namesById.put(id, topic.name());
+                }
             }
         }
         return null;
+    }
+
+    /** Whether {@link #nameOf} needs no lookups. */
+    boolean knowsNames() {
+        return namesById != null;
+    }
+
+    /** Null unless the subscription names that topic. Before the end of the first search, it looks all names up once. */
+    @Nullable
+    String nameOf(long topicId, EpochHost host) {
+        if (namesById == null) {
+            namesById = new HashMap<>();
+            for (String name : names) {
+                TopicCatalog.Listed topic = host.topic(name);
+                if (topic != null && topics.containsKey(topic.id())) {
+                    namesById.put(topic.id(), name);
+                }
+            }
+        }
+        return namesById.get(topicId);
     }
 
     boolean isSearching() {

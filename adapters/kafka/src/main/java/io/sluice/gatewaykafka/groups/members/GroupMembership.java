@@ -7,7 +7,6 @@ import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +29,9 @@ public final class GroupMembership implements GroupMembers {
     /** An empty group waits so long after each new member, so that members which start together rebalance once. */
     public static final int GATHER_MS = 500;
 
-    private static final int MAX_BYTES = 8 << 20;
+    /** Of the heap for its members. */
+    public static final int MAX_BYTES = 8 << 20;
+
     private static final int MAX_NAME_CHARS = 128;
 
     /** A member may grow so far without room in the heap account, so that running groups can still rebalance. */
@@ -38,9 +39,7 @@ public final class GroupMembership implements GroupMembers {
 
     private final Host host;
     private final MemberTable table;
-
-    /** The ids that clients were told to join with, and when each expires. */
-    private final Map<String, Long> offeredIds = new HashMap<>();
+    private final OfferedIds offeredIds = new OfferedIds();
 
     private long nowMs;
 
@@ -114,7 +113,7 @@ public final class GroupMembership implements GroupMembers {
     /** @param takesOffer whether the client understands {@code MEMBER_ID_REQUIRED} */
     public Future<JoinOutcome> join(
             MemberIdentity who, String protocolType, MemberProfile profile, boolean takesOffer) {
-        boolean offered = who.instanceId() == null && offeredIds.containsKey(who.memberId());
+        boolean offered = offeredIds.contains(who);
         KafkaError error = check(protocolType, profile);
         if (error == KafkaError.NONE && !offered && !who.memberId().isEmpty()) {
             error = table.check(who);
@@ -131,8 +130,7 @@ public final class GroupMembership implements GroupMembers {
         }
         String id = offered ? who.memberId() : newId(host, who, profile);
         if (takesOffer && !offered && who.instanceId() == null) {
-            offeredIds.put(id, nowMs + profile.sessionTimeoutMs());
-            return Future.succeededFuture(JoinOutcome.refused(KafkaError.MEMBER_ID_REQUIRED, id));
+            return Future.succeededFuture(offeredIds.offer(id, profile));
         }
         offeredIds.remove(id);
         table.protocolType = protocolType;
@@ -157,7 +155,7 @@ public final class GroupMembership implements GroupMembers {
     private KafkaError checkRoom(GroupMember joiner, boolean offered) {
         GroupMember known = table.find(joiner.identity);
         long moreBytes = known == null ? joiner.heapBytes() : joiner.profile.heapBytes() - known.profile.heapBytes();
-        boolean tooMany = known == null && !offered && table.size() + offeredIds.size() >= MAX_MEMBERS;
+        boolean tooMany = known == null && !offered && !offeredIds.hasRoom(table.size());
         if (tooMany || moreBytes > 0 && heapBytes() + moreBytes > MAX_BYTES) {
             return KafkaError.GROUP_MAX_SIZE_REACHED;
         }
@@ -359,7 +357,7 @@ public final class GroupMembership implements GroupMembers {
                 table.remove(member, KafkaError.UNKNOWN_MEMBER_ID);
                 errors.add(KafkaError.NONE);
             } else {
-                errors.add(offeredIds.remove(who.memberId()) == null ? table.check(who) : KafkaError.NONE);
+                errors.add(offeredIds.remove(who.memberId()) ? KafkaError.NONE : table.check(who));
             }
         }
         if (table.size() < countBefore) {
@@ -384,7 +382,7 @@ public final class GroupMembership implements GroupMembers {
             awaitsHeldMember |= awaited && (isHeld || member.waitsForHeap);
         }
         deadline.pass(elapsedMs, awaitsHeldMember);
-        offeredIds.values().removeIf(untilMs -> nowMs > untilMs);
+        offeredIds.pass(elapsedMs);
         if (table.expel(member -> member.hasTimedOut() || member.owesSync && deadline.hasExpired())) {
             rebalance();
         } else {
@@ -433,7 +431,7 @@ public final class GroupMembership implements GroupMembers {
 
     @Override
     public long heapBytes() {
-        return (long) GroupMember.HEAP_BYTES * offeredIds.size()
+        return offeredIds.heapBytes()
                 + table.all().stream().mapToLong(GroupMember::heapBytes).sum();
     }
 }

@@ -13,6 +13,13 @@ public record MemberHandover(int generation, int greatestEpoch, List<Member> mem
     /** @param heard false if it is known only from the store */
     public record Member(MemberIdentity identity, MemberProfile profile, ByteBuffer assignment, boolean heard) {}
 
+    /** The heap of a member in a classic group, without its texts. Each protocol has metadata of that size. */
+    public static long heapBytes(int protocolCount, long metadataBytes, long assignmentBytes) {
+        return GroupMember.HEAP_BYTES
+                + protocolCount * (MemberProfile.PROTOCOL_HEAP_BYTES + metadataBytes)
+                + assignmentBytes;
+    }
+
     /** Of the subscriptions and assignments that a change of the protocol must read. */
     public long sizeBytes() {
         return members.stream()

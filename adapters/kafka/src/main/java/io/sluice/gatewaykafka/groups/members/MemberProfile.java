@@ -16,7 +16,7 @@ public record MemberProfile(
         int sessionTimeoutMs,
         int rebalanceTimeoutMs,
         Map<String, ByteBuffer> protocols) {
-    private static final int PROTOCOL_HEAP_BYTES = 160;
+    static final int PROTOCOL_HEAP_BYTES = 160;
 
     private static final int MIN_SESSION_MS = 6_000;
     private static final int MAX_SESSION_MS = 1_800_000;

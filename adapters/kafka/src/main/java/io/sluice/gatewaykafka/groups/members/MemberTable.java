@@ -80,20 +80,16 @@ final class MemberTable {
     }
 
     KafkaError check(MemberIdentity who) {
-        GroupMember member = find(who);
-        if (member == null) {
-            return KafkaError.UNKNOWN_MEMBER_ID;
-        }
-        if (member.id().equals(who.memberId())) {
-            return KafkaError.NONE;
-        }
-        // A client that is fenced stops for good.
-        return member.inherited ? KafkaError.UNKNOWN_MEMBER_ID : KafkaError.FENCED_INSTANCE_ID;
+        return MemberStanding.check(who, standing(who));
     }
 
     KafkaError check(MemberIdentity who, int itsGeneration) {
-        KafkaError error = check(who);
-        return error == KafkaError.NONE && itsGeneration != generation ? KafkaError.ILLEGAL_GENERATION : error;
+        return MemberStanding.check(who, itsGeneration, standing(who));
+    }
+
+    private @Nullable MemberStanding standing(MemberIdentity who) {
+        GroupMember member = find(who);
+        return member == null ? null : new MemberStanding(member.id(), generation, !member.inherited);
     }
 
     /** Those of the profile's protocols that all members support. */

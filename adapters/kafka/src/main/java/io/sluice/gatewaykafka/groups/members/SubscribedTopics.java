@@ -1,32 +1,45 @@
 package io.sluice.gatewaykafka.groups.members;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Reads the topics from the metadata of the protocol type {@code consumer}, all of whose versions begin alike. */
-final class SubscribedTopics {
+public final class SubscribedTopics {
     private SubscribedTopics() {}
+
+    /**
+     * Passes each name on, leaves the buffer behind the last one, and returns the version of the metadata.
+     *
+     * @throws IndexOutOfBoundsException if the metadata end too early
+     */
+    public static int read(ByteBuf in, Consumer<String> reader) {
+        int version = in.readShort();
+        for (int left = in.readInt(); left > 0; left--) {
+            reader.accept(readName(in));
+        }
+        return version;
+    }
+
+    public static String readName(ByteBuf in) {
+        return in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
+    }
 
     /** Which of these topics the members subscribe to. Metadata that cannot be read counts for all. */
     static Set<String> among(Set<String> topics, Collection<GroupMember> members) {
         Set<String> found = new HashSet<>();
         for (GroupMember member : members) {
-            ByteBuffer in = member.profile.metadata();
             try {
-                in.getShort();
-                for (int left = in.getInt(); left > 0; left--) {
-                    byte[] name = new byte[Short.toUnsignedInt(in.getShort())];
-                    in.get(name);
-                    String topic = new String(name, StandardCharsets.UTF_8);
+                read(Unpooled.wrappedBuffer(member.profile.metadata()), topic -> {
                     if (topics.contains(topic)) {
                         found.add(topic);
                     }
-                }
-            } catch (BufferUnderflowException e) {
+                });
+            } catch (IndexOutOfBoundsException malformed) {
                 return topics;
             }
         }

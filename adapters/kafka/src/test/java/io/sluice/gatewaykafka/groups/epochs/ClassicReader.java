@@ -35,6 +35,9 @@ final class ClassicReader extends WorldMember {
     private boolean waits;
     private int requestCount;
 
+    /** What a cooperative one has lost, and still names in a mixed group until its next assignment, as franz-go does. */
+    private Set<AssignedPartition> stale = Set.of();
+
     /** The topics as it knew them when it last led; negative for a follower. */
     private long ledRevision = -1;
 
@@ -85,8 +88,10 @@ final class ClassicReader extends WorldMember {
         told = cooperative ? told : Set.of();
         used = told;
         boolean hides = world.plant == EpochWorld.Plant.JOINS_BEFORE_RELEASING;
-        List<TopicPartition> owned =
-                hides ? List.of() : used.stream().map(world::named).toList();
+        boolean namesStale = used.isEmpty() && instanceId == null && world.group.members() instanceof EpochMembership;
+        List<TopicPartition> owned = hides
+                ? List.of()
+                : (namesStale ? stale : used).stream().map(world::named).toList();
         ByteBuffer userData = ByteBuffer.allocate(Integer.BYTES).putInt(0, requestCount);
         ByteBuffer metadata = ConsumerProtocol.serializeSubscription(new Subscription(names, userData, owned));
         MemberProfile profile = new MemberProfile("e:c", "/h", EpochWorld.SESSION_MS, 600_000, Map.of("any", metadata));
@@ -108,6 +113,7 @@ final class ClassicReader extends WorldMember {
             use(ConsumerProtocol.deserializeAssignment(synced.assignment().duplicate()).partitions().stream()
                     .map(world::numbered)
                     .collect(Collectors.toSet()));
+            stale = Set.of();
             next = used.equals(told) ? this::heartbeat : this::join;
         });
     }
@@ -164,6 +170,7 @@ final class ClassicReader extends WorldMember {
 
     @Override
     void loseAll() {
+        stale = cooperative && !used.isEmpty() ? used : stale;
         told = Set.of();
         used = Set.of();
         forgetRequest();

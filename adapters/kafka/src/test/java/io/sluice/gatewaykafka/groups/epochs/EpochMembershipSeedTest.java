@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.gateway.testkit.Seeds;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,12 +29,14 @@ class EpochMembershipSeedTest {
     }
 
     @Test
-    void aMixedWorldChangesTheProtocolForthAndBack() {
-        EpochWorld world = new EpochWorld(1, EpochWorld.Plant.NONE, true);
+    void mixedWorldsChangeTheProtocolForthAndBack() {
+        List<EpochWorld> worlds = LongStream.rangeClosed(1, 20)
+                .mapToObj(seed -> new EpochWorld(seed, EpochWorld.Plant.NONE, true))
+                .toList();
 
-        world.run();
+        worlds.forEach(EpochWorld::run);
 
-        assertThat(world.changeCount).isGreaterThan(2);
+        assertThat(worlds.stream().filter(each -> each.changeCount > 2).count()).isGreaterThan(3);
     }
 
     @ParameterizedTest

@@ -56,6 +56,11 @@ final class EpochWorld implements EpochHost, GroupMembership.Host, TopicCatalog 
     /** How often a group with members has changed its protocol. */
     int changeCount;
 
+    /** Of calls of {@link #topic}. */
+    int lookupCount;
+
+    boolean hasHeap = true;
+
     private final Random random;
     private final boolean mixed;
     private final TreeMap<String, String> entries = new TreeMap<>();
@@ -260,6 +265,15 @@ final class EpochWorld implements EpochHost, GroupMembership.Host, TopicCatalog 
         readers.stream().filter(ClassicReader.class::isInstance).forEach(each -> ((ClassicReader) each).disconnect());
     }
 
+    /** For a test that sends the requests itself. Ends the faults, and completes all writes. */
+    void passCalmly(long elapsedMs) {
+        faulty = false;
+        group.pass(elapsedMs, id -> false);
+        while (!writes.isEmpty()) {
+            writes.remove().run();
+        }
+    }
+
     boolean happens(int onceIn) {
         return faulty && random.nextInt(onceIn) == 0;
     }
@@ -332,7 +346,7 @@ final class EpochWorld implements EpochHost, GroupMembership.Host, TopicCatalog 
 
     @Override
     public boolean reserve(long bytes) {
-        return true;
+        return hasHeap;
     }
 
     @Override
@@ -340,6 +354,7 @@ final class EpochWorld implements EpochHost, GroupMembership.Host, TopicCatalog 
 
     @Override
     public @Nullable Listed topic(String name) {
+        lookupCount++;
         return find(name);
     }
 
