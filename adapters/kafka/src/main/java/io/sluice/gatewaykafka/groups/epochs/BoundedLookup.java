@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the topics for one change of the protocol, each name once. A lookup can cost a hash, however short the name. */
+/** Finds the topics for one change of the protocol, each name once. Even a short name can cost a hash. */
 final class BoundedLookup {
     static final int MAX_NAMES = 10_000;
 

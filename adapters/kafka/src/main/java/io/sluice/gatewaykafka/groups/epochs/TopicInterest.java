@@ -116,7 +116,7 @@ final class TopicInterest {
         return namesById != null;
     }
 
-    /** Null unless the subscription names that topic. Before the end of the first search, it looks all names up once. */
+    /** Null unless the subscription names the topic. Before the first search has ended, it looks all names up once. */
     @Nullable
     String nameOf(long topicId, EpochHost host) {
         if (namesById == null) {

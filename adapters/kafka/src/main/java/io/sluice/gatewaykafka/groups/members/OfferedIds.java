@@ -4,7 +4,7 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The ids that classic clients were told to join with, each for a session timeout. <em>Confined to:</em> one thread. */
+/** The ids that clients were told to join with, each for a session timeout. <em>Confined to:</em> one thread. */
 public final class OfferedIds {
     /** For each offer. */
     public static final int HEAP_BYTES = GroupMember.HEAP_BYTES;

@@ -35,7 +35,7 @@ final class ClassicReader extends WorldMember {
     private boolean waits;
     private int requestCount;
 
-    /** What a cooperative one has lost, and still names in a mixed group until its next assignment, as franz-go does. */
+    /** Lost partitions that it names in a mixed group until its next assignment, as franz-go does. */
     private Set<AssignedPartition> stale = Set.of();
 
     /** The topics as it knew them when it last led; negative for a follower. */
