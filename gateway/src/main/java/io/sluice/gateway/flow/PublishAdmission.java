@@ -91,11 +91,13 @@ public final class PublishAdmission {
 
     /** Why the publish is refused, or null. @param deletes whether it only frees storage */
     @Nullable
-    public Refusal take(int count, long bytes, int largestBytes, boolean rejectThis, boolean deletes) {
+    public Refusal take(Batch publish, int largestBytes, boolean rejectThis, boolean deletes) {
+        int count = publish.count();
+        long bytes = publish.messages().remaining();
         learn(bytes / count);
         Verdict verdict = gate.checkPublish(count, deletes ? 0 : bytes, largestBytes);
         if (!(verdict instanceof Verdict.Refused)) {
-            verdict = takeTokens(count, bytes, reject || rejectThis);
+            verdict = takeTokens(count, bytes, reject || rejectThis, publish.atomic());
         }
         if (verdict instanceof Verdict.Refused refused) {
             return Refusal.of(refused);
@@ -114,16 +116,19 @@ public final class PublishAdmission {
                 : null;
     }
 
-    private Verdict takeTokens(int count, long bytes, boolean rejectThis) {
+    private Verdict takeTokens(int count, long bytes, boolean rejectThis, boolean atomic) {
         if (count == 1 && bytes > heldBytes) {
             // One message may leave more than a second of the rate owed. What was taken ahead for it is no debt yet.
             close();
         }
         int moreMessages = Math.max(0, count - heldMessages);
         long moreBytes = Math.max(0, bytes - heldBytes);
-        Verdict verdict = moreMessages == 0 && moreBytes == 0
-                ? Verdict.ADMITTED
-                : gate.takePublish(moreMessages, moreBytes, rejectThis);
+        Verdict verdict = Verdict.ADMITTED;
+        if (moreMessages > 0 || moreBytes > 0) {
+            verdict = atomic
+                    ? gate.takeAtomicPublish(moreMessages, moreBytes, rejectThis)
+                    : gate.takePublish(moreMessages, moreBytes, rejectThis);
+        }
         if (!(verdict instanceof Verdict.Refused)) {
             heldMessages -= count - moreMessages;
             heldBytes -= bytes - moreBytes;

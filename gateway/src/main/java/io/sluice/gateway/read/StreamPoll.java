@@ -189,6 +189,8 @@ final class StreamPoll implements PageRead.Listener {
             SessionRules.take(stream.rules, portion.count, portion.bytes);
             if (scope.flow().gate.takeDeliver(portion.count, portion.bytes) instanceof Verdict.Paced paced) {
                 scope.flow().deliverPace.pause(paced);
+                // The client's next poll may come late, and would then miss a part of this pause.
+                demand.held.accept(scope.flow().deliverPace.waitMs());
             }
             scope.delivered().accept(portion.count);
             scope.router().deliveries().add(scope.tenantId(), portion.count, portion.bytes);

@@ -340,7 +340,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
                 scope.batches().pay(publish.count(), bytes);
             }
         } else if (refusal == null) {
-            refusal = admission.take(publish.count(), bytes, largestBytes, reject, target.onlyDeletes(publish));
+            refusal = admission.take(publish, largestBytes, reject, target.onlyDeletes(publish));
         }
         if (refusal == null && demand != null) {
             demand.take();

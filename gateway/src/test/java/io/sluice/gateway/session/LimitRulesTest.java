@@ -12,6 +12,7 @@ import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Reject;
@@ -86,6 +87,22 @@ final class LimitRulesTest {
         assertThat(client.link.all(Throttled.class))
                 .extracting(Throttled::scope)
                 .containsOnly(scope);
+    }
+
+    @Test
+    void anAtomicPublishBeyondTheTenantsBurstPassesAndIsPaidForAfterwards() {
+        Harness tight = new Harness(new Limits.Rate(2, 2));
+        Client producer = tight.connected("acme");
+        int handle = producer.openProducer("");
+        Publish plain = TestClient.publish(handle, 1, "created", numbers(20));
+        producer.send(new Publish(handle, Publish.ATOMIC, 1, plain.sections(), plain.messages()));
+        assertThat(tight.shards.ready(Harness.ACME_CREATED)).isEqualTo(20);
+
+        int credits = producer.link.all(PublishCredit.class).size();
+        tight.time.pass(8_000);
+        assertThat(producer.link.all(PublishCredit.class)).hasSize(credits);
+        tight.time.pass(3_000);
+        assertThat(producer.link.all(PublishCredit.class)).hasSize(credits + 1);
     }
 
     @Test

@@ -140,13 +140,8 @@ public final class CommandCheck {
             case OPEN_PRODUCER -> OpenProducerCommand.read(in);
             case CLOSE_PRODUCER -> CloseProducerCommand.read(in);
             case PUBLISH -> checkPublish(PublishCommand.read(in), tail);
-            case SUBSCRIBE -> SubscribeCommand.read(in);
-            case UNSUBSCRIBE -> UnsubscribeCommand.read(in);
-            case SETTLE -> SettleCommand.read(in);
-            case TIME_OUT -> TimeOutCommand.read(in);
-            case SET_PREFETCH -> SetPrefetchCommand.read(in);
-            case DETACH_CONSUMER -> DetachConsumerCommand.read(in);
-            case ATTACH_CONSUMER -> AttachConsumerCommand.read(in);
+            case SUBSCRIBE, UNSUBSCRIBE, SETTLE, TIME_OUT, SET_PREFETCH, DETACH_CONSUMER, ATTACH_CONSUMER ->
+                readForConsumer(type, in);
             case GATEWAY_LOST -> GatewayLostCommand.read(in);
             case SKIP_SEQUENCES -> checkSkip(SkipSequencesCommand.read(in));
             case RECEIVE -> ReceiveCommand.read(in);
@@ -173,6 +168,18 @@ public final class CommandCheck {
             case SCREEN -> ScreenCommand.read(in);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
                 readMove(type, in);
+        };
+    }
+
+    private static Object readForConsumer(CommandType type, PayloadReader in) {
+        return switch (type) {
+            case SUBSCRIBE -> SubscribeCommand.read(in);
+            case UNSUBSCRIBE -> UnsubscribeCommand.read(in);
+            case SETTLE -> SettleCommand.read(in);
+            case TIME_OUT -> TimeOutCommand.read(in);
+            case SET_PREFETCH -> SetPrefetchCommand.read(in);
+            case DETACH_CONSUMER -> DetachConsumerCommand.read(in);
+            default -> AttachConsumerCommand.read(in);
         };
     }
 

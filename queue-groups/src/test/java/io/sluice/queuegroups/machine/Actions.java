@@ -308,6 +308,12 @@ final class Actions {
     Action tick() {
         Action action = new Action(new TickCommand().forShard());
         action.effect = (origin, effect) -> {
+            if (effect instanceof ShardEvent.AckOverdue overdue) {
+                ModelConsumer late = model.consumers.get(new ClientKey(origin, overdue.sender()));
+                assertThat(overdue.tag()).isEqualTo(late.out.firstKey());
+                assertThat(overdue.timeoutMs()).isEqualTo(late.queue.options.get(QueueOption.ACK_TIMEOUT_MS));
+                return;
+            }
             ShardEvent.ConsumerClosed closed = (ShardEvent.ConsumerClosed) effect;
             ModelConsumer consumer = model.consumers.get(new ClientKey(origin, closed.sender()));
             assertThat(consumer.detachedUntilMs).isLessThanOrEqualTo(model.nowMs);

@@ -193,6 +193,15 @@ final class Gate implements TenantGate {
 
     @Override
     public Verdict takePublish(int messages, long bytes, boolean reject) {
+        return takePublish(messages, bytes, reject, false);
+    }
+
+    @Override
+    public Verdict takeAtomicPublish(int messages, long bytes, boolean reject) {
+        return takePublish(messages, bytes, reject, true);
+    }
+
+    private Verdict takePublish(int messages, long bytes, boolean reject, boolean atomic) {
         Buckets b = buckets;
         TokenBucket perMessage = b.publishMessages();
         TokenBucket perByte = b.publishBytes();
@@ -205,7 +214,7 @@ final class Gate implements TenantGate {
                 return refused;
             }
         }
-        Verdict.Refused tooDeep = publishRates.tooDeep(messages, bytes);
+        Verdict.Refused tooDeep = publishRates.tooDeep(messages, bytes, atomic);
         if (tooDeep != null) {
             meters.refused(tooDeep.limit());
             return tooDeep;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * refused.
  *
  * <p>The bound of debt: a publish may leave at most one second of the rate owed. One message alone may exceed that,
- * while less than a second is owed. Safe for any thread.
+ * while less than a second is owed, and so may an atomic publish that would never fit. Safe for any thread.
  */
 record PublishRates(
         String tenant, @Nullable Rated messages, @Nullable Rated bytes) {
@@ -95,15 +95,16 @@ record PublishRates(
     }
 
     /** The refusal of a publish that would leave too much debt, or null. Takes nothing. */
-    Verdict.@Nullable Refused tooDeep(int count, long byteCount) {
-        long messageWaitNs = messages == null ? 0 : waitNs(messages, count, count);
-        long byteWaitNs = bytes == null ? 0 : waitNs(bytes, byteCount, count);
+    Verdict.@Nullable Refused tooDeep(int count, long byteCount, boolean atomic) {
+        boolean asOne = count == 1 || (atomic && (neverFits(messages, count) || neverFits(bytes, byteCount)));
+        long messageWaitNs = messages == null ? 0 : waitNs(messages, count, asOne);
+        long byteWaitNs = bytes == null ? 0 : waitNs(bytes, byteCount, asOne);
         boolean byMessages = messageWaitNs >= byteWaitNs;
         Rated slower = byMessages ? messages : bytes;
         if (slower == null || Math.max(messageWaitNs, byteWaitNs) == 0) {
             return null;
         }
-        long tokens = byMessages ? count : byteCount;
+        long tokens = asOne ? 1 : byMessages ? count : byteCount;
         long waitMs = (long) Math.ceil(Math.max(messageWaitNs, byteWaitNs) / 1e6);
         return new Verdict.Refused(ErrorCode.THROTTLED, slower.limit, message(slower, tokens, waitMs), waitMs);
     }
@@ -118,19 +119,23 @@ record PublishRates(
                 + Buckets.cause(rated.bucket);
     }
 
+    private static boolean neverFits(@Nullable Rated rated, long tokens) {
+        return rated != null && tokens > mostAtOnce(rated);
+    }
+
     private static long mostAtOnce(Rated rated) {
         return rated.rate.burst() + rated.rate.perSecond();
     }
 
     /** ns until the publish fits; of more than ever fit: until the bucket is full. */
-    private static long waitNs(Rated rated, long tokens, int count) {
+    private static long waitNs(Rated rated, long tokens, boolean asOne) {
         long perSecond = rated.rate.perSecond();
         long level = rated.bucket.available();
-        boolean alone = count == 1 && level > -perSecond;
+        boolean alone = asOne && level > -perSecond;
         if (tokens - level <= perSecond || alone) {
             return 0;
         }
-        long wanted = count == 1 ? 1 - perSecond : Math.min(tokens, mostAtOnce(rated)) - perSecond;
+        long wanted = asOne ? 1 - perSecond : Math.min(tokens, mostAtOnce(rated)) - perSecond;
         return (long) Math.ceil(Math.max(1, wanted - level) * NS_PER_S / perSecond);
     }
 }

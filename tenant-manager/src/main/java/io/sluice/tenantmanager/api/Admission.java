@@ -89,6 +89,11 @@ public interface Admission {
          */
         Verdict takePublish(int messages, long bytes, boolean reject);
 
+        /** The same for messages that cannot be split. If they can never fit, they pass as a single message does. */
+        default Verdict takeAtomicPublish(int messages, long bytes, boolean reject) {
+            return takePublish(messages, bytes, reject);
+        }
+
         /**
          * Whether half a second of a publish rate is owed. At a whole second, even publishes with credit are refused.
          */
