@@ -269,7 +269,7 @@ export interface Client {
    * Lets the program finish and settle the messages that it has, waits for the outcome of each publish, and leaves.
    * After the time (30 s if not given, Infinity for no limit), publishes fail and a consumer's messages go back. It is
    * fulfilled only once the client is closed, so do not await it in a handler, which it waits for. The default does not
-   * count the time in which the server holds publishes back.
+   * count the time in which the server holds publishes back, but gives the program 5 minutes at most.
    */
   close(options?: { timeoutMs?: number }): Promise<void>;
 }

@@ -26,6 +26,8 @@ const HOLDS = 1 << 26;
 const HELD_MS = 2_000;
 /** Without progress, a wait ends after this time even if the server holds it back. */
 const MAX_HOLD_MS = 3_600_000;
+/** Nothing tells a hung handler from one that awaits a held publish, so `close` gives it so many timeouts at most. */
+const MAX_HANDLER_TIMEOUTS = 10;
 /** A transaction that waits keeps its leases: first after this time, then again and again. */
 const FIRST_KEEP_MS = 100;
 const KEEP_EVERY_MS = 3_000;
@@ -530,18 +532,23 @@ class Client {
   }
 
   /** As `later`, for the timeout of a `close`. By default it does not count the wait for publishes that get on. */
-  afterClosingTime(timeoutMs, task, alsoAtEnd = false) {
-    const work = { isExcused: () => this.owesOutcomes(), progressMs: () => this.closeProgressMs };
+  afterClosingTime(timeoutMs, task, { alsoAtEnd = false, forProgram = false }) {
+    const limits = forProgram
+      ? { maxHoldMs: (MAX_HANDLER_TIMEOUTS - 1) * CLOSING_MS }
+      : { progressMs: () => this.closeProgressMs };
+    const work = { isExcused: () => this.owesOutcomes(), ...limits };
     return timeoutMs === undefined
       ? this.patience.later(CLOSING_MS, task, alsoAtEnd, work)
       : this.later(timeoutMs, task, alsoAtEnd);
   }
 
   async leave(timeoutMs) {
-    const timeout = new Promise((done) => this.afterClosingTime(timeoutMs, done, true));
+    const after = (forProgram) =>
+      new Promise((done) => this.afterClosingTime(timeoutMs, done, { alsoAtEnd: true, forProgram }));
+    const timeout = after(false);
     this.warnIfHeldUp(() => timeoutMs === undefined && this.isHeldUp());
     const consumed = [...this.consumers.values()].map((consumer) => consumer.stopTaking());
-    await Promise.race([timeout, Promise.all([...consumed, this.pulls.drain()])]);
+    await Promise.race([timeout, after(true), Promise.all([...consumed, this.pulls.drain()])]);
     this.consumers.forEach((consumer) => consumer.giveUp());
     this.pulls.giveUp();
     this.closeOrder = this.lastOrder;
@@ -871,7 +878,8 @@ class Patience {
   }
 
   /** As the client's `later`. A hold counts while `isExcused`. `progressMs` tells when the work last got on. */
-  later(ms, task, alsoAtEnd = false, { isExcused = () => true, progressMs = () => -Infinity } = {}) {
+  later(ms, task, alsoAtEnd = false, work = {}) {
+    const { isExcused = () => true, progressMs = () => -Infinity, maxHoldMs = MAX_HOLD_MS } = work;
     const beganMs = performance.now();
     let heldMs = beganMs;
     let cancel = doNothing;
@@ -879,7 +887,7 @@ class Patience {
       const nowMs = performance.now();
       const sinceMs = Math.max(beganMs, progressMs());
       heldMs = this.heldUntilMs > heldMs && isExcused() ? Math.min(nowMs, this.heldUntilMs) : heldMs;
-      const leftMs = Math.max(sinceMs, Math.min(heldMs, sinceMs + MAX_HOLD_MS)) + ms - nowMs;
+      const leftMs = Math.max(sinceMs, Math.min(heldMs, sinceMs + maxHoldMs)) + ms - nowMs;
       if (leftMs > 0 && !this.client.ended) {
         cancel = this.client.later(Math.min(leftMs, HELD_MS / 2), look, alsoAtEnd);
       } else if (alsoAtEnd || !this.client.ended) {
@@ -1019,11 +1027,12 @@ class Pulls {
   /** Keeps the leases of what a transaction acks until its outcome, since it may wait for a rate. */
   keepUntil(receipts, outcome) {
     const { client } = this;
+    const untilMs = performance.now() + MAX_HOLD_MS;
     const keep = () => {
       if (client.features & HOLDS) {
         client.send({ op: "settleReceipts", id: "pull 0", action: "keep", delayMs: KEEP_MS, receipts });
       }
-      cancel = client.later(KEEP_EVERY_MS, keep);
+      cancel = performance.now() < untilMs ? client.later(KEEP_EVERY_MS, keep) : doNothing;
     };
     let cancel = client.later(FIRST_KEEP_MS, keep);
     void outcome.catch(doNothing).then(() => cancel());
@@ -1986,7 +1995,8 @@ class Consumer {
     // By default a job may take any time, but not once its message is settled: its handler may be awaiting this.
     const onlySettled = timeoutMs === undefined && this.autoAck;
     if (timeoutMs !== Infinity) {
-      void this.closed.then(this.client.afterClosingTime(timeoutMs, () => this.giveUp(onlySettled)));
+      const cancel = this.client.afterClosingTime(timeoutMs, () => this.giveUp(onlySettled), { forProgram: true });
+      void this.closed.then(cancel);
     }
     return this.stopTaking();
   }

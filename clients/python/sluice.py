@@ -115,6 +115,8 @@ _HOLDS = 1 << 26
 _HELD_S = 2
 # Without progress, a wait ends after this time even if the server holds it back.
 _MAX_HOLD_S = 3_600
+# Nothing tells a hung handler from one that awaits a held publish, so ``close`` gives it so many timeouts at most.
+_MAX_HANDLER_TIMEOUTS = 10
 # A transaction that waits keeps its leases: first after this time, then again and again.
 _FIRST_KEEP_S = 0.1
 _KEEP_EVERY_S = 3
@@ -245,6 +247,7 @@ class Client:
         self._closing = None
         self._close_timeout = None
         self._close_expired = self._loop.create_future()
+        self._handlers_expired = self._loop.create_future()
         # The last message that ``close`` waits for, once the program has finished its work; and the last such outcome.
         self._close_order = None
         self._close_progress_s = -math.inf
@@ -409,7 +412,7 @@ class Client:
         else:
             self._on_loop(self._enqueue, request["group"], request, math.inf, done)
             if request.get("ack"):
-                self._on_loop(self._pulls.keep_until, request["ack"], done, _FIRST_KEEP_S)
+                self._on_loop(self._pulls.keep_until, request["ack"], done)
         return outcome
 
     def _produce(self, group: str, fields: dict, timeout_ms: float) -> asyncio.Future:
@@ -758,7 +761,7 @@ class Client:
             return False
         if self._pulls.held_by(_caller()):
             late = self._loop.create_future()
-            self._finish_after(self._close_timeout, late)
+            self._finish_for_handler(self._close_timeout, late)
             await asyncio.wait([self._when(lambda each: each.is_idle()), late], return_when=asyncio.FIRST_COMPLETED)
             _finish(late)
             return False
@@ -781,12 +784,19 @@ class Client:
         await asyncio.wait([closed])
 
     def _start_close_timer(self) -> None:
-        self._finish_after(self._close_timeout, self._close_expired)
+        self._limit_close(self._close_timeout)
 
-    def _finish_after(self, timeout: float, late: asyncio.Future) -> None:
-        """Times a ``close``."""
+    def _limit_close(self, timeout: float) -> None:
         if timeout < math.inf and not self._ended:
+            late = self._close_expired
             self._patience.finish_after(timeout, late, self._owes_outcomes, lambda: self._close_progress_s)
+            self._finish_for_handler(timeout, self._handlers_expired)
+
+    def _finish_for_handler(self, timeout: float, late: asyncio.Future) -> None:
+        """Times the part of a ``close`` in which the program still has messages."""
+        if timeout < math.inf and not self._ended:
+            max_hold_s = (_MAX_HANDLER_TIMEOUTS - 1) * timeout
+            self._patience.finish_after(timeout, late, self._owes_outcomes, max_hold_s=max_hold_s)
 
     def _owes_outcomes(self) -> bool:
         """Whether ``close`` waits for something that the server can hold back. Endless publishing must not keep it."""
@@ -821,8 +831,8 @@ class Client:
 
     async def _finish_work(self):
         for consumer in [*self._consumers.values()]:
-            await asyncio.shield(consumer._closed)
-        while self._pulls.in_hand() and not self._ended:
+            await asyncio.wait([consumer._closed, self._handlers_expired], return_when=asyncio.FIRST_COMPLETED)
+        while self._pulls.in_hand() and not self._ended and not self._handlers_expired.done():
             await asyncio.sleep(POLL_S)
         self._close_order = self._last_order
         await self._when(lambda each: each.is_idle())
@@ -1168,6 +1178,7 @@ class _Patience:
         late: asyncio.Future,
         is_excused: Callable[[], bool] = lambda: True,
         progress_s: Callable[[], float] = lambda: -math.inf,
+        max_hold_s: float = _MAX_HOLD_S,
     ) -> None:
         """Finishes the future when the time is over, unless it is done before.
 
@@ -1182,7 +1193,7 @@ class _Patience:
             if isinstance(timeout, _Usual):
                 since_s = max(began_s, progress_s())
                 held_s = min(now_s, self.held_until_s) if self.held_until_s > held_s and is_excused() else held_s
-            left_s = max(since_s, min(held_s, since_s + _MAX_HOLD_S)) + timeout - now_s
+            left_s = max(since_s, min(held_s, since_s + max_hold_s)) + timeout - now_s
             if left_s <= 0:
                 _finish(late)
             elif not late.done():
@@ -1300,17 +1311,18 @@ class _Pulls:
             if message._owner is owner:
                 del self.held[message.receipt]
 
-    def keep_until(self, receipts: list[str], outcome: asyncio.Future, pause_s: float) -> None:
+    def keep_until(self, receipts: list[str], outcome: asyncio.Future) -> None:
         """Keeps the leases of what a transaction acks until its outcome, since it may wait for a rate."""
+        until_s = time.monotonic() + _MAX_HOLD_S
 
         def keep() -> None:
-            if not outcome.done():
+            if not outcome.done() and time.monotonic() < until_s:
                 if self.client._features & _HOLDS:
                     fields = {"action": "keep", "delayMs": _KEEP_MS, "receipts": receipts}
                     self.client._send({"op": "settleReceipts", "id": "pull 0", **fields})
-                self.keep_until(receipts, outcome, _KEEP_EVERY_S)
+                self.client._later(_KEEP_EVERY_S, keep)
 
-        self.client._later(pause_s, keep)
+        self.client._later(_FIRST_KEEP_S, keep)
 
     def settled(self, receipts: Iterable[str]) -> None:
         for receipt in receipts:
@@ -2748,7 +2760,7 @@ class BlockingClient:
         """Also cuts short a ``close`` that has returned early: no handler or loop runs any more."""
         client = self._client
         if self._thread.is_running():
-            _call_soon(client._loop, client._finish_after, _Usual(CLOSE_TIMEOUT_S), client._close_expired)
+            _call_soon(client._loop, client._limit_close, _Usual(CLOSE_TIMEOUT_S))
         self._close(_Usual(CLOSE_TIMEOUT_S), through=True)
 
     def _closed(self, _: object) -> None:

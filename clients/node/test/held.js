@@ -46,7 +46,7 @@ class Server {
   close() {}
 }
 
-const open = () => connect({ tenant: "t", key: "k", WebSocket: Server });
+const open = (options) => connect({ tenant: "t", key: "k", WebSocket: Server, ...options });
 
 /** Lets so many seconds pass, and the client's timers look at each. */
 async function pass(seconds, held) {
@@ -73,6 +73,21 @@ closed = client.close();
 await pass(5, true);
 await pass(32, false);
 await Promise.all([lost, closed]);
+
+// A message that the program never settles gets 10 timeouts, and the held publish still gets its confirm.
+const errors = [];
+client = await open({ onError: (error) => errors.push(error.code) });
+client.warnedOfClose = true;
+await client.receive("g/q", { leaseMs: 3_600_000 });
+const patient = client.publish("g/q", "patient");
+closed = client.close();
+await pass(290, true);
+assert.deepEqual(errors, []);
+await pass(15, true);
+assert.deepEqual(errors, ["TIMEOUT"]);
+server.release();
+assert.equal(await patient, 1);
+await closed;
 
 // The usual time of a request begins when it is stored. A given one is a deadline, and names the limit.
 client = await open();

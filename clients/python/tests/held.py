@@ -65,6 +65,27 @@ async def closing_waits_for_a_held_publish_but_not_for_ever(url):
         await lost
 
 
+async def a_hung_worker_and_endless_publishing_do_not_keep_close(url):
+    client = await sluice.connect(url, tenant="hung", key="k")
+    received = asyncio.Event()
+    in_hand, outcomes = [], []
+
+    async def work():
+        in_hand.append(await client.receive("g/q"))
+        received.set()
+        while True:
+            outcomes.append(client.publish("g/q", "1"))
+            await asyncio.sleep(0.2)
+
+    worker = asyncio.create_task(work())
+    await received.wait()
+    client._warns_of_close = False
+    await asyncio.wait_for(client.close(sluice._Usual(0.3)), 15)
+    worker.cancel()
+    results = await asyncio.gather(*outcomes, return_exceptions=True)
+    assert results[:10] == list(range(1, 11)), results
+
+
 async def the_end_of_a_program_waits_for_a_held_publish(url):
     program = f"import sluice; sluice.connect_blocking({url!r}, tenant='exit', key='k').publish_nowait('g/q', '4')"
     folder = Path(sluice.__file__).parent
@@ -97,6 +118,7 @@ async def main():
         url = f"ws://127.0.0.1:{next(iter(server.sockets)).getsockname()[1]}"
         await asyncio.gather(
             closing_waits_for_a_held_publish_but_not_for_ever(url),
+            a_hung_worker_and_endless_publishing_do_not_keep_close(url),
             the_end_of_a_program_waits_for_a_held_publish(url),
             the_usual_time_of_a_request_begins_when_it_is_stored(url),
             a_deadline_names_the_limit(url),

@@ -37,6 +37,11 @@ final class CallbackRunner {
         return callbacks.isCurrent() ? pending == 0 : told == taken;
     }
 
+    /** Under the lock: whether so many callbacks have returned. A callback cannot wait for that. */
+    boolean hasTold(long count) {
+        return callbacks.isCurrent() || told >= count;
+    }
+
     /** Under the lock. */
     long takenCount() {
         return taken;

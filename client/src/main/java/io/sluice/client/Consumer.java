@@ -150,8 +150,8 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Stops, lets the handler finish the message that it has, sends the acks that gathered and unsubscribes. What is
-     * not acked by then goes back to the queue, without a failure. Waits up to 10 s, not counting the time in which
-     * the server holds this client back. If the connection is lost and does not come back in time,
+     * not acked by then goes back to the queue, without a failure. Waits 10 s for the handler, and up to 100 s while
+     * the server holds a publish of this client back. If the connection is lost and does not come back in time,
      * the acks are lost: the client's listener is told, and {@link #ended} fails. Called by the
      * handler itself or on the event loop it does not wait: it then takes effect when the handler returns.
      */
@@ -163,9 +163,9 @@ public final class Consumer implements AutoCloseable {
         boolean mayWait = !executor.isCurrent() && !session.isLoop();
         CompletableFuture<Void> handled = beginClose();
         if (mayWait) {
-            await(handled);
-            await(closeAfterCommits());
-            await(ended);
+            await(handled, Patience.Awaited.HANDLER);
+            await(closeAfterCommits(), Patience.Awaited.RESPONSE);
+            await(ended, Patience.Awaited.RESPONSE);
         }
     }
 
@@ -239,9 +239,9 @@ public final class Consumer implements AutoCloseable {
         });
     }
 
-    private void await(CompletableFuture<Void> future) {
+    private void await(CompletableFuture<Void> future, Patience.Awaited awaited) {
         try {
-            session.patience().limit(future, CLOSE_WAIT_MS).get();
+            session.patience().begin(CLOSE_WAIT_MS, awaited).limit(future).get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {

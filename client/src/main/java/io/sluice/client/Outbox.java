@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +100,16 @@ final class Outbox {
     /** Messages without an outcome. */
     int pending() {
         return pending;
+    }
+
+    /** Counts the messages without an outcome whose callback passes the test. A transaction counts once. */
+    int countPending(Predicate<PublishCallback> test) {
+        int count = (int) retries.stream().map(Retry::callback).filter(test).count();
+        for (long sequence = lowest; sequence < next; sequence++) {
+            PublishCallback callback = ring[index(sequence)];
+            count += callback != null && callback != TOLD_WITH_THE_LAST && test.test(callback) ? 1 : 0;
+        }
+        return count;
     }
 
     /** Only when there is room. */

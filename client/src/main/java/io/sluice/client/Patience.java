@@ -4,6 +4,7 @@ import io.sluice.protocol.frame.Held;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,18 +17,26 @@ final class Patience {
     /** Without progress, a wait ends after this time even if it is held back. */
     static final long MAX_HOLD_MS = 3_600_000;
 
+    /** Nothing tells a hung handler from one that awaits a held publish, so its wait ends after so many timeouts. */
+    private static final int MAX_HANDLER_TIMEOUTS = 10;
+
     private static final long STEP_MS = 250;
     private static final Pattern RATE = Pattern.compile("limit '([a-z]+\\.[a-zA-Z]*erSecond)'");
 
     /** What a wait is for. A rate of deliveries holds no confirm back. */
     enum Awaited {
         RESPONSE,
-        DELIVERY
+        DELIVERY,
+        /** The program's work on a message. A hold concerns it only while a publish has no outcome. */
+        HANDLER,
+        /** No hold prolongs it. */
+        OTHER
     }
 
     private record Hold(String reason, long untilMs) {}
 
     private final LongSupplier clockNs;
+    private final AtomicInteger busyOutboxCount = new AtomicInteger();
     private volatile Hold responses;
     private volatile Hold deliveries;
 
@@ -43,7 +52,7 @@ final class Patience {
 
     /** The server holds this client back, for so long or a moment more. Call it on the event loop. */
     void held(String limit, String scope, long waitMs) {
-        String reason = limit.equals(Held.MEMORY) || limit.equals(Held.ELECTION)
+        String reason = !limit.contains(".")
                 ? "the server's " + limit
                 : "the limit " + limit + (scope.isEmpty() ? "" : " of the " + scope.replace(':', ' '));
         Hold hold = new Hold(reason, nowMs() + waitMs + Held.VALID_MS);
@@ -70,6 +79,13 @@ final class Patience {
     void disconnected() {
         responses = new Hold("", Math.min(responses.untilMs, nowMs()));
         deliveries = new Hold("", Math.min(deliveries.untilMs, nowMs()));
+    }
+
+    /** The number of an outbox's messages without an outcome has changed. */
+    void pendingChanged(int beforeCount, int afterCount) {
+        if ((beforeCount == 0) != (afterCount == 0)) {
+            busyOutboxCount.addAndGet(afterCount == 0 ? -1 : 1);
+        }
     }
 
     boolean isHeld() {
@@ -108,6 +124,7 @@ final class Patience {
         private final Awaited awaited;
         private final LongSupplier progressMs;
         private final long beganMs = nowMs();
+        private volatile long excusedUntilMs = beganMs;
 
         private Wait(long timeoutMs, Awaited awaited, LongSupplier progressMs) {
             this.timeoutMs = timeoutMs;
@@ -118,9 +135,22 @@ final class Patience {
         /** How long to wait before asking again; 0 when the time is over. */
         long stepMs() {
             long sinceMs = Math.max(beganMs, progressMs.getAsLong());
-            long heldMs = Math.max(responses.untilMs, awaited == Awaited.DELIVERY ? deliveries.untilMs : sinceMs);
-            long endMs = Math.max(sinceMs, Math.min(heldMs, sinceMs + MAX_HOLD_MS)) + timeoutMs;
+            long endMs = Math.max(sinceMs, Math.min(heldUntilMs(), sinceMs + MAX_HOLD_MS)) + timeoutMs;
             return Math.max(0, Math.min(STEP_MS, endMs - nowMs()));
+        }
+
+        private long heldUntilMs() {
+            return switch (awaited) {
+                case RESPONSE -> responses.untilMs;
+                case DELIVERY -> Math.max(responses.untilMs, deliveries.untilMs);
+                case HANDLER -> {
+                    if (busyOutboxCount.get() > 0) {
+                        excusedUntilMs = Math.max(excusedUntilMs, Math.min(nowMs(), responses.untilMs));
+                    }
+                    yield Math.min(excusedUntilMs, beganMs + (MAX_HANDLER_TIMEOUTS - 1) * timeoutMs);
+                }
+                case OTHER -> beganMs;
+            };
         }
 
         /** Completes as the future does, or fails with a {@link TimeoutException}. The future stays as it is. */

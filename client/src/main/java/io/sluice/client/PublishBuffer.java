@@ -9,6 +9,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ final class PublishBuffer {
     private final List<PublishBuffer> partitions = new ArrayList<>(0);
     private boolean followsPartitions;
 
+    /** Whether the publisher's close has begun. Only that of the plain name is set. */
+    private boolean closing;
+
     /** Since when a partition has had messages under way without an outcome; 0 while it has none. */
     private volatile long busySinceNs;
 
@@ -40,6 +44,14 @@ final class PublishBuffer {
 
     private boolean sendScheduled;
     private volatile @Nullable PublishRejectedException failure;
+
+    /** Marks a message that was taken after the close had begun. */
+    private record Late(PublishCallback callback) implements PublishCallback {
+        @Override
+        public void onOutcome(long sequence, @Nullable PublishRejectedException rejection) {
+            callback.onOutcome(sequence, rejection);
+        }
+    }
 
     /**
      * @param send run on the event loop when there is something to send
@@ -68,14 +80,18 @@ final class PublishBuffer {
     @Nullable
     PublishRejectedException append(
             String queue, Message message, int bodyCrc, int messageBytes, PublishCallback callback) {
-        return append(1, messageBytes, now -> now.append(queue, message, bodyCrc, messageBytes, numbered(callback, 1)));
+        return append(1, messageBytes, now -> now.append(queue, message, bodyCrc, messageBytes, marked(callback, 1)));
     }
 
     /** The same for messages that are stored together or not at all. */
     @Nullable
     PublishRejectedException append(Transaction.Content content, PublishCallback callback) {
-        return append(
-                content.count(), content.bytes(), now -> now.append(content, numbered(callback, content.count())));
+        return append(content.count(), content.bytes(), now -> now.append(content, marked(callback, content.count())));
+    }
+
+    private PublishCallback marked(PublishCallback callback, int count) {
+        PublishCallback numbered = numbered(callback, count);
+        return home.closing ? new Late(numbered) : numbered;
     }
 
     /** Each partition has its own sequences, but the application sees one count of all messages. */
@@ -112,7 +128,9 @@ final class PublishBuffer {
             if (refusal != null) {
                 return refusal;
             }
+            int before = outbox.pending();
             adding.accept(outbox);
+            session.patience().pendingChanged(before, outbox.pending());
             runner.took(count);
             schedule = !sendScheduled && outbox.wantsSending();
             sendScheduled |= schedule;
@@ -158,7 +176,45 @@ final class PublishBuffer {
         }
     }
 
-    /** A wait that begins again with each outcome. */
+    /**
+     * Waits for the messages taken so far, as long as they get outcomes or are held back. Later ones get only the rest
+     * of one timeout from now, so that endless publishing does not keep the caller. Not for the event loop.
+     */
+    void awaitClose(long timeoutMs) throws InterruptedException {
+        change(any -> closing = true);
+        Patience patience = session.patience();
+        Patience.Wait plain = patience.begin(timeoutMs, Patience.Awaited.OTHER);
+        Patience.Wait wait = patience.begin(timeoutMs, Patience.Awaited.RESPONSE);
+        int owedCount = countOwed();
+        while (owedCount > 0) {
+            long stepMs = wait.stepMs();
+            if (awaitOutcomes(stepMs)) {
+                return;
+            }
+            int leftCount = countOwed();
+            if (leftCount < owedCount) {
+                wait = patience.begin(timeoutMs, Patience.Awaited.RESPONSE);
+            } else if (stepMs == 0) {
+                return;
+            }
+            owedCount = leftCount;
+        }
+        long dueCount = ask(any -> runner.takenCount() - outbox.pending() - pendingInPartitions());
+        Patience.Wait callbacks = patience.begin(timeoutMs, Patience.Awaited.OTHER);
+        long stepMs;
+        do {
+            stepMs = (ask(any -> runner.hasTold(dueCount)) ? plain : callbacks).stepMs();
+        } while (stepMs > 0 && !awaitOutcomes(stepMs));
+    }
+
+    /** The messages from before the close that have no outcome. */
+    private int countOwed() {
+        return ask(any -> Stream.concat(Stream.of(this), partitions.stream())
+                .mapToInt(each -> each.outbox.countPending(callback -> !(callback instanceof Late)))
+                .sum());
+    }
+
+    /** A wait that begins again with each outcome, for a caller that publishes nothing more. */
     Patience.Wait beginWait(long timeoutMs) {
         return session.patience().begin(timeoutMs, Patience.Awaited.RESPONSE, () -> outcomeMs);
     }
@@ -216,6 +272,7 @@ final class PublishBuffer {
         try {
             int before = outbox.pending();
             T answer = change.apply(outbox);
+            session.patience().pendingChanged(before, outbox.pending());
             if (outbox.pending() < before) {
                 home.outcomeMs = session.patience().nowMs();
             }

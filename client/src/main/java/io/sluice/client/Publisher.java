@@ -178,15 +178,15 @@ public final class Publisher implements AutoCloseable {
         channel.partitions().stop().forEach(each -> each.buffer().cancelUnsent());
     }
 
-    /** The wait of {@link #close}. */
+    /** The wait of {@link #close}, for a caller that must not block and takes no further message. */
     Patience.Wait beginCloseWait() {
         return channel.buffer().beginWait(CLOSE_WAIT_MS);
     }
 
     /**
      * Waits for all outcomes, also under a rate. Fails what has none after 30 s in which no outcome came and the server
-     * did not hold this client back. To leave sooner, call {@link #cancelUnsent} first. On the client's event loop it
-     * does not wait.
+     * did not hold this client back. Messages that are published meanwhile do not prolong the wait beyond 30 s. To leave
+     * sooner, call {@link #cancelUnsent} first. On the client's event loop it does not wait.
      */
     @Override
     public void close() {
@@ -195,10 +195,8 @@ public final class Publisher implements AutoCloseable {
             return;
         }
         try {
-            Patience.Wait wait = beginCloseWait();
-            long stepMs = session.isLoop() ? 0 : wait.stepMs();
-            while (stepMs > 0 && !channel.buffer().awaitOutcomes(stepMs)) {
-                stepMs = wait.stepMs();
+            if (!session.isLoop()) {
+                channel.buffer().awaitClose(CLOSE_WAIT_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

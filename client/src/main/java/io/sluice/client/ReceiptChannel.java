@@ -45,7 +45,7 @@ final class ReceiptChannel implements Channel {
         }
     }
 
-    private record Commit(List<byte[]> receipts, CompletableFuture<?> outcome) {}
+    private record Commit(List<byte[]> receipts, CompletableFuture<?> outcome, long untilMs) {}
 
     /** Equal decisions in one frame. */
     private static final class Batch {
@@ -77,7 +77,7 @@ final class ReceiptChannel implements Channel {
         var unused = settle(receipt, action, Nack.QUEUE_BACKOFF);
     }
 
-    /** Any thread: keeps the leases of what a transaction acks until its outcome. It may wait for credit here. */
+    /** Any thread: keeps the leases of what a transaction acks until its outcome, for an hour at most. */
     void keepUntil(List<byte[]> receipts, CompletableFuture<?> outcome) {
         if (!receipts.isEmpty()) {
             session.onLoop(() -> {
@@ -87,14 +87,16 @@ final class ReceiptChannel implements Channel {
                         commits.clear();
                     });
                 }
-                commits.add(new Commit(receipts, outcome));
+                commits.add(new Commit(receipts, outcome, session.patience().nowMs() + Patience.MAX_HOLD_MS));
             });
         }
     }
 
     private void keep(List<Commit> due) {
-        List<Commit> waiting =
-                due.stream().filter(each -> !each.outcome.isDone()).toList();
+        long nowMs = session.patience().nowMs();
+        List<Commit> waiting = due.stream()
+                .filter(each -> !each.outcome.isDone() && nowMs < each.untilMs)
+                .toList();
         if (waiting.isEmpty() || end != null) {
             return;
         }

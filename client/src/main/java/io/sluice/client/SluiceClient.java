@@ -356,7 +356,8 @@ public final class SluiceClient implements AutoCloseable {
         if (!closing.compareAndSet(false, true)) {
             // Not for long: the other caller may wait for this one's handler.
             session.patience()
-                    .limit(released, CLOSE_WAIT_MS)
+                    .begin(CLOSE_WAIT_MS, Patience.Awaited.OTHER)
+                    .limit(released)
                     .exceptionally(late -> null)
                     .join();
             return;

@@ -163,8 +163,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     /**
-     * How long {@link #close()} and undeploying wait for the messages in hand. By default they wait for 5 s, not
-     * counting the time in which the server holds this client back.
+     * How long {@link #close()} and undeploying wait for the messages in hand. By default they wait for 5 s, and up
+     * to 50 s while the server holds a publish of this client back.
      */
     public VertxConsumer setCloseWaitMs(long waitMs) {
         if (waitMs < 0) {
@@ -196,7 +196,9 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         }
         var settled = flow.stop().thenCompose(idle -> consumer.settlements().applied());
         var unused = (waitMs == USUAL_WAIT
-                        ? consumer.patience().limit(settled, SETTLE_WAIT_MS)
+                        ? consumer.patience()
+                                .begin(SETTLE_WAIT_MS, Patience.Awaited.HANDLER)
+                                .limit(settled)
                         : settled.orTimeout(waitMs, TimeUnit.MILLISECONDS))
                 .handle((done, late) -> late)
                 .thenCompose(waited -> consumer.beginClose());

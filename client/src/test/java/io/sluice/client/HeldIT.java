@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Held;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.OpenReplies;
+import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
+import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.Unsubscribe;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +72,17 @@ class HeldIT {
         assertThatThrownBy(() -> wait.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
     }
 
+    /** Lets a second pass for each 50 ms until the wait ends, and asserts that it does so within two minutes. */
+    private void assertEndsDuringAHold(CompletableFuture<?> wait) {
+        long untilMs = nowMs.get() + 120_000;
+        while (!wait.isDone() && nowMs.get() < untilMs) {
+            server.lastPeer().send(new Held(LIMIT, "tenant"));
+            wait.copy().completeOnTimeout(null, 50, TimeUnit.MILLISECONDS).join();
+            nowMs.addAndGet(1_000);
+        }
+        assertThat(wait).isCompleted();
+    }
+
     private void giveCredit() {
         server.lastPeer().send(new PublishCredit(server.lastPeer().lastHandle(), 1 << 20));
     }
@@ -84,6 +99,65 @@ class HeldIT {
         assertOutlastsAHold(closed);
         giveCredit();
         closed.get(10, TimeUnit.SECONDS);
+        assertThat(server.stored).containsExactly("tail");
+    }
+
+    @Test
+    void closingEndsWhileAnotherThreadKeepsPublishing() throws Exception {
+        // Each message is confirmed when the next one comes, so one always lacks its outcome.
+        server.creditBytes = Long.MAX_VALUE;
+        server.script = (peer, frame) -> {
+            if (frame instanceof Publish publish && publish.firstSequence() > 1) {
+                peer.send(new Confirm(publish.handle(), Ranges.of(1, publish.firstSequence() - 1)));
+            }
+            return frame instanceof Publish;
+        };
+        Publisher publisher = client.publisher("orders");
+        CompletableFuture<Confirmation> early = publisher.publish("created", Message.of("early"));
+        CompletableFuture<Void> flood = inThread(() -> {
+            while (!publisher.hasEnded()) {
+                publisher.publish("created", Message.of("late"), (sequence, rejection) -> {});
+                LockSupport.parkNanos(5_000_000);
+            }
+        });
+        try {
+            assertEndsDuringAHold(inThread(publisher::close));
+            assertThat(early).isCompleted();
+            flood.get(10, TimeUnit.SECONDS);
+        } finally {
+            client.session().onLoop(publisher::close);
+        }
+    }
+
+    @Test
+    void aHoldWithoutAPublishDoesNotExcuseAHungHandler() throws Exception {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> freed = new CompletableFuture<>();
+        Consumer consumer = client.consumer("orders/created", ConsumerOptions.DEFAULT, delivery -> {
+            begun.complete(null);
+            freed.join();
+        });
+        server.lastPeer().deliver(1, 1, List.of(Message.of("job")));
+        begun.get(10, TimeUnit.SECONDS);
+        try {
+            assertEndsDuringAHold(inThread(consumer::close));
+            assertThat(nowMs).hasValueLessThan(100_000);
+        } finally {
+            freed.complete(null);
+        }
+    }
+
+    @Test
+    void aHoldDoesNotKeepASecondCallerOfClose() throws Exception {
+        client.publisher("orders").publish("created", Message.of("tail"), (sequence, rejection) -> {});
+        CompletableFuture<Void> one = inThread(client::close);
+        CompletableFuture<Void> other = inThread(client::close);
+        try {
+            assertEndsDuringAHold(CompletableFuture.anyOf(one, other));
+        } finally {
+            giveCredit();
+        }
+        CompletableFuture.allOf(one, other).get(10, TimeUnit.SECONDS);
         assertThat(server.stored).containsExactly("tail");
     }
 

@@ -44,6 +44,25 @@ class PatienceTest {
     }
 
     @Test
+    void aHandlerIsExcusedOnlyWhileAPublishHasNoOutcome() {
+        Patience.Wait handler = patience.begin(30_000, Awaited.HANDLER);
+        patience.held(PUBLISH, "tenant", 86_400_000);
+        patience.pendingChanged(0, 1);
+        nowMs += 40_000;
+        assertThat(handler.stepMs()).isPositive();
+        patience.pendingChanged(1, 0);
+        assertEndsAfter(handler, 30_000);
+    }
+
+    @Test
+    void aHandlerHasTenTimeoutsAtMost() {
+        Patience.Wait handler = patience.begin(30_000, Awaited.HANDLER);
+        patience.held(PUBLISH, "tenant", 86_400_000);
+        patience.pendingChanged(0, 1);
+        assertEndsAfter(handler, 300_000);
+    }
+
+    @Test
     void aHoldEndsWithItsConnection() {
         patience.held(PUBLISH, "tenant", 600_000);
         nowMs += 40_000;

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 final class StreamWatch {
     private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_HOLD_NS = TimeUnit.HOURS.toNanos(1);
 
     private final Tenure tenure;
     private final String queue;
@@ -27,6 +28,8 @@ final class StreamWatch {
 
     /** The stream has or had a further readable message, which has not come. */
     private boolean owed;
+
+    private long owedSinceNs;
 
     /** The message at the start mark has not come again. A person's mark may name an aborted offset. */
     private boolean unverified;
@@ -95,15 +98,16 @@ final class StreamWatch {
 
     /** Called while nothing arrives, since a purge leaves no message that would show the gap. */
     boolean isAtTheEnd() {
-        if (owed && tenure.client().isHeldBack()) {
+        if (owed && tenure.client().isHeldBack() && System.nanoTime() - owedSinceNs < MAX_HOLD_NS) {
             probeAtNs = System.nanoTime() + PATIENCE_NS;
         } else if (System.nanoTime() - probeAtNs >= 0) {
             requireLast();
             if (owed) {
                 policy.missing(queue + " does not deliver message " + (lastOffset + 1)
-                        + ". Unless it is paused, it no longer has that message");
+                        + ". Unless it is paused, or was throttled for an hour, it no longer has that message");
             }
             owed = !owed && hasGivenOut(lastOffset + 1) && !extent().endsAt(lastOffset);
+            owedSinceNs = System.nanoTime();
             probeAtNs = System.nanoTime() + (owed ? PATIENCE_NS : PROBE_NS);
         }
         return !owed;
