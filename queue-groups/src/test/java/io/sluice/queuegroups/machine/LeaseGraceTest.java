@@ -102,6 +102,54 @@ class LeaseGraceTest {
         assertThat(settle(Action.ACK, 0, tag)).isTrue();
     }
 
+    private void suspend(boolean on) {
+        h.apply(new SuspendGroupCommand(on, false).forGroup(TENANT, GROUP));
+    }
+
+    @Test
+    void aLeaseOutlastsALongerSuspensionWithoutFurtherTicks() {
+        begin(FormatVersion.NEWEST);
+        long acked = receive(1);
+        receive(2);
+        suspend(true);
+        h.tick(60_000);
+        assertThat(h.machine.nextDueMs()).isGreaterThan(h.nowMs + 60_000);
+        h.restart();
+        suspend(false);
+
+        h.tick(4_999);
+        assertThat(dead()).isZero();
+        assertThat(settle(Action.ACK, 0, acked)).isTrue();
+        h.tick(1);
+        assertThat(dead()).isOne();
+    }
+
+    @Test
+    void aLostConsumerOutlastsALongerSuspensionWithoutFurtherTicks() {
+        begin(FormatVersion.NEWEST);
+        h.apply(h.subscribe(5, QUEUE, 3));
+        h.apply(new DetachConsumerCommand(1_000, 0).from(TENANT, GROUP, ORIGIN, 5));
+        suspend(true);
+        h.tick(60_000);
+        assertThat(h.machine.nextDueMs()).isGreaterThan(h.nowMs + 60_000);
+        h.restart();
+        suspend(false);
+
+        h.tick(4_999);
+        assertThat(h.stats(QUEUE).unacked()).isEqualTo(3);
+        h.tick(1);
+        assertThat(h.stats(QUEUE).unacked()).isZero();
+    }
+
+    @Test
+    void inFormatFiveALeaseEndsDuringASuspension() {
+        begin(5);
+        receive(1);
+        suspend(true);
+        h.tick(1_000);
+        assertThat(dead()).isOne();
+    }
+
     @Test
     void formatFiveGivesNoGrace() {
         begin(5);

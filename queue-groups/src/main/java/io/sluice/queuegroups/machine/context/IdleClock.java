@@ -77,6 +77,11 @@ public final class IdleClock {
         return reachableSinceMs() == 0 ? 0 : reachableSinceMs() + GRACE_MS;
     }
 
+    /** Whether a suspension keeps the clients away now, so that no lease and no consumer's grace may end. */
+    public boolean suspendsLeases() {
+        return suspended && shard.has(FormatFeature.OUTAGE_GRACE);
+    }
+
     boolean isStopped() {
         return stoppedAtMs != RUNNING;
     }

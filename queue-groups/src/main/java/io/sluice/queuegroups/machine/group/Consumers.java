@@ -179,7 +179,7 @@ public final class Consumers {
 
     /** Lets consumers go whose grace is over. */
     void tick(WorkBudget budget) {
-        if (nextGraceEndMs > context.nowMs()) {
+        if (nextDueMs() > context.nowMs()) {
             return;
         }
         if (context.nowMs() < context.idle().graceEndMs()) {
@@ -204,7 +204,7 @@ public final class Consumers {
 
     /** May be early, never late. */
     long nextDueMs() {
-        return nextGraceEndMs;
+        return context.idle().suspendsLeases() ? Run.NEVER : nextGraceEndMs;
     }
 
     void forgetAll() {

@@ -26,9 +26,11 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.ExpiryPause;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import io.sluice.queuegroups.machine.transaction.MarkerOutboxes;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -346,9 +348,22 @@ public final class GroupMachine {
 
     private void suspend(CommandReader command) {
         SuspendGroupCommand suspend = SuspendGroupCommand.read(command.payload());
+        boolean resumesLeases = context.idle().suspendsLeases() && !suspend.suspended();
         context.idle().suspend(suspend.suspended());
         expiry().setAll(ExpiryPause.Reason.SUSPENDED, suspend.stopsExpiry());
         startIdleClock();
+        if (resumesLeases) {
+            queues.all().forEach(this::resumeLeases);
+        }
+    }
+
+    private void resumeLeases(Queue queue) {
+        for (Subscription subscription : List.copyOf(queue.subscriptions())) {
+            Pulls pulls = subscription.pulls();
+            if (pulls != null && pulls.resumeLeases()) {
+                queues.turns().touch(queue, subscription);
+            }
+        }
     }
 
     /** Clients can reach the group again. */

@@ -44,6 +44,9 @@ public final class Pulls {
 
     private static final long TAGS_PER_MS = 1_024;
 
+    /** The end of a lease that fell due during a suspension, until the resume. No client can ask for so late an end. */
+    private static final long SUSPENDED_END_MS = Run.NEVER / 2;
+
     private final GroupContext context;
     private final Subscription subscription;
     private final ReturnedMessages returned;
@@ -188,7 +191,8 @@ public final class Pulls {
      */
     private void hideFollowers(Lease lease, long tag) {
         if (lease.run().key() != 0 && lease.attempts().visibility() && returned.isSqsFifo()) {
-            Consumer<Lease> hide = later -> returned.settle(later, Outcome.REQUEUE, later.endMs() - context.nowMs());
+            Consumer<Lease> hide = later ->
+                    returned.settle(later, Outcome.REQUEUE, isSuspended(later) ? 0 : later.endMs() - context.nowMs());
             checkedOut.takeBack(holder, tag + 1, lease.lastTag(), hide);
             checkedOut.takeBackOfKey(holder, lease.run().key(), tag, hide);
         }
@@ -300,7 +304,9 @@ public final class Pulls {
     void endLeases(WorkBudget budget) {
         Lease lease = holder.firstToEnd();
         while (lease != null && lease.endMs() <= context.nowMs() && budget.take(1)) {
-            if (hasGrace(lease)) {
+            if (context.idle().suspendsLeases()) {
+                keep(lease.firstTag(), lease.lastTag(), SUSPENDED_END_MS);
+            } else if (hasGrace(lease)) {
                 keep(lease.firstTag(), lease.lastTag(), context.idle().graceEndMs());
             } else {
                 answers.forget(lease.firstTag());
@@ -309,6 +315,23 @@ public final class Pulls {
             }
             lease = holder.firstToEnd();
         }
+    }
+
+    private static boolean isSuspended(Lease lease) {
+        return lease.endMs() == SUSPENDED_END_MS;
+    }
+
+    /** After a suspension: the leases that fell due in it end with its grace. Returns whether there were any. */
+    public boolean resumeLeases() {
+        long untilMs = Math.max(context.nowMs(), context.idle().graceEndMs());
+        List<Lease> due = new ArrayList<>();
+        holder.leases().forEach(lease -> {
+            if (isSuspended(lease)) {
+                due.add(lease);
+            }
+        });
+        due.forEach(lease -> holder.replace(lease.firstTag(), lease.lastTag(), each -> each.until(untilMs)));
+        return !due.isEmpty();
     }
 
     /** Whether an outage may still hold its ack back. Its tag tells whether it began before that. */
