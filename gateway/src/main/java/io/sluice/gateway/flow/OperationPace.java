@@ -19,6 +19,7 @@ import java.util.Set;
 public final class OperationPace {
     private static final int RANGES_PER_OPERATION = 64;
     private static final int GATHER_MS = 50;
+    /** A consumer counts once for each partition. */
     private static final int MAX_RESUMES_PER_SECOND = 256;
 
     private final TenantGate gate;
@@ -64,12 +65,17 @@ public final class OperationPace {
             resumesSinceNs = timers.nowNs();
             resumeCount = 0;
         }
-        if (resumeCount == MAX_RESUMES_PER_SECOND) {
+        if (resumeCount >= MAX_RESUMES_PER_SECOND) {
             return false;
         }
         resumeCount++;
         charge(count);
         return true;
+    }
+
+    /** A resumed consumer attaches to further partitions. They count afterwards, so that a large one is not refused. */
+    public void countResumedPartitions(int count) {
+        resumeCount += count;
     }
 
     /** As {@link #holds}, for a task that must not wait for long: it runs in a moment, together with its like. */

@@ -14,12 +14,12 @@ import io.sluice.tenantmanager.api.RuleGates;
 import io.sluice.tenantmanager.api.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,8 @@ public final class SessionRules implements PublishRules {
     /** The last episode of which the client knows. Paces end with each change of the tenant. */
     private final Map<Pace, Told> told = new WeakHashMap<>(0);
 
-    private final Set<Runnable> waiters = Collections.newSetFromMap(new WeakHashMap<>(0));
+    /** The pace for which each one has waited last. */
+    private final Map<Runnable, Pace> waiters = new WeakHashMap<>(0);
 
     private record Told(int episode, Hold hold) {}
 
@@ -79,7 +80,7 @@ public final class SessionRules implements PublishRules {
     /** Returns whether there is a pace. If so, {@code retry} is called in its turn, unless the session has ended. */
     boolean await(@Nullable Pace pace, Runnable retry) {
         if (pace != null) {
-            waiters.add(retry);
+            waiters.put(retry, pace);
             pace.await(retry);
         }
         return pace != null;
@@ -171,20 +172,22 @@ public final class SessionRules implements PublishRules {
 
     /** The rules for which something of this session waits now. */
     public List<Hold> holds() {
-        return told.entrySet().stream()
-                .filter(each -> waiters.stream().anyMatch(each.getKey()::isAwaitedBy))
-                .map(each -> each.getValue().hold)
+        return waiters.entrySet().stream()
+                .filter(each -> each.getValue().isAwaitedBy(each.getKey()))
+                .flatMap(each -> Stream.ofNullable(told.get(each.getValue())))
+                .map(Told::hold)
+                .distinct()
                 .toList();
     }
 
     /** A pause can last for days, and must not keep the publishes of an ended session in memory. */
     public void end() {
-        List.copyOf(waiters).forEach(this::forget);
+        List.copyOf(waiters.keySet()).forEach(this::forget);
     }
 
     @Override
     public void forget(Runnable waiter) {
-        if (waiters.remove(waiter)) {
+        if (waiters.remove(waiter) != null) {
             flow.publishPace.forget(waiter);
             told.keySet().forEach(pace -> pace.forget(waiter));
         }

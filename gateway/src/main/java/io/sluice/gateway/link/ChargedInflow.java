@@ -4,8 +4,11 @@ import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.memory.MemoryWaiters.Waiter;
 import io.sluice.gateway.spi.BatchSender;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Inflow;
+import io.sluice.protocol.frame.Held;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Charges a connection for the frame that it has sent in part, and stops reading its socket while there is no memory
@@ -47,6 +50,8 @@ public final class ChargedInflow implements Inflow {
     private long begunNs;
     private long restUntilNs;
     private boolean stopped;
+    private boolean awaitsMemory;
+    private boolean paused;
     /** Whether all of the frame is charged. */
     private boolean whole;
 
@@ -98,6 +103,7 @@ public final class ChargedInflow implements Inflow {
         if (tryToCharge(partBytes)) {
             return true;
         }
+        awaitsMemory = true;
         stop();
         // Parts of frames stay until there is room for the rest, publishes only until they have their outcome.
         return frameBytes > 0
@@ -152,7 +158,11 @@ public final class ChargedInflow implements Inflow {
     }
 
     private boolean tryAgain() {
-        if (restUntilNs - nowNs.getAsLong() > 0 || !whole && !tryToCharge(chargedBytes)) {
+        if (restUntilNs - nowNs.getAsLong() > 0) {
+            return false;
+        }
+        awaitsMemory = !whole && !tryToCharge(chargedBytes);
+        if (awaitsMemory) {
             return false;
         }
         stopped = false;
@@ -186,7 +196,21 @@ public final class ChargedInflow implements Inflow {
     }
 
     @Override
+    public void paused(boolean on) {
+        paused = on;
+    }
+
+    @Override
+    public @Nullable Hold readHold() {
+        if (awaitsMemory) {
+            return Hold.ofTenant(Held.MEMORY);
+        }
+        return paused || stopped ? null : Hold.ofTenant(Held.FAIRNESS);
+    }
+
+    @Override
     public void close() {
+        awaitsMemory = false;
         memory.waiters().remove(waiter);
     }
 }

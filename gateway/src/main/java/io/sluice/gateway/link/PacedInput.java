@@ -203,6 +203,7 @@ public final class PacedInput implements FrameInput {
     @Override
     public void pause(boolean on) {
         pauseCount += on ? 1 : -1;
+        wire.inflow().paused(pauseCount > 0);
         schedule();
     }
 

@@ -370,6 +370,11 @@ final class Connection implements ClientConnection {
     }
 
     @Override
+    public boolean keepsOwnLeases() {
+        return session != null && session.holds.keepsOwnLeases();
+    }
+
+    @Override
     public StreamReader streams() {
         return session == null ? ReadSession.ended() : session.streams();
     }

@@ -96,6 +96,8 @@ final class Session implements Operations {
     private @Nullable ReadSession reads;
     private int lastHandle;
     private boolean ended;
+    /** Whether a resume has found no consumer. The grace is over then, so further ones need not pass the rate. */
+    private boolean resumeMissed;
 
     /** @param earlierOrigin packed, of the loop that the connection was on which this one continues, or null */
     Session(SessionScope scope, @Nullable Long earlierOrigin) {
@@ -232,9 +234,14 @@ final class Session implements Operations {
 
     @Override
     public Future<Grant> resume(String address, int prefetchCount, int prefetchBytes, Resumption from) {
-        if (earlierOrigin == null || !scope.flow.operations.chargeResume(OPERATIONS_EACH)) {
+        if (earlierOrigin == null || resumeMissed || !scope.flow.operations.chargeResume(OPERATIONS_EACH)) {
             scope.takeOperations(OPERATIONS_EACH);
         }
+        Future<Grant> taken = takeOver(address, prefetchCount, prefetchBytes, from);
+        return taken.onFailure(cause -> resumeMissed |= cause instanceof Refusal it && it.code == ErrorCode.NOT_FOUND);
+    }
+
+    private Future<Grant> takeOver(String address, int prefetchCount, int prefetchBytes, Resumption from) {
         if (earlierOrigin == null || prefetchCount < 1) {
             String message = "nothing to resume: CONNECT showed no resume token, or RESUME_CONSUMER names no queue;"
                     + " subscribe anew";
@@ -253,6 +260,7 @@ final class Session implements Operations {
         long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
         if (divided != null) {
             admitResumed(from, scope.heap.consumerBytes(address, SubscriptionSpec.NONE, divided.size()), bytes);
+            scope.flow.operations.countResumedPartitions(divided.size() - 1);
             return new MergedConsumer(scope, consumers, divided, SubscriptionSpec.NONE, prefetch)
                     .resume(new PartitionResume(earlierOrigin, sender, from, divided.size()));
         }

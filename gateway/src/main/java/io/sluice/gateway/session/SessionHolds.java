@@ -51,7 +51,7 @@ final class SessionHolds {
             return of(scope.flow.publishPace, "publish.messagesPerSecond");
         }
         Hold rule = ofRule(false);
-        return rule == null && !scope.peer.isRead() ? Hold.ofTenant(Held.MEMORY) : rule;
+        return rule == null && !scope.peer.isRead() ? scope.peer.inflow().readHold() : rule;
     }
 
     private @Nullable Hold ofDeliveries() {
@@ -79,6 +79,10 @@ final class SessionHolds {
         awaitsSinceNs = awaitsShard ? awaitsSinceNs : nowNs;
         awaitsShard = true;
         return nowNs - awaitsSinceNs < MAX_ELECTION_NS ? Hold.ofTenant(Held.ELECTION) : null;
+    }
+
+    boolean keepsOwnLeases() {
+        return scope.wants(Features.HOLDS) && scope.peer.isRead();
     }
 
     /** A shard has opened a producer or a consumer. */

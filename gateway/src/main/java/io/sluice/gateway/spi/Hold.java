@@ -23,16 +23,18 @@ public record Hold(String limit, String scope) {
 
     /** A noun phrase for people. */
     public String describe() {
-        return limit.equals(Held.MEMORY)
-                ? "the node's memory"
-                : "the limit " + limit + " of the " + scope.replace(':', ' ');
+        return switch (limit) {
+            case Held.MEMORY -> "the node's memory";
+            case Held.FAIRNESS -> "their turn among the node's clients";
+            default -> "the limit " + limit + " of the " + scope.replace(':', ' ');
+        };
     }
 
     /** Leaves the tenant an event about a client that has not waited for its publishes. @param what as a clause */
     public void report(LoopServices services, ClientConnection client, LinkTraits traits, String what) {
         Principal who = client.principal();
         if (who != null) {
-            String remedy = limit.equals(Held.MEMORY) ? "publish less at once" : "raise that limit";
+            String remedy = limit.contains(".") ? "raise that limit" : "publish less at once";
             services.reportTimeout(
                     who.tenant(),
                     traits.protocol() + " client of key " + who.keyName(),

@@ -1,5 +1,7 @@
 package io.sluice.gateway.spi;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Charges a connection for the input that is held for it, and stops reading its socket while memory is short.
  *
@@ -49,6 +51,13 @@ public interface Inflow {
 
     /** Whether the tenant would stay within its share if so much more were held. */
     boolean hasRoomFor(long bytes);
+
+    /** Notes whether the protocol takes no frames for now, for example until its publishes have outcomes. */
+    void paused(boolean on);
+
+    /** For a socket that is not read: the node's reason, or null if the client's own work must get on first. */
+    @Nullable
+    Hold readHold();
 
     /** The socket is closed. */
     void close();

@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.testkit.FakeGate;
 import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.TestClient;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Connect;
@@ -42,8 +43,12 @@ final class HoldsTest {
     private final FakeGate gate = harness.tenants.gate(Harness.ACME);
 
     private Client connect() {
+        return connect(Features.HOLDS);
+    }
+
+    private Client connect(long features) {
         harness.tenants.version = FormatVersion.NEWEST;
-        return harness.client().send(new Connect(1, 1, Features.HOLDS, 0, "acme", "key-of-acme", "", new byte[0]));
+        return harness.client().send(new Connect(1, 1, features, 0, "acme", "key-of-acme", "", new byte[0]));
     }
 
     private void pass(Client client, int ms) {
@@ -138,10 +143,9 @@ final class HoldsTest {
         return count;
     }
 
-    @Test
-    void aTransactionThatWaitsForTheRateOfAQueueKeepsItsLeases() {
+    private Client commitBehindTheRateOfAQueue(long features) {
         harness = new Harness(new Limits.Rate(100_000, 100_000));
-        Client client = connect();
+        Client client = connect(features);
         List<byte[]> receipts = List.of(pull(client));
         limitQueue(PUBLISH);
         int handle = client.openProducer("");
@@ -149,7 +153,31 @@ final class HoldsTest {
         client.send(
                 TestClient.publish(handle, 1, "created", bodies(8)),
                 new Publish(handle, 0, 9, result.sections(), receipts, result.messages()));
+        return client;
+    }
 
+    @Test
+    void aClientThatKeepsItsOwnLeasesGetsHelpOnlyWhileItIsNotRead() {
+        Client client = commitBehindTheRateOfAQueue(Features.HOLDS);
+        pass(client, 1_000);
+        assertThat(harness.shards.count(CommandType.SETTLE_RECEIPTS)).isZero();
+
+        client.link.read = false;
+        pass(client, 3_000);
+        assertThat(keepCount()).isOne();
+    }
+
+    @Test
+    void aSocketThatWaitsForItsTurnIsNoHoldForMemory() {
+        Client client = connect();
+        client.link.read = false;
+        pass(client, 2_000);
+        assertThat(client.link.all(Held.class)).containsOnly(new Held(Held.FAIRNESS, "tenant"));
+    }
+
+    @Test
+    void aTransactionThatWaitsForTheRateOfAQueueKeepsItsLeases() {
+        Client client = commitBehindTheRateOfAQueue(0);
         pass(client, 50);
         assertThat(keepCount()).isOne();
         pass(client, 30_000);
@@ -159,7 +187,7 @@ final class HoldsTest {
 
     @Test
     void aTransactionOfAClientWithoutCreditKeepsItsLeases() {
-        Client client = connect();
+        Client client = connect(0);
         List<byte[]> receipts = List.of(pull(client));
         gate.publishWaitNs = 5_000_000_000L;
         HeldPublishers.Answers ignored = new HeldPublishers.Answers() {
@@ -205,8 +233,8 @@ final class HoldsTest {
         assertThat(client.link.all(ReceiptsSettled.class)).hasSize(100);
     }
 
-    @Test
-    void aConsumerIsResumedOverTheRateOfOperationsButNotWithoutLimit() {
+    /** Returns the new connection. */
+    private Client resumeOverTheRate() {
         Client lost = harness.connected("acme");
         lost.subscribe(10);
         long consumerId = lost.link.last(Subscribed.class).consumerId();
@@ -218,7 +246,23 @@ final class HoldsTest {
                 harness.new Client(new FakeLink("10.0.0.1")).send(TestClient.connect("acme", "key-of-acme", token));
         back.send(new ResumeConsumer(1, consumerId, 0, 10, 0, "orders/created", 0, null));
         assertThat(back.link.all(Subscribed.class)).hasSize(1);
+        return back;
+    }
 
+    @Test
+    void afterAResumeThatFindsNoConsumerTheRateOfOperationsApplies() {
+        Client back = resumeOverTheRate();
+        back.send(new ResumeConsumer(2, 2, 0, 10, 0, "orders/created", 0, null));
+        back.send(new ResumeConsumer(3, 3, 0, 10, 0, "orders/created", 0, null));
+        assertThat(back.link.all(Failure.class))
+                .extracting(Failure::code)
+                .containsExactly(ErrorCode.NOT_FOUND, ErrorCode.THROTTLED);
+    }
+
+    @Test
+    void aConsumerIsResumedOverTheRateOfOperationsButNotWithoutLimit() {
+        Client back = resumeOverTheRate();
+        harness.shards.hold();
         for (int id = 2; id <= 300; id++) {
             back.send(new ResumeConsumer(id, id, 0, 10, 0, "orders/created", 0, null));
         }

@@ -101,6 +101,26 @@ final class PartitionedResumeTest {
                         1, id, lastTag, prefetch, 0, QUEUE, repeated, how == Break.SUDDEN ? received : null));
     }
 
+    @Test
+    void eachPartitionOfAResumeCountsAgainstTheAllowanceOverTheRateOfOperations() {
+        define("work", 16, 0);
+        List<PartitionClient> clients = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            byte[] token = client().link.last(Connected.class).resumeToken();
+            clients.add(new PartitionClient(rig, token));
+        }
+        rig.tenants.gate(AdapterRig.ACME).operations = 0;
+        rig.shards.hold();
+        for (int id = 1; id <= 20; id++) {
+            clients.get(id % 5).send(new ResumeConsumer(id, id * 1_000_000L, 0, prefetch, 0, QUEUE, 0, null));
+        }
+        assertThat(clients)
+                .flatExtracting(each -> each.link.all(Failure.class))
+                .allMatch(each -> each.code() == ErrorCode.THROTTLED)
+                .extracting(Failure::requestId)
+                .containsExactlyInAnyOrder(17, 18, 19, 20);
+    }
+
     private static long lastTag(List<Got> got) {
         return got.get(got.size() - 1).tag();
     }

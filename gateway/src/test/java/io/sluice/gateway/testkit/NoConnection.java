@@ -124,6 +124,11 @@ public abstract class NoConnection implements ClientConnection {
     }
 
     @Override
+    public boolean keepsOwnLeases() {
+        return false;
+    }
+
+    @Override
     public Hold publishHold() {
         return null;
     }

@@ -6,12 +6,15 @@ import io.netty.buffer.ByteBuf;
  * Server: it holds work of this connection back. It repeats this at least once a second while that lasts, so a client
  * can tell a throttled wait from one for a server that is gone.
  *
- * @param limit the name of a rate, {@link #MEMORY} or {@link #ELECTION}
+ * @param limit the name of a rate, {@link #MEMORY}, {@link #FAIRNESS} or {@link #ELECTION}
  * @param scope as in {@link Throttled}
  */
 public record Held(String limit, String scope) implements Frame {
     /** The node does not read the connection, since it has no room for more. */
     public static final String MEMORY = "memory";
+
+    /** The node does not read the connection, since other clients have their turn. */
+    public static final String FAIRNESS = "fairness";
 
     /** A producer or consumer waits for its shard to open it. */
     public static final String ELECTION = "election";

@@ -100,6 +100,11 @@ public final class AdapterSession {
         return new AdapterAppender(core, listener);
     }
 
+    /** Those that have not ended. */
+    public List<AdapterConsumer> consumers() {
+        return List.copyOf(consumers.values());
+    }
+
     public int consumerCount() {
         return consumers.size();
     }
@@ -137,7 +142,7 @@ public final class AdapterSession {
         }
         ended = true;
         requests.end();
-        List.copyOf(consumers.values()).forEach(AdapterConsumer::flushAcks);
+        consumers().forEach(AdapterConsumer::flushAcks);
     }
 
     /** Leaves an event if the node holds publishes back. @param what the client did, as a clause */
