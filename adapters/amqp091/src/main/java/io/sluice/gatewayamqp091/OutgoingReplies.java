@@ -21,6 +21,9 @@ final class OutgoingReplies {
 
     private final RabbitSession session;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
+    /** How long the first reply has waited for a rate, and how long for other reasons. */
+    private long heldMs;
+
     private long waitedMs;
 
     private record Waiting(ByteBuffer stored, AdapterPublisher.Outcome outcome) {}
@@ -49,10 +52,12 @@ final class OutgoingReplies {
                     session.requests.reply(ReplyNames.toAddress(MessageFormat.key(stored, stored.position())), stored);
             if (sent.cause() instanceof Refusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait(refusal)) {
                 long pauseMs = Math.min(PATIENCE_MS, Math.max(LEAST_RETRY_MS, refusal.retryAfterMs));
-                waitedMs += pauseMs;
+                heldMs += refusal.ofRate ? pauseMs : 0;
+                waitedMs += refusal.ofRate ? 0 : pauseMs;
                 session.gateway.after(pauseMs, this::sendWaiting);
                 return;
             }
+            heldMs = 0;
             waitedMs = 0;
             AdapterPublisher.Outcome outcome = waiting.remove().outcome;
             sent.onComplete(done -> outcome.answered((Refusal) done.cause()));
@@ -62,7 +67,7 @@ final class OutgoingReplies {
     private boolean mayWait(Refusal refusal) {
         TenantView tenant =
                 session.host.directory().tenant(session.host.caller().key().tenantId());
-        return waitedMs < (refusal.ofRate ? Hold.MAX_MS : PATIENCE_MS)
+        return (refusal.ofRate ? heldMs < Hold.MAX_MS : waitedMs < PATIENCE_MS)
                 && tenant != null
                 && !tenant.limits().rejectOverRate();
     }

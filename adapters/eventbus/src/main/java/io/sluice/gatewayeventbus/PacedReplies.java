@@ -16,6 +16,9 @@ final class PacedReplies {
 
     private final BridgeConnection client;
     private final ArrayDeque<Unsent> waiting = new ArrayDeque<>(1);
+    /** How long the first reply has waited for a rate, and how long for other reasons. */
+    private long heldMs;
+
     private long waitedMs;
 
     private record Unsent(String address, ByteBuffer message, AdapterPublisher.Outcome outcome) {
@@ -47,10 +50,12 @@ final class PacedReplies {
             Future<Void> sent = client.gateway.requests.reply(next.address, next.message);
             if (sent.cause() instanceof Refusal refusal && refusal.code == ErrorCode.THROTTLED && mayWait(refusal)) {
                 long pauseMs = Math.min(BridgeFrame.USUAL_TIMEOUT_MS, Math.max(LEAST_RETRY_MS, refusal.retryAfterMs));
-                waitedMs += pauseMs;
+                heldMs += refusal.ofRate ? pauseMs : 0;
+                waitedMs += refusal.ofRate ? 0 : pauseMs;
                 client.gateway.after(pauseMs, this::sendWaiting);
                 return;
             }
+            heldMs = 0;
             waitedMs = 0;
             client.wire.inflow().hold(-waiting.remove().bytes());
             AdapterPublisher.Outcome outcome = next.outcome;
@@ -60,7 +65,7 @@ final class PacedReplies {
 
     private boolean mayWait(Refusal refusal) {
         TenantView tenant = client.core.tenant();
-        return waitedMs < (refusal.ofRate ? Hold.MAX_MS : BridgeFrame.USUAL_TIMEOUT_MS)
+        return (refusal.ofRate ? heldMs < Hold.MAX_MS : waitedMs < BridgeFrame.USUAL_TIMEOUT_MS)
                 && tenant != null
                 && !tenant.limits().rejectOverRate();
     }

@@ -49,7 +49,11 @@ final class DeliverySource {
                 .map(opened -> {
                     consumer = opened;
                     opened.listen(run -> outbound.add(this, run), end -> closed(context, end));
-                    opened.growPrefetch(most);
+                    if (context.link().hasHungUp()) {
+                        opened.stop();
+                    } else {
+                        opened.growPrefetch(most);
+                    }
                     if (!isOwn() && !keepsPlace) {
                         opened.failUnsettledAtEnd();
                     }

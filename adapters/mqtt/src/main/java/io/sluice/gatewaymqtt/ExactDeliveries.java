@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.SessionEntries;
@@ -128,6 +129,12 @@ final class ExactDeliveries {
     /** Whether a PUBLISH waits for its entry. Later messages must not overtake it. */
     boolean isSaving() {
         return savingCount > 0;
+    }
+
+    /** Whether a transaction is under way that would fail without this consumer. */
+    boolean isAcking(AdapterConsumer consumer) {
+        return flights.values().stream()
+                .anyMatch(each -> each.step == Step.ACKING && each.source != null && each.source.consumer == consumer);
     }
 
     boolean uses(int packetId) {

@@ -11,6 +11,7 @@ import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Operations.Presence;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.WiredClient;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
@@ -138,6 +139,9 @@ final class MqttLink extends WiredClient {
         ConnectRequest asked = Objects.requireNonNull(request);
         shown = null;
         wire.readToEnd();
+        if (hungUp) {
+            core.permitSilence(0);
+        }
         core.heap().add(asked.sizeBytes());
         MqttAccess access = new MqttAccess(Objects.requireNonNull(core.principal()), asked.clientId());
         String problem = access.problem(asked);
@@ -267,8 +271,21 @@ final class MqttLink extends WiredClient {
     @Override
     public boolean hungUp() {
         hungUp = true;
+        core.permitSilence(0);
         holdBackNewer();
+        gateway.atEndOfTurn(this::stopConsumers);
         return true;
+    }
+
+    boolean hasHungUp() {
+        return hungUp;
+    }
+
+    /** While the client's last packets wait. Its acks may be among them, so the consumers keep what they have. */
+    private void stopConsumers() {
+        if (!isEnding()) {
+            gateway.consumers().forEach(AdapterConsumer::stop);
+        }
     }
 
     @Override

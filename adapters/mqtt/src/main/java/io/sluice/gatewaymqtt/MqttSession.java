@@ -123,8 +123,13 @@ final class MqttSession {
         outbound.clear();
     }
 
-    /** Runs the task once all publishes have an outcome, or after that time. */
+    /** Runs the task once all publishes have an outcome, or after that time. Other clients get the deliveries. */
     void drain(long mostMs, Runnable then) {
+        if (context.gateway().publisher.openBytes() > 0) {
+            context.gateway().consumers().stream()
+                    .filter(consumer -> !exact.isAcking(consumer))
+                    .forEach(consumer -> consumer.close(false));
+        }
         publisher.close(mostMs, then);
     }
 }

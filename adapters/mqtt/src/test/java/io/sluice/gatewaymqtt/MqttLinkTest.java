@@ -34,6 +34,7 @@ final class MqttLinkTest {
     private final AdapterRig.Socket socket =
             rig.connect(new MqttProtocol(List.of(), rig.tenants, rig.admin, () -> AdapterRig.NOW_MS));
     private final PacketCodec codec = new PacketCodec(MqttVersion.MQTT_5);
+    private int keepAliveS;
 
     @Test
     void theLastPublishOfAClientThatHasLeftOutlastsARateAndLeavesAnEvent() {
@@ -56,6 +57,48 @@ final class MqttLinkTest {
 
         rig.time.pass(640_000);
         assertThat(socket.receivedBytes()).isZero();
+        assertThat(rig.tenants.gate(AdapterRig.ACME).connections()).isZero();
+    }
+
+    @Test
+    void theKeepAliveOfAClientThatHasLeftDoesNotEndItsLastPublish() {
+        keepAliveS = 10;
+        logIn();
+        rig.holdPublishes(90_000);
+        publish(JOBS, MqttQoS.AT_MOST_ONCE, 0);
+        socket.close();
+
+        rig.time.pass(95_000);
+        assertThat(rig.jobs().ready()).isOne();
+    }
+
+    @Test
+    void aClientThatHasLeftReturnsItsDeliveriesBeforeItsLastPublish() {
+        logIn();
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(1_000, 'x'));
+        subscribe(JOBS);
+        assertThat(rig.jobs().unacked()).isOne();
+        rig.holdPublishes(90_000);
+        publish("news", MqttQoS.AT_MOST_ONCE, 0);
+        socket.close();
+
+        rig.time.pass(20_000);
+        assertThat(rig.tenants.gate(AdapterRig.ACME).connections()).isOne();
+        assertThat(rig.jobs().unacked()).isZero();
+        assertThat(rig.jobs().ready()).isOne();
+    }
+
+    @Test
+    void aPublisherThatIsFullBehindASilentShardBlamesNoHold() {
+        logIn();
+        rig.shards.hold();
+        for (int i = 0; i < 600; i++) {
+            publish("news", MqttQoS.AT_MOST_ONCE, 0);
+        }
+        socket.close();
+
+        rig.time.pass(70_000);
+        assertThat(rig.timeouts()).isEmpty();
         assertThat(rig.tenants.gate(AdapterRig.ACME).connections()).isZero();
     }
 
@@ -205,6 +248,7 @@ final class MqttLinkTest {
         send(MqttMessageBuilders.connect()
                 .protocolVersion(MqttVersion.MQTT_5)
                 .clientId("sensor")
+                .keepAlive(keepAliveS)
                 .username("acme")
                 .password(key.getBytes(UTF_8))
                 .properties(properties)

@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients of 3.1.1 that hang up, come back, or are refused. */
 final class ReturningClientsTest {
@@ -51,6 +53,42 @@ final class ReturningClientsTest {
         rig.release();
         assertThat(arrived(reader)).containsExactly("reading 1", "reading 2", "reading 3", "last", "offline");
         assertThat(rig.loop.connectionCount()).isOne();
+    }
+
+    /** With 20 large messages, the node has not yet taken the last packets of the client. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void aClientWhoseLastPublishesAreHeldGetsNoSharedMessagesAndItsWillComesLast(int bulkCount) {
+        send(reader, publish("first"));
+        AdapterRig.Socket worker = open(node, login("worker").build(), subscribe("$share/all/work"));
+        AdapterRig.Socket old = open(node, sensor(), subscribe("$share/all/work"));
+        rig.holdPublishes(90_000);
+        for (int i = 0; i < bulkCount; i++) {
+            send(old, message("bulk", "x".repeat(16_000)).build());
+        }
+        send(old, publish("last"));
+        old.close();
+
+        for (int i = 0; i < 4; i++) {
+            send(reader, message("work", "job").build());
+        }
+        assertThat(arrived(worker)).hasSize(4);
+        assertThat(arrived(reader)).containsExactly("first");
+        rig.time.pass(95_000);
+        assertThat(arrived(reader)).containsExactly("last", "offline");
+    }
+
+    @Test
+    void aTakeoverDuringTheDrainKeepsTheSessionsSubscription() {
+        AdapterRig.Socket old = open(node, login("kept").cleanSession(false).build(), subscribe("status"));
+        rig.holdPublishes(30_000);
+        send(old, message("bulk", "held").build());
+        old.close();
+        AdapterRig.Socket back = open(node, login("kept").cleanSession(false).build());
+        rig.time.pass(40_000);
+
+        send(reader, publish("news"));
+        assertThat(arrived(back)).containsExactly("news");
     }
 
     @Test
