@@ -185,8 +185,8 @@ public final class Publisher implements AutoCloseable {
 
     /**
      * Waits for all outcomes, also under a rate. Fails what has none after 30 s in which no outcome came and the server
-     * did not hold this client back. Messages that are published meanwhile do not prolong the wait beyond 30 s. To leave
-     * sooner, call {@link #cancelUnsent} first. On the client's event loop it does not wait.
+     * did not hold this client back. Messages that are published meanwhile do not prolong the wait beyond 30 s. To
+     * leave sooner, call {@link #cancelUnsent} first. On the client's event loop it does not wait.
      */
     @Override
     public void close() {
