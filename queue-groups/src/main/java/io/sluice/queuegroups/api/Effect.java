@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.queuegroups.api.transaction.ExtensionLimit;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -83,9 +84,8 @@ public sealed interface Effect
      * One of Kafka's transactions was aborted after its timeout: for the node that leads.
      *
      * @param name the transactional id
-     * @param fullyExtended whether waits had extended the timeout as far as they can
      */
-    record TransactionTimedOut(long tenantId, String name, int timeoutMs, boolean fullyExtended) implements Effect {}
+    record TransactionTimedOut(long tenantId, String name, int timeoutMs, ExtensionLimit limit) implements Effect {}
 
     /** An outbox got its first messages: for the forwarder of the node that leads. */
     record OutboxOpened(OutboxId id) implements Effect {}

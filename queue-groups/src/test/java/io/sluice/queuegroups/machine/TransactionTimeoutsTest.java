@@ -7,6 +7,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.transaction.ExtensionLimit;
 import io.sluice.queuegroups.api.transaction.StepOutcome.Status;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import java.util.List;
@@ -45,7 +46,7 @@ class TransactionTimeoutsTest extends TransactedStreams {
         assertThat(timedOut()).containsExactly("late");
         // The second gateway's report was taken for one that came a second late.
         pass(1_000);
-        assertThat(timeouts).contains(new Effect.TransactionTimedOut(TENANT, "early", TIMEOUT_MS, false));
+        assertThat(timeouts).contains(new Effect.TransactionTimedOut(TENANT, "early", TIMEOUT_MS, ExtensionLimit.NONE));
     }
 
     @Test
@@ -55,7 +56,8 @@ class TransactionTimeoutsTest extends TransactedStreams {
         hold(3 * TIMEOUT_MS - STEP_MS, busy);
         assertThat(timeouts).isEmpty();
         hold(STEP_MS, busy);
-        assertThat(timedOut()).containsExactly("hung");
+        assertThat(timeouts)
+                .containsExactly(new Effect.TransactionTimedOut(TENANT, "hung", TIMEOUT_MS, ExtensionLimit.SILENCE));
         assertThat(busy.end(true)).isEqualTo(Status.DONE);
         pass(0);
         assertThat(read(SIBLING, false)).containsExactly(1L);
@@ -67,7 +69,8 @@ class TransactionTimeoutsTest extends TransactedStreams {
         hold(TIMEOUT_MS + 900_000 - STEP_MS, busy);
         assertThat(timeouts).isEmpty();
         hold(STEP_MS, busy);
-        assertThat(timeouts).containsExactly(new Effect.TransactionTimedOut(TENANT, "busy", TIMEOUT_MS, true));
+        assertThat(timeouts)
+                .containsExactly(new Effect.TransactionTimedOut(TENANT, "busy", TIMEOUT_MS, ExtensionLimit.TOTAL));
     }
 
     @Test
@@ -77,6 +80,7 @@ class TransactionTimeoutsTest extends TransactedStreams {
         assertThat(ask(TransactionStep.keepAlive("busy", busy.writer)).number()).isEqualTo(TIMEOUT_MS);
         pass(1);
         assertThat(timedOut()).containsExactly("busy");
+        assertThat(ask(TransactionStep.keepAlive("busy", busy.writer)).status()).isEqualTo(Status.WRONG_STATE);
     }
 
     @Test
@@ -140,9 +144,14 @@ class TransactionTimeoutsTest extends TransactedStreams {
         assertThat(ask(command(recheck).overLimit()).status()).isEqualTo(Status.NO_HEAP);
 
         assertThat(ask(recheck).status()).isEqualTo(Status.DONE);
+        two.shards.forEach(Harness::restart);
+        assertThat(ask(recheck).status()).as("a repeat").isEqualTo(Status.DONE);
         assertThat(append(SIBLING, a.stamp(0), 1)).isEqualTo(1L);
         assertThat(List.of(a.end(true), ask(recheck).status())).containsExactly(Status.DONE, Status.WRONG_STATE);
         pass(0);
         assertThat(read(SIBLING, false)).containsExactly(1L);
+
+        a.add(SIBLING);
+        assertThat(ask(recheck).status()).as("in the next transaction").isEqualTo(Status.WRONG_STATE);
     }
 }

@@ -110,14 +110,18 @@ public record TransactionStep(
         return new TransactionStep(Kind.EXTEND, "", Writer.NONE, 0, heldMs, List.of(), "", Map.of());
     }
 
-    /** Reports that the producer writes, or waits to. The answer's number is its timeout in ms. */
+    /**
+     * Reports that the producer writes, or waits for Sluice. The answer is {@code DONE} only while its transaction is
+     * open, and its number is then the timeout in ms.
+     */
     public static TransactionStep keepAlive(String name, Writer writer) {
         return new TransactionStep(Kind.KEEP_ALIVE, name, writer, 0, 0, List.of(), "", Map.of());
     }
 
     /**
      * Asks why a partition has refused a batch as outside of a transaction. If the open transaction has added that
-     * partition, and its topic was recreated in another group since, the transaction goes on there.
+     * partition, and its topic was recreated in another group since, the transaction goes on there. Only then is
+     * the answer {@code DONE}, and only then may the batch be sent again.
      */
     public static TransactionStep recheck(String name, Writer writer, Partition partition) {
         return new TransactionStep(Kind.RECHECK, name, writer, 0, 0, List.of(partition), "", Map.of());

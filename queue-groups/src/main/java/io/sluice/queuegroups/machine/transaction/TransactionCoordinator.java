@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.command.MarkedCommand;
+import io.sluice.queuegroups.api.transaction.ExtensionLimit;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.StepOutcome.Status;
 import io.sluice.queuegroups.api.transaction.TransactionPhase;
@@ -74,6 +75,8 @@ final class TransactionCoordinator {
         TransactionRow row = rows.find(step.name());
         if (row == null || !row.writer.equals(step.writer())) {
             tell(client, StepOutcome.of(Status.FENCED));
+        } else if (!row.isOpen()) {
+            tell(client, StepOutcome.of(Status.WRONG_STATE));
         } else {
             hear(row);
             tell(client, StepOutcome.done(row.timeoutMs));
@@ -172,6 +175,7 @@ final class TransactionCoordinator {
             row.beganMs = context.nowMs();
             row.heldBeforeMs = held.totalMs();
             row.extensionMs = 0;
+            row.followsTopic = false;
         }
         // A consumer group beyond the limit is refused with its offsets, where clients know an error for that.
         if (!consumerGroup.isEmpty() && row.consumerGroups.size() < MAX_CONSUMER_GROUPS) {
@@ -192,7 +196,10 @@ final class TransactionCoordinator {
         }
     }
 
-    /** A sibling group goes with its last topic, and returns under a new id. Clients do not add its partition again. */
+    /**
+     * A sibling group goes with its last topic, and returns under a new id. Clients do not add its partition again.
+     * Otherwise a branch is open before its producer writes, so the refused batch is of an earlier transaction.
+     */
     private Status recheck(TransactionRow row, TransactionStep step) {
         for (TransactionStep.Partition partition : step.partitions()) {
             BitSet added = row.partitions.get(partition.queue());
@@ -202,9 +209,10 @@ final class TransactionCoordinator {
             if (lacksHeap() && !row.groupIds.contains(partition.groupId())) {
                 return Status.NO_HEAP;
             }
+            row.followsTopic |= !row.groupIds.contains(partition.groupId());
             openBranch(row, partition.groupId());
         }
-        return Status.DONE;
+        return row.followsTopic ? Status.DONE : Status.WRONG_STATE;
     }
 
     private Status stage(TransactionRow row, TransactionStep step) {
@@ -301,8 +309,10 @@ final class TransactionCoordinator {
             rows.changed(row);
         } else {
             finish(row, TransactionPhase.TIMED_OUT);
-            boolean fullyExtended = earnedMs == TransactionStep.MAX_EXTENSION_MS;
-            Effect told = new Effect.TransactionTimedOut(context.tenantId(), row.name, row.timeoutMs, fullyExtended);
+            ExtensionLimit limit = earnedMs == TransactionStep.MAX_EXTENSION_MS
+                    ? ExtensionLimit.TOTAL
+                    : earnedMs < held.totalMs() - row.heldBeforeMs ? ExtensionLimit.SILENCE : ExtensionLimit.NONE;
+            Effect told = new Effect.TransactionTimedOut(context.tenantId(), row.name, row.timeoutMs, limit);
             context.shard().emit(context.groupId(), 0, told);
         }
     }

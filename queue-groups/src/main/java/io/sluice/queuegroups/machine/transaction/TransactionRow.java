@@ -65,6 +65,9 @@ final class TransactionRow {
     /** Added to its timeout. It is raised only when the timeout is due, so a report of a wait changes no row. */
     int extensionMs;
 
+    /** Whether a recheck has opened a branch of the latest transaction, for a topic that was recreated. */
+    boolean followsTopic;
+
     long stagedBytes;
 
     /** Its markers that wait in outboxes. */
@@ -155,6 +158,7 @@ final class TransactionRow {
             out.varint(heldBeforeMs);
             out.i32(heardAfterMs);
             out.i32(extensionMs);
+            out.bool(followsTopic);
         }
     }
 
@@ -185,6 +189,7 @@ final class TransactionRow {
             row.heldBeforeMs = in.varint();
             row.heardAfterMs = in.i32();
             row.extensionMs = in.i32();
+            row.followsTopic = in.bool();
         }
         return row;
     }

@@ -84,10 +84,17 @@ public final class DroppedMessages {
         String name = transaction.name();
         String shown = CONTROLS.matcher(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))
                 .replaceAll(" ");
-        String remedy = transaction.fullyExtended()
-                ? " and " + TransactionStep.MAX_EXTENSION_MS / 60_000 + " minutes of waiting for Sluice."
-                        + " Write fewer records in a transaction, or have the operator raise the tenant's rates."
-                : ". Check whether its producer hangs or has stopped, commit sooner, or raise transaction.timeout.ms.";
+        String remedy = switch (transaction.limit()) {
+            case NONE ->
+                ". Check whether its producer hangs or has stopped, commit sooner, or raise transaction.timeout.ms.";
+            case SILENCE ->
+                ". Its producer was silent for " + TransactionStep.MAX_SILENT_TIMEOUTS + " timeouts while clients of"
+                        + " its queue group waited for Sluice. Unless the producer hangs or has stopped, raise"
+                        + " transaction.timeout.ms, or have the operator raise the tenant's rates.";
+            case TOTAL ->
+                " and " + TransactionStep.MAX_EXTENSION_MS / 60_000 + " minutes of waiting for Sluice."
+                        + " Write fewer records in a transaction, or have the operator raise the tenant's rates.";
+        };
         String text = "The transaction of transactional id " + shown + " was aborted after its timeout of "
                 + transaction.timeoutMs() + " ms" + remedy;
         tell(Kind.TRANSACTION_TIMED_OUT, transaction.tenantId(), shown, text, 1);

@@ -44,6 +44,7 @@ import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.transaction.ExtensionLimit;
 import io.sluice.queuegroups.machine.ChangeVisitor;
 import io.sluice.queuegroups.machine.PlantedBug;
 import io.sluice.queuegroups.machine.ShardMachine;
@@ -118,6 +119,15 @@ class ShardFiguresTest {
                 .hasSize(eventCount)
                 .allMatch(event -> event.kind() == Event.Kind.QUOTA_USED_UP
                         && event.subject().equals("orders/created"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, false", "SILENCE, true", "TOTAL, true"})
+    void aTimeoutNamesTheRatesIfALimitHasCutItsExtension(ExtensionLimit limit, boolean namesRates) {
+        dropped.timedOut(new Effect.TransactionTimedOut(7, "id", 1_000, limit));
+        assertThat(events.find(null, any -> true, 10))
+                .singleElement()
+                .matches(event -> event.text().contains("the tenant's rates") == namesRates);
     }
 
     private List<QueuePast.Point> past() {
