@@ -1,7 +1,13 @@
 package io.sluice.gatewaykafka;
 
+import io.netty.buffer.ByteBuf;
+import io.sluice.gatewaykafka.transactions.TransactionRequests;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.RequestFields;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the requests of one connection that wait: to transactions, whose timeouts must not count that time, and to
@@ -9,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * <em>Confined to:</em> the connection's event loop.
  */
 final class HeldRequests {
-    private static final int LOOK_MS = 250;
+    private static final int LOOK_MS = TransactionWatch.LOOK_MS;
 
     /** A client that hangs up sooner has probably not met a timeout. */
     private static final int LEAST_TIMEOUT_MS = 500;
@@ -17,7 +23,9 @@ final class HeldRequests {
     private final KafkaLink link;
     private final KafkaLoop loop;
     private final AnswerLine line;
+    private @Nullable TransactionWatch transactions;
     private boolean watchesStep;
+    private boolean hungUp;
 
     HeldRequests(KafkaLink link, KafkaLoop loop, AnswerLine line) {
         this.link = link;
@@ -25,12 +33,42 @@ final class HeldRequests {
         this.line = line;
     }
 
-    void begins(AnswerLine.Place request) {
+    /** @param body is not moved */
+    void begins(AnswerLine.Place request, ByteBuf body) {
         request.beganNs = loop.services.timers().nowNs();
-        if (isStep(request.api) && !watchesStep) {
-            watchesStep = true;
-            link.gateway.after(LOOK_MS, this::lookAtStep);
+        if (isStep(request.api) && link.gateway.isLoggedIn() && link.clusterHas(FormatFeature.TRANSACTION_EXTENSIONS)) {
+            watchProducer(request.api, new RequestFields(body.duplicate(), request.api.layout, request.version));
+            loop.heldTime.endQuiet(link);
+            if (!watchesStep) {
+                watchesStep = true;
+                link.gateway.after(LOOK_MS, this::lookAtStep);
+            }
         }
+    }
+
+    /** Here, and not in the handlers, since another node may serve the step. */
+    private void watchProducer(KafkaApi api, RequestFields in) {
+        boolean adds = api == KafkaApi.ADD_PARTITIONS_TO_TXN;
+        String name = in.string(adds ? "v3AndBelowTransactionalId" : "transactionalId");
+        if (TransactionStep.isName(name)) {
+            transactions().watch(name, adds ? TransactionRequests.readAdder(in) : TransactionRequests.readWriter(in));
+        }
+    }
+
+    TransactionWatch transactions() {
+        if (transactions == null) {
+            transactions = new TransactionWatch(link, loop.heldTime, this::isHeld);
+        }
+        return transactions;
+    }
+
+    /** Whether the client waits for this node now, for longer than a request takes without back-pressure. */
+    private boolean isHeld() {
+        AnswerLine.Place oldest = line.oldest();
+        // A socket is also left unread while its client does not read, which is the client's own fault.
+        return !link.wire.isRead() && link.wire.writable()
+                || oldest != null && isStep(oldest.api) && waitedMs(oldest) >= LOOK_MS
+                || link.sender().isHeld(loop.services.timers().nowNs() - TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
     }
 
     /** Whether an open transaction may wait for such a request. */
@@ -64,8 +102,13 @@ final class HeldRequests {
                 || request.api == KafkaApi.SYNC_GROUP;
     }
 
+    boolean hasHungUp() {
+        return hungUp;
+    }
+
     /** The socket is closed. A producer with {@code acks=0} expects no answer, so it has not given up. */
     void hungUp() {
+        hungUp = true;
         AnswerLine.Place oldest = line.oldest();
         boolean gaveUp = oldest != null
                 && link.gateway.isLoggedIn()

@@ -23,6 +23,7 @@ import io.sluice.gatewaykafka.link.RecordSender;
 import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.gatewaykafka.wire.CallLayout;
 import io.sluice.gatewaykafka.wire.CallRefusal;
+import io.sluice.gatewaykafka.wire.ClientSoftware;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.KafkaReader;
@@ -31,6 +32,7 @@ import io.sluice.gatewaykafka.wire.MalformedRequest;
 import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.TextHeap;
+import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
@@ -55,7 +57,6 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     /** As Kafka's {@code socket.request.max.bytes}. */
     private static final int MOST_PRODUCE_BYTES = 100 << 20;
 
-    private static final int MOST_SOFTWARE_CHARS = 32;
     private static final int TLS_HANDSHAKE = 0x1603;
     private static final int MOST_REQUESTS_BEFORE_LOGIN = 8;
     private static final int MOST_CLIENT_ID_CHARS = 512;
@@ -251,7 +252,6 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
         // Records are charged as input, until they have their outcome.
         int keptBytes = place.api == KafkaApi.PRODUCE ? 0 : frame.readableBytes();
         long startNs = loop.services.timers().nowNs();
-        held.begins(place);
         Future<KafkaAnswer> answer = handle(place, version, frame, laterBytes);
         body.begun();
         if (!place.hasRecords()) {
@@ -282,6 +282,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
             int entryCount = laterBytes > 0 ? 0 : RequestFields.check(frame, api.layout, place.version);
             // A Produce charges its batches itself.
             place.entryCount = api == KafkaApi.PRODUCE ? 0 : entryCount;
+            held.begins(place, frame);
             body.begin(frame, laterBytes);
             if (loop.relay.takes(this, api)) {
                 return loop.relay.relay(this, api, version, frame);
@@ -300,8 +301,7 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     }
 
     private KafkaAnswer versions(int version, RequestFields request) {
-        String name = request.string("clientSoftwareName");
-        software = name.substring(0, Math.min(name.length(), MOST_SOFTWARE_CHARS));
+        software = ClientSoftware.of(request);
         return loop.versions(version, software);
     }
 
@@ -571,6 +571,16 @@ final class KafkaLink extends WiredClient implements KafkaClient, AnswerLine.Lis
     @Override
     public void heldBack(long fromNs, long untilNs) {
         loop.heldTime.add(this, fromNs, untilNs);
+    }
+
+    @Override
+    public void transacts(String transactionalId, Writer writer) {
+        held.transactions().wrote(transactionalId, writer);
+    }
+
+    @Override
+    public boolean hasHungUp() {
+        return gone || held.hasHungUp();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka;
 
+import io.netty.buffer.ByteBuf;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import java.util.Arrays;
 import java.util.List;
@@ -30,8 +31,8 @@ public final class TransactingClient {
 
     public long producerId;
     public short epoch;
+    public int sequence;
     private final String id;
-    private int sequence;
 
     public TransactingClient(KafkaRig rig) {
         this(rig, "id", 60_000);
@@ -82,6 +83,11 @@ public final class TransactingClient {
 
     /** Sends so many such records, and does not wait for the answer. */
     public void send(int count) {
+        link.socket.send(producing(count));
+    }
+
+    /** The bytes of such a request, whose answer is expected from now on. */
+    public ByteBuf producing(int count) {
         SimpleRecord[] all = new SimpleRecord[count];
         Arrays.fill(all, new SimpleRecord(5, new byte[100]));
         var records = MemoryRecords.withTransactionalRecords(Compression.NONE, producerId, epoch, sequence, all);
@@ -94,7 +100,7 @@ public final class TransactingClient {
                 .add(new ProduceRequestData.TopicProduceData()
                         .setName("t")
                         .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData().setRecords(records))));
-        link.send(request, 11);
+        return link.encode(request, 11);
     }
 
     public ProduceResponseData.PartitionProduceResponse written() {

@@ -42,12 +42,12 @@ final class TransactSession {
         }
         check(home, step);
         int bytes = step.sizeBytes();
+        scope.flow.operations.charge(step.kind() == TransactionStep.Kind.INIT ? 1 : 0);
+        scope.flow.operations.settled(1 + step.partitions().size() + bytes / BYTES_PER_RANGE);
         if (step.kind() == TransactionStep.Kind.EXTEND || step.kind() == TransactionStep.Kind.KEEP_ALIVE) {
             // The adapter bounds its reports, and they must arrive while the tenant is over its rate of operations.
             return requests.open(bytes, done -> call(home, step, done));
         }
-        scope.flow.operations.charge(step.kind() == TransactionStep.Kind.INIT ? 1 : 0);
-        scope.flow.operations.settled(1 + step.partitions().size() + bytes / BYTES_PER_RANGE);
         return requests.open(bytes, done -> requests.afterPause(() -> call(home, step, done)));
     }
 

@@ -6,7 +6,9 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.RefusalTexts;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.ClientSoftware;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.function.Function;
@@ -40,7 +42,7 @@ public interface KafkaClient {
     /** The {@code client.id} of the latest request; may be empty. */
     String clientId();
 
-    /** The name that its library gave in ApiVersions; empty if it gave none, and null if it has not asked. */
+    /** Its library, as {@link ClientSoftware} names it; empty if it gave no name, and null if it has not asked. */
     @Nullable
     String software();
 
@@ -89,6 +91,14 @@ public interface KafkaClient {
 
     /** The node holds the client back between these times. They do not count for transactions of its queue group. */
     default void heldBack(long fromNs, long untilNs) {}
+
+    /** A batch of that producer's transaction has arrived. */
+    default void transacts(String transactionalId, Writer writer) {}
+
+    /** Whether the socket is closed. Its last requests may still be served. */
+    default boolean hasHungUp() {
+        return false;
+    }
 
     /** Reports why, begins no further request, and closes once the open ones are answered. */
     void disconnect(String reason);

@@ -16,6 +16,11 @@ public interface RecordSender {
         return false;
     }
 
+    /** Whether the client is told to pause, or waits for a rate, for memory, or for an answer since that time. */
+    default boolean isHeld(long sinceNs) {
+        return false;
+    }
+
     /** Whether its latest Produce had {@code acks=0}. Such a client repeats nothing that the node has left unread. */
     default boolean neverRepeats() {
         return false;

@@ -53,7 +53,10 @@ final class PendingBatch {
     /** Whether an attempt has ended without a known outcome. */
     boolean inDoubt;
 
-    /** What the home group has said since a partition refused it as outside of a transaction; null before. */
+    /** Whether its partition has refused it as outside of a transaction, and the home group has not said why. */
+    boolean awaitsRecheck;
+
+    /** The answer of the latest {@link TransactionRecheck} that concerns it; null before. */
     StepOutcome.@Nullable Status rechecked;
 
     long appendTimeMs = RecordDecoder.CREATE_TIME;

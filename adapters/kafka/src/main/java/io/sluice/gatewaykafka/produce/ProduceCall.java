@@ -12,6 +12,7 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One Produce request, from its first batch to its answer. */
@@ -81,6 +82,10 @@ final class ProduceCall {
         openCount++;
         heapBytes += bytes;
         return bytes;
+    }
+
+    void forEachBatch(Consumer<PendingBatch> action) {
+        topics.forEach(batches -> batches.forEach(action));
     }
 
     /** Without its records. */
@@ -223,7 +228,7 @@ final class ProduceCall {
         owner.toldToWait(Math.max(throttleMs, retries ? RETRY_BACKOFF_MS : 0));
     }
 
-    /** Clients use the log's start only with {@code UNKNOWN_PRODUCER_ID}, which is never answered. */
+    /** Leaves out the log's start, so that no client takes {@code UNKNOWN_PRODUCER_ID} for the work of retention. */
     private static void write(PendingBatch batch, AnswerWriter out) {
         BatchRefusal refusal = batch.refusal;
         out.put("index", batch.key.partition())

@@ -39,10 +39,6 @@ final class ProduceLane {
     private int sentCount;
     private int failureCount;
     private boolean backsOff;
-
-    /** Whether it waits for the answer to a {@link TransactionRecheck}. */
-    private boolean rechecks;
-
     private String lastFailure = "";
     private @Nullable QueueAddress address;
     private @Nullable RetryBarrier barrier;
@@ -146,7 +142,6 @@ final class ProduceLane {
     boolean wantsToSend() {
         return !waiting.isEmpty()
                 && !backsOff
-                && !rechecks
                 && returned.isEmpty()
                 && sentCount < (epoch == 0 && !next().isIdempotent() ? 1 : Stamp.REMEMBERED_BATCHES);
     }
@@ -157,10 +152,19 @@ final class ProduceLane {
 
     /** Sends or refuses the next batch. Returns false if that must wait. */
     boolean advance(TopicLookup topics) {
+        BatchRefusal outdated = owner.rechecks.refusalOf(next());
+        if (outdated != null) {
+            refuse(take(), outdated);
+            return true;
+        }
         TopicLookup.Found found = find(topics);
         KafkaTopic topic = found.topic();
         if (topic == null) {
             return lacksTopic(new BatchRefusal(found.error(), found.message()));
+        }
+        if (next().awaitsRecheck) {
+            owner.rechecks.ask(next(), topic);
+            return false;
         }
         QueueAddress to = address == null ? topic.address(key.partition) : address;
         address = to;
@@ -298,14 +302,12 @@ final class ProduceLane {
             batch.inDoubt |= code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL;
             // A shard may hear of a new topic later than this node.
             boolean mayPass = code.retryable() || code == ErrorCode.INTERNAL || code == ErrorCode.NOT_FOUND;
-            boolean asks = returned.isEmpty() && TransactionRecheck.isDue(batch, refusal);
-            if (mayPass || asks || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
+            batch.awaitsRecheck = TransactionRecheck.isDue(batch, refusal);
+            if (mayPass || batch.awaitsRecheck || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
                 returned.add(batch);
                 owner.holdRecords(batch.bytes());
                 if (mayPass) {
                     backOff(refusal.reason);
-                } else if (asks) {
-                    recheck(batch);
                 }
             } else if (batch.inDoubt) {
                 // Later batches may be stored too, so they must not get new stamps.
@@ -323,26 +325,8 @@ final class ProduceLane {
         }
 
         private BatchRefusal explained(Refusal refusal) {
-            BatchRefusal sized = OversizedRecords.explain(owner.client, batch, BatchRefusal.of(refusal));
-            return TransactionRecheck.explain(owner.client, batch, sized);
+            return OversizedRecords.explain(owner.client, batch, BatchRefusal.of(refusal));
         }
-    }
-
-    /** The batch is sent again whatever the answer is, and its next refusal is final. */
-    private void recheck(PendingBatch batch) {
-        KafkaTopic topic = find(owner.client.topics()).topic();
-        if (topic == null) {
-            backOff("its topic was deleted");
-            return;
-        }
-        rechecks = true;
-        TransactionRecheck.ask(owner.client, batch, topic).onComplete(answered -> {
-            rechecks = false;
-            if (batch.rechecked == null) {
-                backOff("the shard of its transaction lacks a leader or heap");
-            }
-            owner.sendSoon();
-        });
     }
 
     private void attemptEnded() {

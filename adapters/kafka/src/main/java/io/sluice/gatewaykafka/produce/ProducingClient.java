@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     final long producerId;
 
     final KafkaClient client;
+    final TransactionRecheck rechecks;
     private final RecordDecoder decoder;
     private final HashAllowance allowance;
     private final Backlog.Share share;
@@ -92,7 +94,6 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private int inflatedBytes;
     private long refuseUntilNs;
     private long toldToWaitUntilNs;
-    private @Nullable TransactionWatch transactions;
     private long answeredNs;
     private boolean neverRepeats;
     private long pausedNs;
@@ -105,6 +106,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     ProducingClient(KafkaClient client, RecordDecoder decoder, HashAllowance allowance, long producerId) {
         this.allowance = allowance;
         this.client = client;
+        this.rechecks = new TransactionRecheck(this, client);
         this.decoder = decoder;
         this.producerId = producerId;
         this.appender = client.gateway().appender(this);
@@ -148,12 +150,9 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         toldToWaitUntilNs = untilNs - toldToWaitUntilNs > 0 ? untilNs : toldToWaitUntilNs;
     }
 
-    /** Whether the client waits for this node now, for longer than a batch takes without back-pressure. */
-    private boolean isHeld() {
-        long sinceNs = nowNs() - TimeUnit.MILLISECONDS.toNanos(TransactionWatch.LOOK_MS);
-        // A socket is also left unread while its client does not read, which is the client's own fault.
+    @Override
+    public boolean isHeld(long sinceNs) {
         return isToldToWait()
-                || !client.peer().isRead() && client.peer().writable()
                 || busy.stream().anyMatch(ProduceLane::wantsToSend)
                 || calls.stream().anyMatch(call -> call.waitsSince(sinceNs));
     }
@@ -162,9 +161,13 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         String name = batch.call.transactionalId;
         Writer writer = name == null ? null : batch.writer();
         if (name != null && writer != null) {
-            transactions = transactions == null ? new TransactionWatch(client, this::isHeld) : transactions;
-            transactions.arrived(name, writer);
+            client.transacts(name, writer);
         }
+    }
+
+    /** Visits all batches without an outcome, and some with one. */
+    void forEachBatch(Consumer<PendingBatch> action) {
+        calls.forEach(call -> call.forEachBatch(action));
     }
 
     /** The first fields of a request have arrived. */

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.transactions;
 
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.protocol.FormatFeature;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 public final class HeldTime {
     private static final int REPORT_MS = 250;
 
-    /** Between the reports to a group that has no transactional ids, or does not answer. */
+    /** Between the reports to a group that has no transactional ids, or refuses them. */
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Timers timers;
@@ -51,12 +52,23 @@ public final class HeldTime {
         }
     }
 
+    /** That client has a transaction, so its group gets the next report without delay. */
+    public void endQuiet(KafkaClient client) {
+        Reporter reporter = reporters.get(new Key(client.principal().tenantId(), client.group()));
+        if (reporter != null) {
+            reporter.quietUntilNs = timers.nowNs();
+        }
+    }
+
     /** Exists while a group's clients wait. It reports through the session of the latest one. */
     private final class Reporter {
         private final Key key;
         private KafkaClient latest;
         private KafkaClient asking;
-        private boolean awaitsAnswer;
+
+        /** What the report under way has; 0 without one. */
+        private long askedNs;
+
         private long countedUntilNs;
         private long unreportedNs;
         private long quietUntilNs;
@@ -80,8 +92,11 @@ public final class HeldTime {
         void report() {
             long nowNs = timers.nowNs();
             // An ended session gives no answer.
-            boolean mayAsk = nowNs - quietUntilNs >= 0
-                    && (!awaitsAnswer || asking.gateway().hasEnded());
+            if (asking.gateway().hasEnded()) {
+                unreportedNs += askedNs;
+                askedNs = 0;
+            }
+            boolean mayAsk = nowNs - quietUntilNs >= 0 && askedNs == 0;
             int heldMs = (int) Math.min(TimeUnit.NANOSECONDS.toMillis(unreportedNs), TransactionStep.MAX_EXTENSION_MS);
             if (mayAsk && heldMs > 0 && !latest.gateway().hasEnded()) {
                 send(heldMs);
@@ -94,16 +109,18 @@ public final class HeldTime {
 
         private void send(int heldMs) {
             unreportedNs = 0;
-            awaitsAnswer = true;
+            askedNs = TimeUnit.MILLISECONDS.toNanos(heldMs);
             asking = latest;
             asking.gateway()
                     .requests
                     .askOnce(session -> session.transact(key.group, TransactionStep.extend(heldMs)))
                     .onComplete(answer -> {
-                        awaitsAnswer = false;
-                        if (answer.failed() || answer.result().number() == 0) {
+                        if (answer.cause() instanceof Refusal refusal && refusal.code.retryable()) {
+                            unreportedNs += askedNs;
+                        } else if (answer.failed() || answer.result().number() == 0) {
                             quietUntilNs = timers.nowNs() + QUIET_NS;
                         }
+                        askedNs = 0;
                     });
         }
     }

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The number of each producer's transaction, as one connection was last told. <em>Confined to:</em> its event loop. */
 final class KnownTransactions {
@@ -19,6 +20,8 @@ final class KnownTransactions {
     /** The oldest first. */
     private final Map<Writer, Long> numbers = new LinkedHashMap<>(2);
 
+    private @Nullable StepOutcome lastTimeout;
+
     private KnownTransactions(KafkaClient client) {
         this.heap = client.heap().part(0);
     }
@@ -29,6 +32,13 @@ final class KnownTransactions {
 
     long numberOf(Writer writer) {
         return numbers.getOrDefault(writer, 0L);
+    }
+
+    /** Returns false if the previous call was for the same transaction. */
+    boolean noteTimeout(StepOutcome outcome) {
+        boolean first = !outcome.equals(lastTimeout);
+        lastTimeout = outcome;
+        return first;
     }
 
     void note(StepOutcome outcome) {

@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka.transactions;
 
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.wire.ClientSoftware;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
@@ -28,6 +29,19 @@ public final class StepErrors {
             case NO_HEAP ->
                 waits(client, "its tenant holds too much of a node's heap: have the operator raise SLUICE_HEAP");
         };
+    }
+
+    /**
+     * For AddPartitionsToTxn, which Java sends in the background. If {@code UNKNOWN_PRODUCER_ID} arrives during an
+     * abort, the producer waits for ever for an epoch that it never asks for. It gets that error only the second time:
+     * a producer that missed the beginning of its transaction sends no abort, and goes on only with a new epoch.
+     */
+    static KafkaError ofAdding(KafkaClient client, StepOutcome outcome, KafkaError fenced) {
+        boolean abortable = outcome.status() == StepOutcome.Status.TIMED_OUT
+                && ClientSoftware.JAVA.equals(client.software())
+                && !isKafkaStreams(client)
+                && KnownTransactions.of(client).noteTimeout(outcome);
+        return abortable ? KafkaError.TRANSACTION_ABORTABLE : of(client, outcome.status(), fenced);
     }
 
     /** For TxnOffsetCommit. After a timeout, clients take it as a commit that has lost a rebalance, and abort. */

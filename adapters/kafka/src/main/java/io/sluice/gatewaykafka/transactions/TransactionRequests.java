@@ -70,6 +70,11 @@ public final class TransactionRequests {
         return new Writer(in.int64("producerId"), in.int32("producerEpoch"));
     }
 
+    /** The same for AddPartitionsToTxn. */
+    public static Writer readAdder(RequestFields in) {
+        return new Writer(in.int64("v3AndBelowProducerId"), in.int32("v3AndBelowProducerEpoch"));
+    }
+
     private static Future<KafkaAnswer> init(KafkaRequest request, long freshId) {
         RequestFields in = request.body();
         String name = in.nullableString("transactionalId");
@@ -95,7 +100,7 @@ public final class TransactionRequests {
     private static Future<KafkaAnswer> addPartitions(KafkaRequest request) {
         RequestFields in = request.body();
         String name = in.string("v3AndBelowTransactionalId");
-        Writer writer = new Writer(in.int64("v3AndBelowProducerId"), in.int32("v3AndBelowProducerEpoch"));
+        Writer writer = readAdder(in);
         TopicLookup lookup = request.client().topics();
         Set<TransactionStep.Partition> partitions = new LinkedHashSet<>();
         List<AddedTopic> topics = in.list("v3AndBelowTopics", () -> readTopic(in, lookup, partitions));
@@ -185,7 +190,10 @@ public final class TransactionRequests {
                         long nowNs = client.services().timers().nowNs();
                         client.heldBack(nowNs, nowNs + RETRY_NS);
                     }
-                    return new Stepped(StepErrors.of(client, outcome.status(), fenced), outcome.writer());
+                    KafkaError error = step.partitions().isEmpty()
+                            ? StepErrors.of(client, outcome.status(), fenced)
+                            : StepErrors.ofAdding(client, outcome, fenced);
+                    return new Stepped(error, outcome.writer());
                 })
                 .recover(cause -> cause instanceof Refusal refusal
                         ? Stepped.refused(StepErrors.of(client, refusal))

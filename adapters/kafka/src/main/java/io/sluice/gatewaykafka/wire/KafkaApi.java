@@ -2,7 +2,7 @@ package io.sluice.gatewaykafka.wire;
 
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +52,8 @@ public enum KafkaApi {
     private static final Map<Integer, KafkaApi> BY_KEY =
             Stream.of(values()).collect(Collectors.toUnmodifiableMap(api -> api.key, api -> api));
 
-    private static final Pattern USES_TOPIC_IDS =
-            Pattern.compile("apache-kafka-java|librdkafka|confluent-kafka-.+|platformatic-kafka");
+    private static final Set<String> USES_TOPIC_IDS =
+            Set.of(ClientSoftware.JAVA, ClientSoftware.LIBRDKAFKA, "platformatic-kafka");
 
     public final int key;
     public final int minVersion;
@@ -80,10 +80,10 @@ public enum KafkaApi {
      * keeps the old id and would stall, and a program can give it any name. Platformatic's client gets them too,
      * since its older releases cannot fetch by name.
      *
-     * @param software what the client calls itself in ApiVersions
+     * @param software as {@link ClientSoftware} names it
      */
     public int advertisedMaxVersion(String software) {
-        return USES_TOPIC_IDS.matcher(software).matches()
+        return USES_TOPIC_IDS.contains(software)
                 ? maxVersion
                 : switch (this) {
                     case PRODUCE, FETCH -> 12;

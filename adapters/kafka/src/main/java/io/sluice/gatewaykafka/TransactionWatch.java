@@ -1,20 +1,22 @@
-package io.sluice.gatewaykafka.produce;
+package io.sluice.gatewaykafka;
 
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.transactions.HeldTime;
 import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.api.transaction.TransactionStep.Writer;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Watches a connection that writes transactions. It reports the time in which the node holds its batches back, and
- * tells the home group that their producer is alive, since the batches may go to other groups.
+ * Watches a connection that takes part in transactions. It reports the time in which the node holds the client back,
+ * and tells the home group that the producer is alive, since its requests may wait here or go to other groups.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -24,13 +26,14 @@ final class TransactionWatch {
     private static final int IDLE_LOOK_MS = 1_000;
     private static final long IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Most connections have one producer. A forgotten one is known again with its next batch. */
+    /** Most connections have one producer. A forgotten one is known again with its next request. */
     private static final int MAX_PRODUCERS = 16;
 
     private static final int HEAP_BYTES = 250;
     private static final int PRODUCER_HEAP_BYTES = 120;
 
     private final KafkaClient client;
+    private final HeldTime heldTime;
     private final BooleanSupplier isHeld;
     private final HeapCharge heap;
 
@@ -43,10 +46,13 @@ final class TransactionWatch {
 
     private static final class Producer {
         final String name;
+        final Writer writer;
         long nextReportNs;
+        boolean seenSinceReport;
 
-        Producer(String name, long nextReportNs) {
+        Producer(String name, Writer writer, long nextReportNs) {
             this.name = name;
+            this.writer = writer;
             this.nextReportNs = nextReportNs;
         }
 
@@ -55,26 +61,33 @@ final class TransactionWatch {
         }
     }
 
-    TransactionWatch(KafkaClient client, BooleanSupplier isHeld) {
+    TransactionWatch(KafkaClient client, HeldTime heldTime, BooleanSupplier isHeld) {
+        this.heldTime = heldTime;
         this.client = client;
         this.isHeld = isHeld;
         this.heap = client.heap().part(HEAP_BYTES);
     }
 
     /** A batch of that transactional id has arrived. */
-    void arrived(String name, Writer writer) {
+    void wrote(String name, Writer writer) {
+        watch(name, writer);
+        keepAlive(Objects.requireNonNull(producers.get(writer)));
+    }
+
+    /** A request of that transactional id has arrived. */
+    void watch(String name, Writer writer) {
         activeNs = nowNs();
         Producer producer = producers.get(writer);
         if (producer == null) {
             if (producers.size() == MAX_PRODUCERS) {
                 forget(producers.keySet().iterator().next());
             }
-            // Its AddPartitionsToTxn has just been heard.
-            producer = new Producer(name, laterNs(LOOK_MS));
+            // The home group has just heard a step of it, or is about to.
+            producer = new Producer(name, writer, laterNs(LOOK_MS));
             producers.put(writer, producer);
             heap.add(producer.heapBytes());
         }
-        keepAlive(writer, producer);
+        producer.seenSinceReport = true;
         if (!looking) {
             looking = true;
             lookedNs = activeNs;
@@ -99,31 +112,40 @@ final class TransactionWatch {
         }
         if (isHeld.getAsBoolean()) {
             activeNs = nowNs;
-            client.heldBack(lookedNs, nowNs);
-            List.copyOf(producers.entrySet()).forEach(each -> keepAlive(each.getKey(), each.getValue()));
+            heldTime.add(client, lookedNs, nowNs);
+            heldTime.endQuiet(client);
+            // One at a time, since no rate delays these reports.
+            producers.values().stream()
+                    .min(Comparator.comparingLong(each -> each.nextReportNs - nowNs))
+                    .ifPresent(this::keepAlive);
         }
         lookedNs = nowNs;
         client.gateway().after(nowNs - activeNs < IDLE_NS ? LOOK_MS : IDLE_LOOK_MS, this::look);
     }
 
     /** Twice within the producer's timeout, which the answer tells. */
-    private void keepAlive(Writer writer, Producer producer) {
+    private void keepAlive(Producer producer) {
         if (nowNs() - producer.nextReportNs < 0) {
             return;
         }
         // Each step gets an answer or a refusal sooner.
         producer.nextReportNs = laterNs(TransactionStep.MAX_TIMEOUT_MS);
+        producer.seenSinceReport = false;
+        TransactionStep step = TransactionStep.keepAlive(producer.name, producer.writer);
         client.gateway()
                 .requests
-                .askOnce(session -> session.transact(client.group(), TransactionStep.keepAlive(producer.name, writer)))
+                .askOnce(session -> session.transact(client.group(), step))
                 .onComplete(answer -> {
                     if (answer.failed()) {
                         producer.nextReportNs = laterNs(IDLE_LOOK_MS);
                     } else if (answer.result().status() == StepOutcome.Status.DONE) {
                         producer.nextReportNs =
                                 laterNs(Math.max(LOOK_MS, answer.result().number() / 2));
+                    } else if (producer.seenSinceReport) {
+                        // Its next transaction may have begun since.
+                        producer.nextReportNs = laterNs(LOOK_MS);
                     } else {
-                        forget(writer);
+                        forget(producer.writer);
                     }
                 });
     }
