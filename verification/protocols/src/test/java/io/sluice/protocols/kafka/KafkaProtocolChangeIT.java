@@ -152,7 +152,7 @@ class KafkaProtocolChangeIT {
         Account.eventually(() -> {
             assertThat(faults).isEmpty();
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                producer.send(new ProducerRecord<>("t", partition, "", String.valueOf(sentCount++)));
+                var unused = producer.send(new ProducerRecord<>("t", partition, "", String.valueOf(sentCount++)));
             }
             producer.flush();
             return instances.stream()
