@@ -345,7 +345,10 @@ class EpochGroupsTest {
         assertThat(a.beat(7)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         a.request.setSubscribedTopicRegex("a)(b");
         assertThat(a.beat()).isEqualTo(Errors.INVALID_REGULAR_EXPRESSION);
-        assertThat(rig.events()).contains("refuses a member", "pattern");
+        assertThat(rig.events()).contains("refuses a member: invalid pattern 'a)(b': ", "; use the syntax of RE2.");
+        a.request.setSubscribedTopicRegex("\n" + "a".repeat(2_000));
+        assertThat(a.beat()).isEqualTo(Errors.INVALID_REGULAR_EXPRESSION);
+        assertThat(rig.events()).contains("it has 2001 characters; shorten it").doesNotContain("\n");
         a.request.setSubscribedTopicNames(List.of("secret"));
         assertThat(a.beat()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
         a.request.setServerAssignor("sticky");

@@ -55,6 +55,7 @@ final class GroupClient {
 
     String memberId = "";
     int generation = -1;
+    String assignor = "range";
     byte[] metadata = SUBSCRIPTION;
     private final KafkaRig rig;
     private List<JoinGroupResponseData.JoinGroupResponseMember> led = List.of();
@@ -80,7 +81,7 @@ final class GroupClient {
                 .setProtocolType("consumer");
         request.protocols()
                 .add(new JoinGroupRequestData.JoinGroupRequestProtocol()
-                        .setName("range")
+                        .setName(assignor)
                         .setMetadata(metadata));
         return request;
     }
@@ -118,7 +119,7 @@ final class GroupClient {
                 .setGroupInstanceId(instanceId)
                 .setGenerationId(generation)
                 .setProtocolType("consumer")
-                .setProtocolName("range")
+                .setProtocolName(assignor)
                 .setAssignments(led.stream()
                         .map(each -> new SyncGroupRequestData.SyncGroupRequestAssignment()
                                 .setMemberId(each.memberId())

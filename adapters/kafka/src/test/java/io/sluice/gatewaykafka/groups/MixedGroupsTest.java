@@ -8,6 +8,7 @@ import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.brokers.Broker;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.relay.LossyBus;
+import io.sluice.protocol.FormatFeature;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ class MixedGroupsTest {
                 .forEach(each -> each.setAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(assignment))));
         SyncGroupResponseData answer = member.link.ask(request, SyncGroupResponseData.class);
         assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
-        assertThat(answer.protocolName()).isEqualTo("range");
+        assertThat(answer.protocolName()).isEqualTo(member.assignor);
         return ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(answer.assignment())).partitions().stream()
                 .map(TopicPartition::partition)
                 .toList();
@@ -306,11 +307,83 @@ class MixedGroupsTest {
         assertThat(modern.owned()).hasSize(6);
     }
 
+    private void assignWithUserData(String assignor, GroupClient... members) {
+        for (GroupClient each : members) {
+            each.assignor = assignor;
+            beginJoin(each, List.of());
+        }
+        Stream.of(members).forEach(GroupClient::joined);
+        Stream.of(members).forEach(each -> sync(each, new Assignment(partitions(ALL), ByteBuffer.allocate(1))));
+    }
+
+    private EpochClient staticMember(String instanceId) {
+        EpochClient member = new EpochClient(rig, "of-" + instanceId);
+        member.request.setInstanceId(instanceId);
+        return member;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"range", "roundrobin", "sticky", "cooperative-sticky"})
+    void aStandardAssignorSharesWhateverUserDataItsAssignmentsHave(String assignor) {
+        assignWithUserData(assignor, classic);
+
+        assertThat(List.of(modern.beat(), classic.heartbeat()))
+                .containsExactly(Errors.NONE, Errors.REBALANCE_IN_PROGRESS);
+        assertThat(modern.owned()).isEmpty();
+        List<Integer> kept = rejoin(classic, List.of());
+        EpochClient.settle(modern);
+
+        assertThat(kept).hasSize(2);
+        assertThat(modern.owned()).hasSize(2).doesNotContainAnyElementsOf(kept);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStaticMemberThatWaitsRemovesItsClassicPredecessor(boolean atFormat5) {
+        if (atFormat5) {
+            node.tenants.version = FormatFeature.MIXED_GROUPS.since() - 1;
+        }
+        assignWithUserData(atFormat5 ? "range" : "stream", classic.instance("i"), second.instance("j"));
+        assertThat(List.of(staticMember("other").beat(), classic.heartbeat(), second.heartbeat()))
+                .containsExactly(Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.NONE, Errors.NONE);
+
+        assertThat(List.of(staticMember("i").beat(), classic.heartbeat(), second.heartbeat()))
+                .containsExactly(
+                        Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.UNKNOWN_MEMBER_ID, Errors.REBALANCE_IN_PROGRESS);
+        beginJoin(second, List.of());
+        assertThat(second.joined().members()).hasSize(1);
+        sync(second, new Assignment(partitions(ALL), ByteBuffer.allocate(1)));
+
+        EpochClient last = staticMember("j");
+        assertThat(List.of(last.beat(), last.beat())).containsExactly(Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.NONE);
+        assertThat(last.owned()).hasSize(4);
+    }
+
     @Test
-    void aMemberWaitsForClassicOnesWhoseAssignorHasDataOfItsOwn() {
-        beginJoin(classic, List.of());
-        classic.joined();
-        sync(classic, new Assignment(partitions(ALL), ByteBuffer.allocate(1)));
+    void aStaticClassicMemberThatWaitsRemovesItsPredecessorOnceThatHasStopped() {
+        node.tenants.version = FormatFeature.MIXED_GROUPS.since() - 1;
+        EpochClient former = staticMember("i");
+        EpochClient.settle(former, modern);
+        Runnable waits = () -> assertThat(classic.link
+                        .ask(classic.instance("i").joinRequest(), JoinGroupResponseData.class)
+                        .errorCode())
+                .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+
+        waits.run();
+        EpochClient.settle(former, modern);
+        assertThat(modern.owned()).hasSize(2);
+        former.beat(-2);
+        waits.run();
+
+        node.time.pass(200);
+        EpochClient.settle(modern);
+        assertThat(modern.owned()).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "custom"})
+    void aMemberWaitsForClassicOnesWhoseAssignorHasDataOfItsOwn(String assignor) {
+        assignWithUserData(assignor, classic);
 
         assertThat(List.of(modern.beat(), classic.heartbeat()))
                 .containsExactly(Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.NONE);

@@ -117,7 +117,7 @@ record ClassicMembers(EpochMembership group) {
         member.step.start(member.details.rebalanceTimeoutMs());
         GroupProtocol protocol = new GroupProtocol(
                 ConsumerGroupEntries.CONSUMER_TYPE,
-                Objects.requireNonNull(member.classic).protocols().get(0));
+                Objects.requireNonNull(member.classic).assignor());
         return group.afterStoring(
                 member.id(),
                 new JoinOutcome(KafkaError.NONE, member.epoch, protocol, "", false, member.id(), List.of()));

@@ -29,6 +29,9 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
     /** The version, the count of topics, and the length of the user data. */
     private static final int FRAME_BYTES = 10;
 
+    /** Their members need no user data in an assignment. At most it helps the next leader to move fewer partitions. */
+    private static final Set<String> STANDARD_ASSIGNORS = Set.of("range", "roundrobin", "sticky", "cooperative-sticky");
+
     private static final int NAMES_OWNED = 1;
     private static final int NULL = -1;
 
@@ -51,8 +54,12 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
         }
     }
 
-    /** Null if it is malformed or too large, or has data of its assignor, which no coordinator could make. */
-    static @Nullable Map<String, List<Integer>> readAssignment(ByteBuffer assignment) {
+    /**
+     * Null if it is malformed or too large, or has user data that the assignor may need. No coordinator can make those.
+     *
+     * @param assignor the one that will get the member's next assignment
+     */
+    static @Nullable Map<String, List<Integer>> readAssignment(ByteBuffer assignment, String assignor) {
         ByteBuf in = Unpooled.wrappedBuffer(assignment);
         if (!in.isReadable()) {
             return Map.of();
@@ -61,7 +68,7 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
         }
         try {
             Map<String, List<Integer>> partitions = partitions(in.skipBytes(Short.BYTES));
-            return skipUserData(in) == 0 ? partitions : null;
+            return skipUserData(in) == 0 || STANDARD_ASSIGNORS.contains(assignor) ? partitions : null;
         } catch (IndexOutOfBoundsException malformed) {
             return null;
         }

@@ -18,6 +18,11 @@ record ClassicTerms(int sessionTimeoutMs, List<String> protocols) {
                 profile.sessionTimeoutMs(), List.copyOf(profile.protocols().keySet()));
     }
 
+    /** The one that the member is told to use in a group with epochs. */
+    String assignor() {
+        return protocols.get(0);
+    }
+
     long heapBytes() {
         return BASE_BYTES
                 + protocols.stream()

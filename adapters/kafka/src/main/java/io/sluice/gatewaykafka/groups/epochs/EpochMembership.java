@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
+import io.sluice.gateway.spi.session.RefusalTexts;
 import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupPhase;
@@ -161,7 +162,7 @@ public final class EpochMembership implements GroupMembers {
         String problem = problemOfPattern(interest);
         if (problem != null) {
             // librdkafka only tries again, and tells its application nothing.
-            host.report("refuses a member whose pattern is invalid or unsupported: simplify the pattern");
+            host.report("refuses a member: " + RefusalTexts.printable(problem));
             return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, problem);
         }
         EpochMember asked = new EpochMember(

@@ -49,7 +49,8 @@ final class ProtocolChange {
         for (MemberHandover.Member each : handover.members()) {
             ClassicSubscription subscription =
                     ClassicSubscription.read(each.profile().metadata());
-            Map<String, List<Integer>> assignment = ClassicSubscription.readAssignment(each.assignment());
+            Map<String, List<Integer>> assignment = ClassicSubscription.readAssignment(
+                    each.assignment(), ClassicTerms.of(each.profile()).assignor());
             if (subscription == null || assignment == null) {
                 return new Refused("the assignor of the classic members uses data of its own");
             }

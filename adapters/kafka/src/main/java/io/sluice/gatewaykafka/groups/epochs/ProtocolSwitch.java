@@ -15,6 +15,7 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.presence.StoredConsumerGroup;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,8 +24,8 @@ import java.util.function.Supplier;
  * Gives each request of a member to the protocol that its group has now, and changes that protocol (ADR 0244). A group
  * gets member epochs with its first member that asks for them, and is classic again when only classic ones are left.
  *
- * <p>Where the two kinds cannot share the partitions, the later one waits until the other has left.
- * <em>Confined to:</em> one thread.
+ * <p>Where the two kinds cannot share the partitions, the later one waits until the other has left. A static member
+ * that waits removes its predecessor, whose partitions nobody would read meanwhile. <em>Confined to:</em> one thread.
  */
 public final class ProtocolSwitch {
     /** After a change, or an attempt at one, the next attempt waits a millisecond for so many bytes that were read. */
@@ -76,7 +77,11 @@ public final class ProtocolSwitch {
         ClassicSubscription subscription = allowed ? ClassicSubscription.read(profile.metadata()) : null;
         if (subscription == null) {
             reportWait(allowed ? "the subscription of a classic member is malformed, or exceeds 256 kB" : TOO_EARLY);
-            return Future.succeededFuture(JoinOutcome.refused(KafkaError.COORDINATOR_LOAD_IN_PROGRESS, who.memberId()));
+            JoinOutcome wait = JoinOutcome.refused(KafkaError.COORDINATOR_LOAD_IN_PROGRESS, who.memberId());
+            EpochMember former = who.memberId().isEmpty() ? mixed.roster.find(who) : null;
+            return former != null && former.paused
+                    ? mixed.remove(List.of(former.identity)).map(wait)
+                    : Future.succeededFuture(wait);
         }
         Supplier<String> newId = () -> GroupMembership.newId(classicHost, who, profile);
         return new ClassicMembers(mixed).join(who, profile, subscription, newId, takesOffer, catalog.get());
@@ -116,22 +121,23 @@ public final class ProtocolSwitch {
             return Future.succeededFuture(BeatOutcome.refused(
                     KafkaError.GROUP_ID_NOT_FOUND, "the group's members are no consumers: choose another group.id"));
         }
-        return epochHost.allows(FormatFeature.MIXED_GROUPS) ? upgrade(classic, beat, catalog) : await(TOO_EARLY);
+        return epochHost.allows(FormatFeature.MIXED_GROUPS)
+                ? upgrade(classic, beat, catalog)
+                : await(classic, beat, reportWait(TOO_EARLY));
     }
 
     /** The group stays classic unless the newcomer is admitted. */
     private Future<BeatOutcome> upgrade(GroupMembership classic, MemberBeat beat, TopicCatalog catalog) {
         MemberHandover handover = pauseMs > 0 ? null : classic.handover();
         if (handover == null) {
-            return Future.succeededFuture(BeatOutcome.refused(
-                    KafkaError.COORDINATOR_LOAD_IN_PROGRESS, "the consumer group can change its protocol in a moment"));
+            return await(classic, beat, "can change its protocol in a moment");
         }
         BoundedLookup lookup = new BoundedLookup(epochHost);
         ProtocolChange.Outcome outcome = ProtocolChange.toRoster(handover, epochHost, lookup);
         pauseMs = Math.min(handover.sizeBytes(), ProtocolChange.MAX_BYTES) / READ_BYTES_PER_MS
                 + lookup.nameCount() / NAMES_PER_MS;
         if (outcome instanceof ProtocolChange.Refused refused) {
-            return await(refused.reason());
+            return await(classic, beat, reportWait(refused.reason()));
         }
         EpochMembership mixed = new EpochMembership(epochHost, ((ProtocolChange.Adopted) outcome).roster(), true);
         Future<BeatOutcome> answer = mixed.heartbeat(beat, catalog);
@@ -146,9 +152,11 @@ public final class ProtocolSwitch {
         classic.giveWay(new ClassicMembers(withEpochs)::resumeJoin);
     }
 
-    private Future<BeatOutcome> await(String reason) {
-        return Future.succeededFuture(BeatOutcome.refused(
-                KafkaError.COORDINATOR_LOAD_IN_PROGRESS, "the consumer group " + reportWait(reason)));
+    /** @param what continues a sentence whose subject is the group */
+    private static Future<BeatOutcome> await(GroupMembership classic, MemberBeat beat, String what) {
+        classic.fencePredecessor(beat.who());
+        return Future.succeededFuture(
+                BeatOutcome.refused(KafkaError.COORDINATOR_LOAD_IN_PROGRESS, "the consumer group " + what));
     }
 
     private String reportWait(String reason) {

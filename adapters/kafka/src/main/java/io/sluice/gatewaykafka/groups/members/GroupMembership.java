@@ -366,6 +366,15 @@ public final class GroupMembership implements GroupMembers {
         return errors;
     }
 
+    /** Removes the static member with the instance id of a successor that cannot take its place yet. */
+    public void fencePredecessor(MemberIdentity successor) {
+        GroupMember former = successor.instanceId() == null ? null : table.find(successor);
+        if (former != null) {
+            table.remove(former, KafkaError.FENCED_INSTANCE_ID);
+            rebalance();
+        }
+    }
+
     @Override
     public boolean has(String memberId) {
         return table.find(new MemberIdentity(memberId, null)) != null;

@@ -61,6 +61,9 @@ class TopicPatternTest {
     @Test
     void aClassOfBothCasesBesideOneOfItsLettersKeepsItsMeaning() {
         assertThat(TopicPattern.compile("P[0-9]+|[Pp]ay.*").matches("payments")).isTrue();
+        assertThat(List.of("in", "out"))
+                .filteredOn(TopicPattern.compile("(?!in).*")::matches)
+                .containsExactly("out");
         assertThat(TopicPattern.compile("[Pp]ay.*|P[0-9]+").matches("p1")).isFalse();
     }
 
