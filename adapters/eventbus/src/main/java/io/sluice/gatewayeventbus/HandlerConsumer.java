@@ -81,11 +81,12 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
 
     private void expired(long tag) {
         long code = timer.requeueCode();
+        long graceMs = timer.isSilent() ? 0 : (long) AckTimer.GRACE_TIMEOUTS * handler.options.timeoutMs();
         timer.beginGrace(false);
         client.parts().owed().forget(Objects.requireNonNull(unackedAddresses.get(tag)));
         conclude(tag, TagOutcome.REQUEUE, code);
         // The timer of the queue's ackTimeoutMs takes that requeue for a sign of life.
-        source.grantGrace((long) AckTimer.GRACE_TIMEOUTS * handler.options.timeoutMs());
+        source.grantGrace(graceMs);
     }
 
     private void timeOldest() {

@@ -68,7 +68,7 @@ public final class LeaseKeeper {
     /** A refusal needs no handling: the next renewal comes in time, and a lease that ended fails its publish. */
     private void keep(Set<List<byte[]>> publishes) {
         List<byte[]> receipts = publishes.stream().flatMap(List::stream).toList();
-        if (!receipts.isEmpty() && !connection.keepsOwnLeases()) {
+        if (!receipts.isEmpty()) {
             var unused = connection.ask(core -> core.settleReceipts(SettleReceipts.Action.KEEP, KEEP_MS, receipts));
         }
     }

@@ -370,11 +370,6 @@ final class Connection implements ClientConnection {
     }
 
     @Override
-    public boolean keepsOwnLeases() {
-        return session != null && session.holds.keepsOwnLeases();
-    }
-
-    @Override
     public StreamReader streams() {
         return session == null ? ReadSession.ended() : session.streams();
     }

@@ -81,10 +81,6 @@ final class SessionHolds {
         return nowNs - awaitsSinceNs < MAX_ELECTION_NS ? Hold.ofTenant(Held.ELECTION) : null;
     }
 
-    boolean keepsOwnLeases() {
-        return scope.wants(Features.HOLDS) && scope.peer.isRead();
-    }
-
     /** A shard has opened a producer or a consumer. */
     void opened() {
         awaitsShard = false;

@@ -139,7 +139,8 @@ public final class SettleBatcher {
         gatheredTags += lastTag - firstTag + 1;
         openTags += lastTag - firstTag + 1;
         int lastIndex = gathered.size() - 1;
-        if (lastIndex >= 0) {
+        // The machine takes one message for each timeout.
+        if (lastIndex >= 0 && delayMs != SettleCommand.TIMED_OUT && delayMs != SettleCommand.TIMED_OUT_AGAIN) {
             Settlement before = gathered.get(lastIndex);
             if (before.outcome() == outcome && before.delayMs() == delayMs && before.lastTag() + 1 == firstTag) {
                 gathered.set(lastIndex, new Settlement(outcome, delayMs, before.firstTag(), lastTag));

@@ -144,7 +144,4 @@ public interface ClientConnection {
     /** The rate or the memory for which publishes of this client wait now, or would; else null. */
     @Nullable
     Hold publishHold();
-
-    /** Whether the client keeps the leases of its transactions itself, and the node reads those requests now. */
-    boolean keepsOwnLeases();
 }

@@ -356,6 +356,22 @@ final class AckTimeoutTest {
     }
 
     @Test
+    void timeoutsThatGatherInTheGatewayAllReturnTheirMessages() {
+        define(4, ofOwnKeys(20));
+        client(PLAIN).subscribe(100, NONE);
+        rig.shards.drop(CommandType.SETTLE, 100_000);
+        rig.passEverywhere(30 * TIMEOUT_MS);
+        PartitionClient healthy = client(PLAIN).subscribe(100, NONE);
+        rig.shards.drop(CommandType.SETTLE, 0);
+        List<String> done = new ArrayList<>();
+        for (int ms = 0; ms < 60 * TIMEOUT_MS; ms += STEP_MS) {
+            rig.passEverywhere(STEP_MS);
+            done.addAll(healthy.drain());
+        }
+        assertThat(done).containsExactlyInAnyOrder(ofOwnKeys(20));
+    }
+
+    @Test
     void aTimeoutThatIsLostOnTheBusIsRepeated() {
         define(1, "k:0");
         PartitionClient hung = client(PLAIN).subscribe(1, NONE);

@@ -157,13 +157,9 @@ final class HoldsTest {
     }
 
     @Test
-    void aClientThatKeepsItsOwnLeasesGetsHelpOnlyWhileItIsNotRead() {
+    void theNodeAlsoKeepsTheLeasesOfOurClientsWhoseEventLoopMayBeBusy() {
         Client client = commitBehindTheRateOfAQueue(Features.HOLDS);
         pass(client, 1_000);
-        assertThat(harness.shards.count(CommandType.SETTLE_RECEIPTS)).isZero();
-
-        client.link.read = false;
-        pass(client, 3_000);
         assertThat(keepCount()).isOne();
     }
 

@@ -124,11 +124,6 @@ public abstract class NoConnection implements ClientConnection {
     }
 
     @Override
-    public boolean keepsOwnLeases() {
-        return false;
-    }
-
-    @Override
     public Hold publishHold() {
         return null;
     }

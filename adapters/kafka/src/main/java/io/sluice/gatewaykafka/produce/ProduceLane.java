@@ -302,7 +302,7 @@ final class ProduceLane {
             batch.inDoubt |= code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL;
             // A shard may hear of a new topic later than this node.
             boolean mayPass = code.retryable() || code == ErrorCode.INTERNAL || code == ErrorCode.NOT_FOUND;
-            batch.awaitsRecheck = TransactionRecheck.isDue(batch, refusal);
+            batch.awaitsRecheck = owner.rechecks.isDue(batch, refusal);
             if (mayPass || batch.awaitsRecheck || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
                 returned.add(batch);
                 owner.holdRecords(batch.bytes());

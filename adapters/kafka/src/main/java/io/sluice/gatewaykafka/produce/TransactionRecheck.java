@@ -6,6 +6,7 @@ import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.wire.ClientSoftware;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.transaction.StepOutcome.Status;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import java.util.Objects;
@@ -36,8 +37,9 @@ final class TransactionRecheck {
         this.client = client;
     }
 
-    static boolean isDue(PendingBatch batch, Refusal refusal) {
+    boolean isDue(PendingBatch batch, Refusal refusal) {
         return refusal.code == ErrorCode.ALREADY_EXISTS
+                && client.clusterHas(FormatFeature.TRANSACTION_EXTENSIONS)
                 && batch.rechecked != Status.DONE
                 && batch.call.transactionalId != null
                 && batch.writer() != null;
