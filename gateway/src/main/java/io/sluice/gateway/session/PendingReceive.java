@@ -133,6 +133,10 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         return scope.rules.deliverGates(queue.group(), queue.queue());
     }
 
+    static int leaseMsOf(Pull wanted) {
+        return wanted.leaseMs() == 0 ? Receive.DEFAULT_LEASE_MS : Math.min(wanted.leaseMs(), Receive.MAX_LEASE_MS);
+    }
+
     private PullReceive.Wish wish(Pull wanted, long presence) {
         ClientConnection.BatchRoom step = SessionRules.step(rules());
         int mostBytes = (int) Math.min(MOST_BYTES, step.bytes());
@@ -143,7 +147,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
                 Math.min(wanted.maxMessages(), (int) Math.min(Receive.MAX_MESSAGES, mostCount)),
                 wanted.maxBytes() == 0 ? mostBytes : Math.min(wanted.maxBytes(), mostBytes),
                 Math.min(wanted.waitMs(), Receive.MAX_WAIT_MS),
-                wanted.leaseMs() == 0 ? Receive.DEFAULT_LEASE_MS : Math.min(wanted.leaseMs(), Receive.MAX_LEASE_MS),
+                leaseMsOf(wanted),
                 scope.has(Trait.VISIBILITY_TIMEOUTS) && scope.allows(FormatFeature.VISIBILITY_TIMEOUTS));
     }
 

@@ -10,6 +10,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
+import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand.Settlement;
@@ -19,6 +20,9 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pull receives of one session, and what it settles by receipt. Leases do not belong to it: they go on when it
@@ -32,6 +36,8 @@ final class PullSession {
     private final SessionScope scope;
     private final Receipts receipts;
     private final Map<Object, PendingReceive> waiting = new LinkedHashMap<>();
+    /** Made at the first message of a client that hears of holds. */
+    private @Nullable WorkerLeases leases;
 
     PullSession(SessionScope scope) {
         this.scope = scope;
@@ -55,8 +61,38 @@ final class PullSession {
             heap.close();
         });
         waiting.put(name, pending);
+        if (scope.wants(Features.HOLDS)) {
+            pending.result.future().onSuccess(pulled -> noteLeases(pulled, PendingReceive.leaseMsOf(wanted)));
+        }
         atOperationRate(() -> pending.start(wanted, presence));
         return pending.result.future();
+    }
+
+    private void noteLeases(Pulled pulled, int leaseMs) {
+        long nowMs = nowMs();
+        for (Received.Item item : pulled.items()) {
+            leases = leases == null ? new WorkerLeases(scope.heap.clients.part(0)) : leases;
+            leases.add(item.receipt(), leaseMs, nowMs);
+        }
+    }
+
+    private long nowMs() {
+        return Math.floorDiv(scope.loop.timers().nowNs(), 1_000_000);
+    }
+
+    boolean hasLeases() {
+        return leases != null && !leases.isEmpty();
+    }
+
+    /** Call it about once a second. A refusal leaves the leases as they are. */
+    void keepLeases(long msSinceHeld) {
+        WorkerLeases known = Objects.requireNonNull(leases);
+        known.renew(nowMs(), nowMs() - msSinceHeld)
+                .forEach((keepMs, due) -> scope.connection
+                        .ask(core -> settle(SettleReceipts.Action.KEEP, keepMs, due))
+                        .onSuccess(states -> IntStream.range(0, due.size())
+                                .filter(i -> states.get(i) != State.DONE)
+                                .forEach(i -> known.remove(due.get(i)))));
     }
 
     private void admit(SubscriptionSpec spec, long heapBytes) {
@@ -95,6 +131,8 @@ final class PullSession {
     Future<List<State>> settle(SettleReceipts.Action action, long delayMs, List<byte[]> sealed) {
         if (action == SettleReceipts.Action.KEEP) {
             scope.require(Features.HOLDS, "SETTLE_RECEIPTS");
+        } else if (leases != null) {
+            sealed.forEach(leases::remove);
         }
         if (!scope.loop.receipts.reserve(scope.principal.tenantId(), sealed.size())) {
             String message = "too many settlements of this tenant are under way; wait for their answers";

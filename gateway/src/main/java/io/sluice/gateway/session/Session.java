@@ -498,8 +498,11 @@ final class Session implements Operations {
     void check(long nowNs) {
         scope.published.look(nowNs);
         scope.delivered.look(nowNs);
-        if (consumers.size() > 0) {
+        if (consumers.size() > 0 || pulls.hasLeases()) {
             backPressure.sample(nowNs);
+        }
+        if (pulls.hasLeases()) {
+            pulls.keepLeases(backPressure.msSinceHeld());
         }
         holds.tell(nowNs);
         if (hints != null) {

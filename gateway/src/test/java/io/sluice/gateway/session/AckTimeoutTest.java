@@ -18,7 +18,11 @@ import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.protocol.frame.ReceiptsSettled;
+import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.SetPrefetch;
+import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.tenantmanager.api.ScopedLimit;
 import java.nio.ByteBuffer;
@@ -30,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What counts for {@code ackTimeoutMs}, and what a timeout costs, with the real machine and the real rates. */
@@ -160,6 +165,20 @@ final class AckTimeoutTest {
 
         rig.passEverywhere(TIMEOUT_MS + STEP_MS);
         assertThat(worker.read()).as("then it hangs").hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 20000, DONE", "20, 32000, GONE", "200, 70000, GONE"})
+    void aPullWorkerKeepsItsLeaseWhileItsPublishesWait(int resultCount, int workMs, ReceiptsSettled.State expected) {
+        define(1, "k:0");
+        PartitionClient worker = client(CURRENT | Features.HOLDS);
+        worker.send(new Receive(7, 1, 0, 0, TIMEOUT_MS, QUEUE, NONE));
+        byte[] receipt = worker.link.last(Received.class).items().get(0).receipt();
+        publishResults(worker, resultCount);
+        rig.passEverywhere(workMs);
+        worker.send(new SettleReceipts(8, SettleReceipts.Action.ACK, 0, List.of(receipt)));
+
+        assertThat(worker.link.last(ReceiptsSettled.class).states()).containsExactly(expected);
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.PublisherOptions;
+import io.sluice.client.ReceivedMessage;
 import io.sluice.client.SluiceException;
 import io.sluice.client.VertxClient;
 import io.sluice.client.VertxConsumer;
@@ -380,13 +381,11 @@ final class VertxClientIT {
         VertxConsumer consumer = await(rig.client.consumer("g/timed", ConsumerOptions.DEFAULT.withPrefetch(1, 0)));
         consumer.pause().process(message -> Future.succeededFuture(seen.add(message.bodyAsString())));
         assertThat(dead.poll(1, TimeUnit.SECONDS)).isNull();
-        BlockingQueue<VertxDelivery> taken = new LinkedBlockingQueue<>();
-        VertxConsumer other = await(rig.client.consumer("g/timed", ConsumerOptions.DEFAULT.withPrefetch(1, 0)));
-        other.process(message -> {
-            taken.add(message);
-            return other.close(0);
-        });
-        assertThat(next(taken).bodyAsString()).isEqualTo("0");
+        rig.tenant.createQueue("g/timed", "{\"ackTimeoutMs\": 60000}");
+        ReceivedMessage first =
+                rig.client.unwrap().receiver("g/timed").receive(1, 20_000).get(0);
+        assertThat(first.body()).asString().isEqualTo("0");
+        first.receipt().release().join();
         consumer.resume();
         for (String text : VertxRig.numbers(0, 100)) {
             assertThat(next(seen)).isEqualTo(text);

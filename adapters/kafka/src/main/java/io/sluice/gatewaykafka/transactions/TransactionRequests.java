@@ -104,6 +104,15 @@ public final class TransactionRequests {
         TopicLookup lookup = request.client().topics();
         Set<TransactionStep.Partition> partitions = new LinkedHashSet<>();
         List<AddedTopic> topics = in.list("v3AndBelowTopics", () -> readTopic(in, lookup, partitions));
+        for (AddedTopic topic : topics) {
+            if (topic.errors.containsValue(KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) {
+                // Java's producer repeats this request in silence, and asks for no metadata that would make the topic.
+                request.client()
+                        .report("a transaction waits for a topic or partition that does not exist: create it, or"
+                                + " restart the producer");
+                break;
+            }
+        }
         Future<Stepped> stepped =
                 topics.stream().flatMap(topic -> topic.errors.values().stream()).allMatch(KafkaError.NONE::equals)
                         ? send(request, TransactionStep.add(name, writer, List.copyOf(partitions), ""))

@@ -165,6 +165,7 @@ class TransactedRecordsTest {
                         Errors.OPERATION_NOT_ATTEMPTED,
                         Errors.TOPIC_AUTHORIZATION_FAILED,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(rig.kafka.events()).contains("a transaction waits for a topic");
         assertThat(producer.end(true)).isEqualTo(Errors.INVALID_TXN_STATE);
         assertThat(List.of(producer.init("id", 0), producer.init("id", 900_001)))
                 .containsOnly(Errors.INVALID_TRANSACTION_TIMEOUT);

@@ -137,9 +137,13 @@ public final class AckTimer {
         lateTag = Long.MAX_VALUE;
     }
 
+    /** The most that holds add to such a timeout. */
+    public static long maxHeldMs(long timeoutMs) {
+        return Math.max(MIN_HELD_MS, MAX_HELD_TIMEOUTS * timeoutMs);
+    }
+
     private long dueMs() {
-        long maxHeldMs = Math.max(MIN_HELD_MS, MAX_HELD_TIMEOUTS * timeoutMs);
-        long startMs = Math.max(sinceMs, Math.min(sinceMs + maxHeldMs, nowMs() - msSinceHeld.getAsLong()));
+        long startMs = Math.max(sinceMs, Math.min(sinceMs + maxHeldMs(timeoutMs), nowMs() - msSinceHeld.getAsLong()));
         return Math.max(startMs + timeoutMs, Math.max(graceEndMs, notBeforeMs));
     }
 
