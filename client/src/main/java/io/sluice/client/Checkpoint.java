@@ -239,7 +239,7 @@ public final class Checkpoint implements AutoCloseable {
     }
 
     private @Nullable Delivery next() throws InterruptedException {
-        Patience.Wait wait = client.session().patience().begin(WAIT_MS, Patience.Awaited.DELIVERY);
+        WaitTimer.Wait wait = client.session().patience().begin(WAIT_MS, WaitTimer.Awaited.DELIVERY);
         while (wait.stepMs() > 0) {
             Delivery next = arrivals.poll(POLL_MS, TimeUnit.MILLISECONDS);
             if (next != null) {

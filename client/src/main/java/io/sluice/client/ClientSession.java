@@ -50,7 +50,7 @@ final class ClientSession {
     private final Vertx vertx;
     private final Context loop;
     private final Callbacks callbacks;
-    private final Patience patience;
+    private final WaitTimer patience;
     private final Dialer dialer;
     private final NodeRotation endpoints;
     private final JitteredBackoff backoff;
@@ -76,7 +76,7 @@ final class ClientSession {
     private volatile long features;
     private volatile int maxMessageBytes = Integer.MAX_VALUE;
 
-    ClientSession(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks, Patience patience) {
+    ClientSession(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks, WaitTimer patience) {
         this.patience = patience;
         this.options = options;
         this.vertx = vertx;
@@ -138,7 +138,7 @@ final class ClientSession {
     }
 
     /** Any thread. */
-    Patience patience() {
+    WaitTimer patience() {
         return patience;
     }
 

@@ -163,9 +163,9 @@ public final class Consumer implements AutoCloseable {
         boolean mayWait = !executor.isCurrent() && !session.isLoop();
         CompletableFuture<Void> handled = beginClose();
         if (mayWait) {
-            await(handled, Patience.Awaited.HANDLER);
-            await(closeAfterCommits(), Patience.Awaited.RESPONSE);
-            await(ended, Patience.Awaited.RESPONSE);
+            await(handled, WaitTimer.Awaited.HANDLER);
+            await(closeAfterCommits(), WaitTimer.Awaited.RESPONSE);
+            await(ended, WaitTimer.Awaited.RESPONSE);
         }
     }
 
@@ -206,7 +206,7 @@ public final class Consumer implements AutoCloseable {
                 .whenComplete((done, failure) -> session.onLoop(channel::close));
     }
 
-    Patience patience() {
+    WaitTimer patience() {
         return session.patience();
     }
 
@@ -239,7 +239,7 @@ public final class Consumer implements AutoCloseable {
         });
     }
 
-    private void await(CompletableFuture<Void> future, Patience.Awaited awaited) {
+    private void await(CompletableFuture<Void> future, WaitTimer.Awaited awaited) {
         try {
             session.patience().begin(CLOSE_WAIT_MS, awaited).limit(future).get();
         } catch (InterruptedException e) {

@@ -39,7 +39,7 @@ final class PublishBuffer {
     /** Since when a partition has had messages under way without an outcome; 0 while it has none. */
     private volatile long busySinceNs;
 
-    /** When a message last got its outcome, by the clock of {@link Patience}. Only that of the plain name is set. */
+    /** When a message last got its outcome, by the clock of {@link WaitTimer}. Only that of the plain name is set. */
     private volatile long outcomeMs = Long.MIN_VALUE;
 
     private boolean sendScheduled;
@@ -182,9 +182,9 @@ final class PublishBuffer {
      */
     void awaitClose(long timeoutMs) throws InterruptedException {
         change(any -> closing = true);
-        Patience patience = session.patience();
-        Patience.Wait plain = patience.begin(timeoutMs, Patience.Awaited.OTHER);
-        Patience.Wait wait = patience.begin(timeoutMs, Patience.Awaited.RESPONSE);
+        WaitTimer patience = session.patience();
+        WaitTimer.Wait plain = patience.begin(timeoutMs, WaitTimer.Awaited.OTHER);
+        WaitTimer.Wait wait = patience.begin(timeoutMs, WaitTimer.Awaited.RESPONSE);
         int owedCount = countOwed();
         while (owedCount > 0) {
             long stepMs = wait.stepMs();
@@ -193,14 +193,14 @@ final class PublishBuffer {
             }
             int leftCount = countOwed();
             if (leftCount < owedCount) {
-                wait = patience.begin(timeoutMs, Patience.Awaited.RESPONSE);
+                wait = patience.begin(timeoutMs, WaitTimer.Awaited.RESPONSE);
             } else if (stepMs == 0) {
                 return;
             }
             owedCount = leftCount;
         }
         long dueCount = ask(any -> runner.takenCount() - outbox.pending() - pendingInPartitions());
-        Patience.Wait callbacks = patience.begin(timeoutMs, Patience.Awaited.OTHER);
+        WaitTimer.Wait callbacks = patience.begin(timeoutMs, WaitTimer.Awaited.OTHER);
         long stepMs;
         do {
             stepMs = (ask(any -> runner.hasTold(dueCount)) ? plain : callbacks).stepMs();
@@ -215,8 +215,8 @@ final class PublishBuffer {
     }
 
     /** A wait that begins again with each outcome, for a caller that publishes nothing more. */
-    Patience.Wait beginWait(long timeoutMs) {
-        return session.patience().begin(timeoutMs, Patience.Awaited.RESPONSE, () -> outcomeMs);
+    WaitTimer.Wait beginWait(long timeoutMs) {
+        return session.patience().begin(timeoutMs, WaitTimer.Awaited.RESPONSE, () -> outcomeMs);
     }
 
     /** Gives up what was never sent, so surely not stored; takes no further messages. */

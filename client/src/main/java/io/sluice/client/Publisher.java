@@ -179,7 +179,7 @@ public final class Publisher implements AutoCloseable {
     }
 
     /** The wait of {@link #close}, for a caller that must not block and takes no further message. */
-    Patience.Wait beginCloseWait() {
+    WaitTimer.Wait beginCloseWait() {
         return channel.buffer().beginWait(CLOSE_WAIT_MS);
     }
 

@@ -87,7 +87,7 @@ final class ReceiptChannel implements Channel {
                         commits.clear();
                     });
                 }
-                commits.add(new Commit(receipts, outcome, session.patience().nowMs() + Patience.MAX_HOLD_MS));
+                commits.add(new Commit(receipts, outcome, session.patience().nowMs() + WaitTimer.MAX_HOLD_MS));
             });
         }
     }

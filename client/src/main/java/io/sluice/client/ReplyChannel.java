@@ -102,7 +102,7 @@ final class ReplyChannel implements Channel {
         long number = ++lastNumber;
         questions.put(number, question);
         if (question.patient) {
-            awaitStored(number, question, session.patience().begin(question.timeoutMs, Patience.Awaited.RESPONSE));
+            awaitStored(number, question, session.patience().begin(question.timeoutMs, WaitTimer.Awaited.RESPONSE));
         } else {
             awaitReplies(number, question);
         }
@@ -113,7 +113,7 @@ final class ReplyChannel implements Channel {
         }
     }
 
-    private void awaitStored(long number, Question question, Patience.Wait wait) {
+    private void awaitStored(long number, Question question, WaitTimer.Wait wait) {
         long stepMs = wait.stepMs();
         if (stepMs == 0) {
             finish(number, late(address == null ? "sent" : "confirmed", question));

@@ -52,10 +52,10 @@ public final class SluiceClient implements AutoCloseable {
 
     /** Reads the files for TLS, and does not connect yet. */
     SluiceClient(ClientOptions options, ClientListener listener, Vertx vertx, boolean ownVertx) {
-        this(options, listener, vertx, ownVertx, new Patience(System::nanoTime));
+        this(options, listener, vertx, ownVertx, new WaitTimer(System::nanoTime));
     }
 
-    SluiceClient(ClientOptions options, ClientListener listener, Vertx vertx, boolean ownVertx, Patience patience) {
+    SluiceClient(ClientOptions options, ClientListener listener, Vertx vertx, boolean ownVertx, WaitTimer patience) {
         this.options = options;
         this.vertx = vertx;
         this.ownVertx = ownVertx;
@@ -293,7 +293,7 @@ public final class SluiceClient implements AutoCloseable {
      * The timeout begins again while the server holds publishes or deliveries back, for up to an hour.
      */
     public <T> @Nullable T pollUnlessHeld(BlockingQueue<T> arrivals, long timeoutMs) throws InterruptedException {
-        Patience.Wait wait = session.patience().begin(timeoutMs, Patience.Awaited.DELIVERY);
+        WaitTimer.Wait wait = session.patience().begin(timeoutMs, WaitTimer.Awaited.DELIVERY);
         T next = arrivals.poll();
         while (next == null && wait.stepMs() > 0) {
             next = arrivals.poll(wait.stepMs(), TimeUnit.MILLISECONDS);
@@ -356,7 +356,7 @@ public final class SluiceClient implements AutoCloseable {
         if (!closing.compareAndSet(false, true)) {
             // Not for long: the other caller may wait for this one's handler.
             session.patience()
-                    .begin(CLOSE_WAIT_MS, Patience.Awaited.OTHER)
+                    .begin(CLOSE_WAIT_MS, WaitTimer.Awaited.OTHER)
                     .limit(released)
                     .exceptionally(late -> null)
                     .join();

@@ -197,7 +197,7 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         var settled = flow.stop().thenCompose(idle -> consumer.settlements().applied());
         var unused = (waitMs == USUAL_WAIT
                         ? consumer.patience()
-                                .begin(SETTLE_WAIT_MS, Patience.Awaited.HANDLER)
+                                .begin(SETTLE_WAIT_MS, WaitTimer.Awaited.HANDLER)
                                 .limit(settled)
                         : settled.orTimeout(waitMs, TimeUnit.MILLISECONDS))
                 .handle((done, late) -> late)

@@ -35,7 +35,7 @@ class HeldIT {
     private static final String LIMIT = "publish.messagesPerSecond";
 
     private final AtomicLong nowMs = new AtomicLong();
-    private final Patience patience = new Patience(() -> nowMs.get() * 1_000_000);
+    private final WaitTimer patience = new WaitTimer(() -> nowMs.get() * 1_000_000);
     private FakeServer server;
     private SluiceClient client;
 

@@ -27,6 +27,8 @@ final class DocumentsTest {
             "Net.WriteTimeout",
             "ProduceRequestTimeout",
             "ClientID",
+            "TransactionAbortableException",
+            "UnknownProducerIdException",
             "WriteTimeout");
 
     @Test

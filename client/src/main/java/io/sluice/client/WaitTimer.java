@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * Times the waits of one client. A wait ends when its whole timeout has passed without progress, and without the server
  * holding this client back (docs/adr/0247). Safe for any thread.
  */
-final class Patience {
+final class WaitTimer {
     /** Without progress, a wait ends after this time even if it is held back. */
     static final long MAX_HOLD_MS = 3_600_000;
 
@@ -40,7 +40,7 @@ final class Patience {
     private volatile Hold responses;
     private volatile Hold deliveries;
 
-    Patience(LongSupplier clockNs) {
+    WaitTimer(LongSupplier clockNs) {
         this.clockNs = clockNs;
         this.responses = new Hold("", Long.MIN_VALUE);
         this.deliveries = responses;

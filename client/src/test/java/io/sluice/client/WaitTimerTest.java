@@ -2,19 +2,19 @@ package io.sluice.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.client.Patience.Awaited;
+import io.sluice.client.WaitTimer.Awaited;
 import org.junit.jupiter.api.Test;
 
 /** Waits of 30 s. */
-class PatienceTest {
+class WaitTimerTest {
     private static final String PUBLISH = "publish.messagesPerSecond";
 
     private long nowMs = -5_000;
     private long progressMs = Long.MIN_VALUE;
-    private final Patience patience = new Patience(() -> nowMs * 1_000_000);
-    private final Patience.Wait wait = patience.begin(30_000, Awaited.RESPONSE, () -> progressMs);
+    private final WaitTimer patience = new WaitTimer(() -> nowMs * 1_000_000);
+    private final WaitTimer.Wait wait = patience.begin(30_000, Awaited.RESPONSE, () -> progressMs);
 
-    private void assertEndsAfter(Patience.Wait which, long ms) {
+    private void assertEndsAfter(WaitTimer.Wait which, long ms) {
         nowMs += ms - 1;
         assertThat(which.stepMs()).isOne();
         nowMs++;
@@ -40,12 +40,12 @@ class PatienceTest {
     @Test
     void endsAfterAnHourWithoutProgress() {
         patience.held(PUBLISH, "tenant", 86_400_000);
-        assertEndsAfter(wait, Patience.MAX_HOLD_MS + 30_000);
+        assertEndsAfter(wait, WaitTimer.MAX_HOLD_MS + 30_000);
     }
 
     @Test
     void aHandlerIsExcusedOnlyWhileAPublishHasNoOutcome() {
-        Patience.Wait handler = patience.begin(30_000, Awaited.HANDLER);
+        WaitTimer.Wait handler = patience.begin(30_000, Awaited.HANDLER);
         patience.held(PUBLISH, "tenant", 86_400_000);
         patience.pendingChanged(0, 1);
         nowMs += 40_000;
@@ -56,7 +56,7 @@ class PatienceTest {
 
     @Test
     void aHandlerHasTenTimeoutsAtMost() {
-        Patience.Wait handler = patience.begin(30_000, Awaited.HANDLER);
+        WaitTimer.Wait handler = patience.begin(30_000, Awaited.HANDLER);
         patience.held(PUBLISH, "tenant", 86_400_000);
         patience.pendingChanged(0, 1);
         assertEndsAfter(handler, 300_000);
@@ -72,7 +72,7 @@ class PatienceTest {
 
     @Test
     void aRateOfDeliveriesHoldsOnlyWaitsForDeliveries() {
-        Patience.Wait delivery = patience.begin(30_000, Awaited.DELIVERY);
+        WaitTimer.Wait delivery = patience.begin(30_000, Awaited.DELIVERY);
         patience.held("deliver.messagesPerSecond", "tenant", 8_000);
         assertEndsAfter(wait, 30_000);
         assertEndsAfter(delivery, 10_000);
