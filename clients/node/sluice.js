@@ -1833,7 +1833,8 @@ class Consumer {
 
   setBlocked(blocked) {
     this.blocked = blocked;
-    this.client.send({ op: "setPrefetch", consumer: this.handle, prefetch: blocked ? 0 : (this.prefetch ?? SERVER_PREFETCH) });
+    const prefetch = blocked ? 0 : (this.prefetch ?? SERVER_PREFETCH);
+    this.client.send({ op: "setPrefetch", consumer: this.handle, prefetch });
   }
 
   run(fields) {

@@ -18,7 +18,7 @@ final class HeldRequests {
     private static final int LOOK_MS = TransactionWatch.LOOK_MS;
 
     /** A client that hangs up sooner has probably not met a timeout. */
-    private static final int LEAST_TIMEOUT_MS = 500;
+    private static final int MIN_TIMEOUT_MS = 500;
 
     private final KafkaLink link;
     private final KafkaLoop loop;
@@ -115,7 +115,7 @@ final class HeldRequests {
                 && !link.gateway.isSentAway()
                 && !waitsByChoice(oldest)
                 && !link.sender().neverRepeats()
-                && waitedMs(oldest) >= LEAST_TIMEOUT_MS;
+                && waitedMs(oldest) >= MIN_TIMEOUT_MS;
         if (oldest != null && gaveUp) {
             link.reportTimeout("a connection was given up while its request " + oldest.api.layout.name
                     + " waited, as for a rate, for memory or for a shard. Raise request.timeout.ms and the timeouts"

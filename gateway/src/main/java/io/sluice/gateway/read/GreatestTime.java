@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GreatestTime {
     /** That of a record without a timestamp. */
-    private static final long LEAST_MS = -1;
+    private static final long MIN_MS = -1;
 
     /** A step goes no further than this or twice the best time, since real times are far below the greatest long. */
     private static final long FIRST_STEP_MS = 1L << 41;
@@ -42,13 +42,13 @@ final class GreatestTime {
     Place searched(Place found) {
         boolean guessed = wantedMs == StreamRead.GREATEST_TIME;
         endOffset = guessed ? found.endOffset() : endOffset;
-        if (found.timeMs() >= LEAST_MS && found.offset() < endOffset) {
+        if (found.timeMs() >= MIN_MS && found.offset() < endOffset) {
             best = found;
         } else if (!guessed) {
             ceilingMs = wantedMs - 1;
         }
         if (best == null) {
-            wantedMs = LEAST_MS;
+            wantedMs = MIN_MS;
             return guessed ? null : found;
         }
         long bestMs = best.timeMs();

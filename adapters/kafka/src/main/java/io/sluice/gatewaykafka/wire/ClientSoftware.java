@@ -5,7 +5,7 @@ public final class ClientSoftware {
     public static final String JAVA = "apache-kafka-java";
     public static final String LIBRDKAFKA = "librdkafka";
 
-    private static final int MOST_CHARS = 32;
+    private static final int MAX_CHARS = 32;
 
     private ClientSoftware() {}
 
@@ -15,6 +15,6 @@ public final class ClientSoftware {
         String version = apiVersions.string("clientSoftwareVersion");
         return name.startsWith("confluent-kafka-") || version.contains(LIBRDKAFKA)
                 ? LIBRDKAFKA
-                : name.substring(0, Math.min(name.length(), MOST_CHARS));
+                : name.substring(0, Math.min(name.length(), MAX_CHARS));
     }
 }
