@@ -84,12 +84,13 @@ final class PullSession {
         return leases != null && !leases.isEmpty();
     }
 
-    /** Call it about once a second. A refusal leaves the leases as they are. */
+    /** Call it about once a second. */
     void keepLeases(long msSinceHeld) {
         WorkerLeases known = Objects.requireNonNull(leases);
         known.renew(nowMs(), nowMs() - msSinceHeld)
                 .forEach((keepMs, due) -> scope.connection
                         .ask(core -> settle(SettleReceipts.Action.KEEP, keepMs, due))
+                        .onFailure(refused -> due.forEach(receipt -> known.retry(receipt, nowMs())))
                         .onSuccess(states -> IntStream.range(0, due.size())
                                 .filter(i -> states.get(i) != State.DONE)
                                 .forEach(i -> known.remove(due.get(i)))));
@@ -131,12 +132,13 @@ final class PullSession {
     Future<List<State>> settle(SettleReceipts.Action action, long delayMs, List<byte[]> sealed) {
         if (action == SettleReceipts.Action.KEEP) {
             scope.require(Features.HOLDS, "SETTLE_RECEIPTS");
-        } else if (leases != null) {
-            sealed.forEach(leases::remove);
         }
         if (!scope.loop.receipts.reserve(scope.principal.tenantId(), sealed.size())) {
             String message = "too many settlements of this tenant are under way; wait for their answers";
             throw new Refusal(ErrorCode.THROTTLED, message, RETRY_MS);
+        }
+        if (action != SettleReceipts.Action.KEEP && leases != null) {
+            sealed.forEach(leases::remove);
         }
         Settling settling = new Settling(action, delayMs, sealed);
         scope.flow.operations.settled(sealed.size());

@@ -54,6 +54,13 @@ final class WorkerLeases {
         }
     }
 
+    /** The renewal of this lease was refused, so it is due again at the next call of {@link #renew}. */
+    void retry(byte[] receipt, long nowMs) {
+        open.computeIfPresent(
+                ByteBuffer.wrap(receipt),
+                (any, lease) -> new Lease(lease.lengthMs, nowMs + RENEW_BEFORE_MS, lease.maxEndMs));
+    }
+
     /**
      * Returns the receipts whose leases must be kept, by the time that they need from now on.
      *
