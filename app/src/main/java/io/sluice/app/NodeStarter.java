@@ -2,6 +2,7 @@ package io.sluice.app;
 
 import io.sluice.app.cluster.ClusterEntry;
 import io.sluice.app.cluster.ClusterOverview;
+import io.sluice.app.cluster.ClusterSecurity;
 import io.sluice.app.cluster.LeaderBalance;
 import io.sluice.app.cluster.MemberDriver;
 import io.sluice.app.cluster.Membership;
@@ -29,8 +30,6 @@ import io.sluice.app.start.Readiness;
 import io.sluice.app.start.StartRefused;
 import io.sluice.app.start.StartStep;
 import io.sluice.app.tls.CertificateWatch;
-import io.sluice.app.tls.ClusterSafety;
-import io.sluice.app.tls.ClusterTls;
 import io.sluice.config.HeapAccount;
 import io.sluice.config.LoadedConfig;
 import io.sluice.config.SluiceConfig;
@@ -130,15 +129,14 @@ final class NodeStarter {
 
     private Node startParts() throws StartRefused, IOException {
         MicrometerMeters registry = parts.add("meters", registry());
-        ClusterSafety.check(config, registry);
         DataFolder data = openFolder();
+        ClusterSecurity security = parts.add("cluster.tls", new ClusterSecurity(config, data, registry));
         AdminToken token = AdminToken.of(config.admin().token(), data.path());
         ClusterKeys keys = ClusterSecret.read(config.cluster().secretKey(), data.path(), membership.isAlone());
         ReadableMeters meters = new ReadableMeters(registry);
-        Vertx vertx = entry.startBus();
+        Vertx vertx = entry.startBus(security.tls());
         CertificateWatch certificate = watchCertificate(vertx, meters);
-        LogNode logs = parts.add(LOGS, LogNodes.start(logOptions(data), meters, shutdown.onFatal(data)));
-        logs.onRemoved(this::removed);
+        LogNode logs = startLogs(security.secure(logOptions(data)), data, meters);
         Promise<RoutedShards.Open> shardsOpen = Promise.promise();
         RoutedShards shards = new RoutedShards(shardsOpen.future());
         ClusterReports reports = parts.add("reports", entry.reports(vertx, logs));
@@ -148,7 +146,9 @@ final class NodeStarter {
                 new TenantManagerEnvironment(logs, vertx, shards, cluster, meters, tokens, keys, heap()), token, data);
         reports.members(() -> tenants.clusterMap().members().size());
         reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
+        security.follow(tenants, logs, reports.own());
         ClusterMap map = entry.enterCluster(vertx, tenants, cluster, data, logs);
+        security.entered();
         TenantLink link = link(tenants, meters);
         ShardFollower placed = new ShardFollower(data.path(), config.node().id(), logs);
         placed.follow(map);
@@ -174,9 +174,20 @@ final class NodeStarter {
             parts.add("balance", startBalance(vertx, logs, cluster));
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
+        return node(endpoints, data, reports, gateway, List.of(certificate::reload, security::reload));
+    }
+
+    private Node node(
+            Endpoints endpoints, DataFolder data, ClusterReports reports, Gateway gateway, List<Runnable> reloads) {
         Path folder = data.path().toAbsolutePath();
         LOG.info("node {} serves on {}", config.node().id(), folder);
-        return new Node(endpoints.readyLine(data.path()), readiness, reports, gateway, certificate, parts);
+        return new Node(endpoints.readyLine(data.path()), readiness, reports, gateway, reloads, parts);
+    }
+
+    private LogNode startLogs(LogNodeOptions options, DataFolder data, ReadableMeters meters) throws IOException {
+        LogNode logs = parts.add(LOGS, LogNodes.start(options, meters, shutdown.onFatal(data)));
+        logs.onRemoved(this::removed);
+        return logs;
     }
 
     private TenantLink link(TenantManager tenants, ReadableMeters meters) {
@@ -255,7 +266,7 @@ final class NodeStarter {
 
     private LogNodeOptions logOptions(DataFolder data) {
         ClusterSettings cluster = config.cluster();
-        LogNodeOptions options = LogNodeOptions.of(
+        return LogNodeOptions.of(
                         config.node().id(),
                         cluster.name(),
                         cluster.host(),
@@ -266,7 +277,6 @@ final class NodeStarter {
                 .withPeers(cluster.members().stream()
                         .map(member -> member.id() + "=" + member.host() + ":" + member.raftPort())
                         .toList());
-        return new ClusterTls(cluster.tls()).secure(options);
     }
 
     private NodeIdentity identity(ClusterMap map, DataFolder data) {

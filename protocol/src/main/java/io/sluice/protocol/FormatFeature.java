@@ -170,6 +170,10 @@ public enum FormatFeature {
     RELAYED_HOLDS(6),
     /** A consumer group with member epochs can have classic members too. */
     MIXED_GROUPS(6),
+    /** With {@code cluster.tls}, the grid's port requires a node's certificate. */
+    GRID_TLS(6),
+    /** The control shard lists the revoked certificates of nodes. */
+    REVOKED_CERTIFICATES(6),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */

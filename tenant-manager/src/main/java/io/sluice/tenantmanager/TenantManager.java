@@ -274,6 +274,11 @@ public final class TenantManager implements AutoCloseable {
         return control.state().cluster();
     }
 
+    /** The fingerprints of the revoked certificates of nodes, as this node's replica knows them. */
+    public List<String> revokedCertificates() {
+        return control.state().revokedCertificates();
+    }
+
     /**
      * Tells the other nodes of a cluster what is used on this one, and hears it from them, from now until it is closed.
      *

@@ -2003,6 +2003,52 @@ paths:
           $ref: "#/components/responses/NodesAnswer"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/cluster/revoked-certificates:
+    post:
+      operationId: revokeCertificate
+      x-permission: operator
+      x-role: admin
+      summary: Revoke the key of a node's certificate for good; the nodes close its connections and refuse new ones
+      parameters:
+        - $ref: "#/components/parameters/DryRun"
+        - name: force
+          in: query
+          description: Revoke the key even if a node uses it.
+          schema:
+            type: boolean
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [fingerprint]
+              properties:
+                fingerprint:
+                  description: The SHA-256 of the certificate's public key in hex, with or without colons.
+                  type: string
+                  maxLength: 200
+      responses:
+        "200":
+          description: The key is revoked, now or earlier.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  warnings:
+                    $ref: "#/components/schemas/Warnings"
+                  fingerprint:
+                    type: string
+                  changes:
+                    type: array
+                    items:
+                      type: object
+                  nodesNotReached:
+                    $ref: "#/components/schemas/NodesNotReached"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/cluster/shards:
     post:
       operationId: addShard
@@ -6781,6 +6827,34 @@ components:
         leaving:
           description: The node that is being removed, or empty.
           type: string
+        certificates:
+          description: With TLS between nodes, what each node reported last.
+          type: array
+          items:
+            $ref: "#/components/schemas/NodeCertificate"
+        revokedCertificates:
+          description: The revoked fingerprints, the oldest first. Absent while there are none.
+          type: array
+          items:
+            type: string
+    NodeCertificate:
+      type: object
+      required: [node, fingerprint, notAfter, gridTls, revokedCount]
+      properties:
+        node:
+          type: string
+        fingerprint:
+          description: The SHA-256 of the certificate's public key, in hex.
+          type: string
+        notAfter:
+          description: When the certificate expires, as in 2028-02-02T10:00:00Z.
+          type: string
+        gridTls:
+          description: Whether the grid's port requires a node's certificate. It does from format version 6 on.
+          type: boolean
+        revokedCount:
+          description: How many of the revoked certificates this node refuses already.
+          type: integer
     Node:
       type: object
       required: [id, tcp, http, ws, alive]

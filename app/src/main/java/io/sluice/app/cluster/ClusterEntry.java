@@ -13,6 +13,7 @@ import io.sluice.app.start.ClosingStack;
 import io.sluice.app.start.Lost;
 import io.sluice.app.start.StartRefused;
 import io.sluice.app.start.StartStep;
+import io.sluice.app.tls.ClusterTls;
 import io.sluice.config.SluiceConfig;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.ReplicatedLog;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of a node's start that connect it to other nodes: bus, grid, membership and shared rate limits.
@@ -47,7 +49,8 @@ public final class ClusterEntry {
         this.parts = parts;
     }
 
-    public Vertx startBus() throws IOException {
+    /** @param tls null without {@code cluster.tls} */
+    public Vertx startBus(@Nullable ClusterTls tls) throws IOException {
         Vertx vertx = membership.isAlone()
                 ? Grid.alone(config)
                 : StartStep.await(
@@ -55,7 +58,7 @@ public final class ClusterEntry {
                                 .formatted(
                                         config.cluster().busPort(),
                                         config.cluster().host()),
-                        Grid.start(config));
+                        Grid.start(config, tls));
         parts.add("grid", () -> StartStep.await("leaving the cluster", vertx.close()));
         return vertx;
     }

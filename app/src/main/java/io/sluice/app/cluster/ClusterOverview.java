@@ -101,6 +101,12 @@ public final class ClusterOverview implements ClusterView {
         return report == null ? null : report.release();
     }
 
+    @Override
+    public @Nullable Certificate certificate(String node) {
+        NodeReport report = reports.last().of(node);
+        return report == null ? null : report.certificate();
+    }
+
     /** A node that never reported is taken to be like this one. */
     @Override
     public int mostShards(String node) {

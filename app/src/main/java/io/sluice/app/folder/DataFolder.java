@@ -42,6 +42,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
     private final FileChannel lockFile;
     private final FileLock lock;
     private final boolean isNew;
+    private final int formerFormat;
     private volatile Identity identity;
 
     private record Identity(int format, String node, String cluster, int boot) {
@@ -52,8 +53,10 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
         }
     }
 
-    private DataFolder(Path path, FileChannel lockFile, FileLock lock, boolean isNew, Identity identity) {
-        this.isNew = isNew;
+    /** @param foundFormat 0 for a new folder */
+    private DataFolder(Path path, FileChannel lockFile, FileLock lock, int foundFormat, Identity identity) {
+        this.isNew = foundFormat == 0;
+        this.formerFormat = isNew ? identity.format() : foundFormat;
         this.path = path;
         this.lockFile = lockFile;
         this.lock = lock;
@@ -82,8 +85,8 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
             }
             try {
                 LogNodes.makeRoomToStart(path);
-                boolean isNew = !Files.exists(path.resolve(IDENTITY));
-                return new DataFolder(path, lockFile, lock, isNew, nextBoot(path, nodeId, cluster, heldVersion));
+                int found = Files.exists(path.resolve(IDENTITY)) ? readableFormat(path, readIdentity(path)) : 0;
+                return new DataFolder(path, lockFile, lock, found, nextBoot(path, nodeId, cluster, heldVersion));
             } catch (IOException | StartRefused e) {
                 lockFile.close();
                 throw e;
@@ -244,6 +247,11 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
     /** Higher than that of any start before, on a folder before this one too. */
     public int boot() {
         return identity.boot();
+    }
+
+    /** The format that the folder had before this start, or the one that a new folder began with. */
+    public int formerFormat() {
+        return formerFormat;
     }
 
     @Override

@@ -1,13 +1,14 @@
 package io.sluice.app.grid;
 
+import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import io.sluice.app.tls.ClusterTls;
 import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterSettings;
-import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -49,26 +50,25 @@ public final class BusDirectory implements ClusterManager {
     private static final int MAX_PORT = 65_535;
     private static final Pattern HOST_AND_PORT = Pattern.compile("(.+):(\\d{1,5})");
 
-    private final HazelcastClusterManager grid;
+    private final GridMember member;
     private final String self;
     private final Map<String, NodeInfo> known = new ConcurrentHashMap<>();
     private final Set<String> configured;
     private volatile IntFunction<String> nodeOfNumber = number -> "";
-    private final Promise<HazelcastInstance> joined = Promise.promise();
+    private final Promise<HazelcastClusterManager> joined = Promise.promise();
     private volatile @Nullable NodeInfo own;
     private volatile @Nullable Vertx vertx;
 
-    BusDirectory(SluiceConfig config) {
+    /** @param tls null without {@code cluster.tls} */
+    BusDirectory(SluiceConfig config, @Nullable ClusterTls tls) {
         ClusterSettings cluster = config.cluster();
         self = config.node().id();
-        cluster.members().forEach(member -> known.put(member.id(), at(member.host(), member.busPort())));
+        cluster.members().forEach(node -> known.put(node.id(), at(node.host(), node.busPort())));
         configured = Set.copyOf(known.keySet());
         Config settings = Grid.hazelcast(cluster);
         settings.getMemberAttributeConfig().setAttribute(NODE, self);
         settings.getMemberAttributeConfig().setAttribute(BUS, cluster.host() + ":" + cluster.busPort());
-        grid = new HazelcastClusterManager(settings);
-        // The grid holds no registrations, so it has no news of any.
-        grid.registrationListener(new RegistrationListener() {});
+        member = new GridMember(settings, tls);
     }
 
     private static NodeInfo at(String host, int port) {
@@ -76,12 +76,16 @@ public final class BusDirectory implements ClusterManager {
     }
 
     HazelcastInstance grid() {
-        return grid.getHazelcastInstance();
+        return manager().getHazelcastInstance();
+    }
+
+    private HazelcastClusterManager manager() {
+        return Objects.requireNonNull(joined.future().result(), "this node has not joined the grid");
     }
 
     /** Completes when this node is a member of the grid. Other nodes can be reached before that. */
     public Future<HazelcastInstance> joined() {
-        return joined.future();
+        return joined.future().map(HazelcastClusterManager::getHazelcastInstance);
     }
 
     /** Node ids by number, empty if a number is not in use; to be set as soon as they are known. */
@@ -122,27 +126,21 @@ public final class BusDirectory implements ClusterManager {
 
     @Override
     public void join(Completable<Void> promise) {
-        // The join blocks for seconds. On the caller's context, the blocking steps of the start would wait behind it.
-        VertxRuntime.newEventLoopContext(Objects.requireNonNull(vertx)).runOnContext(now -> joinGrid());
+        member.join(Objects.requireNonNull(vertx)).map(this::learnMembers).onComplete(joined);
         promise.succeed(null);
     }
 
-    private void joinGrid() {
-        grid.join((none, failure) -> {
-            if (failure == null) {
-                grid().getCluster().addMembershipListener(new Newcomers());
-                grid().getCluster().getMembers().forEach(this::learn);
-                joined.complete(grid());
-            } else {
-                joined.fail(failure);
-            }
-        });
+    private HazelcastClusterManager learnMembers(HazelcastClusterManager manager) {
+        Cluster members = manager.getHazelcastInstance().getCluster();
+        members.addMembershipListener(new Newcomers());
+        members.getMembers().forEach(this::learn);
+        return manager;
     }
 
     /** A node that was added later tells by itself where it is; what the configuration says of one counts more. */
-    private void learn(Member member) {
-        String node = member.getAttribute(NODE);
-        String bus = member.getAttribute(BUS);
+    private void learn(Member other) {
+        String node = other.getAttribute(NODE);
+        String bus = other.getAttribute(BUS);
         Matcher place = HOST_AND_PORT.matcher(bus == null ? "" : bus);
         int port = place.matches() ? Integer.parseInt(place.group(2)) : 0;
         if (node != null && port > 0 && port <= MAX_PORT) {
@@ -190,7 +188,7 @@ public final class BusDirectory implements ClusterManager {
     public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
         own = info;
         // Of no use to us, but Hazelcast's manager writes its own again after each loss of a member.
-        joined.future().onSuccess(member -> grid.setNodeInfo(info, (none, failure) -> {}));
+        joined.future().onSuccess(grid -> grid.setNodeInfo(info, (none, failure) -> {}));
         promise.succeed(null);
     }
 
@@ -215,41 +213,42 @@ public final class BusDirectory implements ClusterManager {
     @Override
     public void init(Vertx owner) {
         vertx = owner;
-        grid.init(owner);
     }
 
     @Override
     public void nodeListener(NodeListener nodes) {
-        grid.nodeListener(nodes);
+        joined.future().onSuccess(grid -> grid.nodeListener(nodes));
     }
 
     @Override
     public void leave(Completable<Void> promise) {
-        joined.future().onSuccess(member -> grid.leave(promise)).onFailure(none -> promise.succeed(null));
+        joined.future()
+                .compose(grid -> member.leave(Objects.requireNonNull(vertx), grid), none -> Future.succeededFuture())
+                .onComplete(promise);
     }
 
     @Override
     public boolean isActive() {
-        return grid.isActive();
+        return joined.future().succeeded() && manager().isActive();
     }
 
     @Override
     public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> promise) {
-        grid.getAsyncMap(name, promise);
+        manager().getAsyncMap(name, promise);
     }
 
     @Override
     public <K, V> Map<K, V> getSyncMap(String name) {
-        return grid.getSyncMap(name);
+        return manager().getSyncMap(name);
     }
 
     @Override
     public void getLockWithTimeout(String name, long timeoutMs, Completable<Lock> promise) {
-        grid.getLockWithTimeout(name, timeoutMs, promise);
+        manager().getLockWithTimeout(name, timeoutMs, promise);
     }
 
     @Override
     public void getCounter(String name, Completable<Counter> promise) {
-        grid.getCounter(name, promise);
+        manager().getCounter(name, promise);
     }
 }

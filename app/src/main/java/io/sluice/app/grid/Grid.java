@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How Vert.x and Hazelcast are set up: on loopback unless configured otherwise, without multicast and without reports
@@ -68,7 +69,12 @@ public final class Grid {
 
     /** Completes when this node is a member of the grid and its event bus listens. */
     static Future<Vertx> join(SluiceConfig config) {
-        return start(config).compose(vertx -> directory(vertx).joined().map(vertx));
+        return join(config, null);
+    }
+
+    /** As {@link #join(SluiceConfig)}, with TLS unless that is null. */
+    static Future<Vertx> join(SluiceConfig config, @Nullable ClusterTls tls) {
+        return start(config, tls).compose(vertx -> directory(vertx).joined().map(vertx));
     }
 
     /** For a node without others: no member of a grid, and an event bus that opens no port. */
@@ -82,8 +88,10 @@ public final class Grid {
     /**
      * Completes when the event bus listens. It finds the other nodes without the grid, which this node joins meanwhile:
      * see {@link BusDirectory#joined}.
+     *
+     * @param tls null without {@code cluster.tls}
      */
-    public static Future<Vertx> start(SluiceConfig config) {
+    public static Future<Vertx> start(SluiceConfig config, @Nullable ClusterTls tls) {
         reuseCallbackThreads();
         EventBusOptions bus = new EventBusOptions()
                 .setHost(config.cluster().host())
@@ -92,7 +100,9 @@ public final class Grid {
                 .setClusterPingReplyInterval(PONG_MS);
         bus.setConnectTimeout(CONNECT_TIMEOUT_MS).setTcpUserTimeout(UNTAKEN_TIMEOUT_MS);
         bus.setReadIdleTimeout(READ_IDLE_S).setIdleTimeoutUnit(TimeUnit.SECONDS);
-        new ClusterTls(config.cluster().tls()).secure(bus);
+        if (tls != null) {
+            tls.secure(bus);
+        }
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(eventLoops(config))
                 .setEventBusOptions(bus)
@@ -100,8 +110,11 @@ public final class Grid {
         return Vertx.builder()
                 .with(options)
                 .withTransport(ClientTransport.best())
-                .withClusterManager(new BusDirectory(config))
-                .buildClustered();
+                .withClusterManager(new BusDirectory(config, tls))
+                .buildClustered()
+                .compose(vertx -> tls == null
+                        ? Future.succeededFuture(vertx)
+                        : tls.takeOverBus(vertx).map(vertx));
     }
 
     /** With fewer than three cores, Hazelcast starts a thread for each answer. It has no setting for that. */
@@ -148,7 +161,7 @@ public final class Grid {
         return config;
     }
 
-    /** Anyone who reaches the port can send objects. Hazelcast's defaults would accept every class of the JDK. */
+    /** Without TLS, anyone who reaches the port can send objects. Hazelcast's defaults would accept every class of the JDK. */
     private static JavaSerializationFilterConfig classFilter() {
         JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig().setDefaultsDisabled(true);
         filter.getWhitelist()

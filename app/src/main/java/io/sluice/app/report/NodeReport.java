@@ -2,6 +2,7 @@ package io.sluice.app.report;
 
 import io.sluice.app.start.KafkaAddresses;
 import io.sluice.log.api.health.Vitals;
+import io.sluice.tenantmanager.spi.ClusterView.Certificate;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param format0 where binary clients of format 0 reach it; also empty if it serves none
  * @param zone empty if it names none
  * @param version of its release; empty from releases before format 5
+ * @param certificate null without TLS between nodes, and from releases before format 6
  */
 public record NodeReport(
         String node,
@@ -41,7 +43,8 @@ public record NodeReport(
         @Nullable Vitals vitals,
         String zone,
         KafkaAddresses kafka,
-        String version) {
+        String version,
+        @Nullable Certificate certificate) {
     /** What all releases that report no version call themselves. */
     private static final String UNREPORTED_VERSION = "0.1.0";
 
@@ -159,6 +162,9 @@ public record NodeReport(
         if (!version.isEmpty()) {
             json.put("version", version);
         }
+        if (certificate != null) {
+            json.put("certificate", certificateToJson(certificate));
+        }
         // Without vitals, a zone, a version and optional ports, the report is exactly that of format 1.
         return format0.isEmpty() ? json : json.put("format0", format0);
     }
@@ -181,7 +187,26 @@ public record NodeReport(
                 json.containsKey("vitals") ? Vitals.of(json.getJsonObject("vitals")) : null,
                 json.getString("zone", ""),
                 new KafkaAddresses(json.getString("kafka", ""), json.getString("kafkas", "")),
-                json.getString("version", ""));
+                json.getString("version", ""),
+                certificateOf(json.getJsonObject("certificate")));
+    }
+
+    private static JsonObject certificateToJson(Certificate certificate) {
+        return new JsonObject()
+                .put("fingerprint", certificate.fingerprint())
+                .put("notAfterMs", certificate.notAfterMs())
+                .put("revoked", certificate.revokedCount())
+                .put("gridTls", certificate.gridTls());
+    }
+
+    private static @Nullable Certificate certificateOf(@Nullable JsonObject json) {
+        return json == null
+                ? null
+                : new Certificate(
+                        json.getString("fingerprint", ""),
+                        json.getLong("notAfterMs", 0L),
+                        json.getInteger("revoked", 0),
+                        json.getBoolean("gridTls", false));
     }
 
     private static JsonObject loadToJson(Load load) {

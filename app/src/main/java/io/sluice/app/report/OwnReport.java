@@ -10,6 +10,7 @@ import io.sluice.log.api.health.Vitals;
 import io.sluice.protocol.ReleaseVersion;
 import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
+import io.sluice.tenantmanager.spi.ClusterView.Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,6 +28,7 @@ public final class OwnReport {
     private volatile @Nullable Endpoints endpoints;
     private volatile @Nullable LoadMeter load;
     private volatile @Nullable Vitals vitals;
+    private volatile @Nullable Supplier<Certificate> certificate;
     private volatile boolean draining;
     private volatile boolean gridAnswers = true;
     private volatile int mostShards;
@@ -52,6 +54,10 @@ public final class OwnReport {
 
     public void judged(@Nullable Vitals now) {
         vitals = now;
+    }
+
+    public void shows(Supplier<Certificate> current) {
+        certificate = current;
     }
 
     public void liesIn(String name) {
@@ -108,7 +114,8 @@ public final class OwnReport {
                 vitals,
                 zone,
                 bound == null ? KafkaAddresses.NONE : bound.kafka(),
-                ReleaseVersion.NUMBER);
+                ReleaseVersion.NUMBER,
+                certificate == null ? null : certificate.get());
     }
 
     private NodeReport.Replica replica(ShardStatus status) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class CertificateWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
     /** Contents are compared: Kubernetes and certbot exchange links, which a watch on a file misses. */
-    private static final long EVERY_S = 5;
+    static final long EVERY_S = 5;
 
     private final Vertx vertx;
     private final TlsSettings files;

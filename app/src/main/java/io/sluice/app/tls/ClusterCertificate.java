@@ -27,10 +27,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * This node's certificate for the other nodes, checked at start as they will check it: each mistake is named, with its
- * remedy.
+ * This node's certificate for the other nodes, checked as they will check it. Each mistake is named, with its remedy.
  */
 final class ClusterCertificate {
     private static final Pattern PKCS8 =
@@ -45,27 +45,28 @@ final class ClusterCertificate {
     }
 
     /**
-     * When the certificate ends.
+     * Reads each of the three files once.
      *
      * @throws StartRefused with everything that is wrong with the three files
      */
-    static Instant check(ClusterTlsSettings settings, String nodeId, Instant now) throws StartRefused {
+    static NodeCredentials check(ClusterTlsSettings settings, String nodeId, Instant now) throws StartRefused {
         ClusterCertificate check = new ClusterCertificate(settings);
         List<X509Certificate> chain = check.certificates("cluster.tls.cert", settings.cert());
         List<X509Certificate> trusted = check.certificates("cluster.tls.ca", settings.ca());
+        PrivateKey key = null;
         if (!chain.isEmpty()) {
             check.checkDates("cluster.tls.cert", chain.get(0), now, RENEW);
             check.checkNode(chain.get(0), nodeId);
-            check.checkKey(chain.get(0).getPublicKey());
+            key = check.checkKey(chain.get(0).getPublicKey());
         }
         trusted.forEach(ca -> check.checkDates("cluster.tls.ca", ca, now, ": make a new CA and certificates of it"));
         if (check.problems.isEmpty()) {
             check.checkIssuer(chain, trusted, now);
         }
-        if (!check.problems.isEmpty()) {
+        if (key == null || !check.problems.isEmpty()) {
             throw new StartRefused("TLS between nodes: " + String.join("; ", check.problems));
         }
-        return chain.get(0).getNotAfter().toInstant();
+        return new NodeCredentials(chain, key, trusted);
     }
 
     private List<X509Certificate> certificates(String setting, String file) {
@@ -104,13 +105,13 @@ final class ClusterCertificate {
         }
     }
 
-    private void checkKey(PublicKey certified) {
+    private @Nullable PrivateKey checkKey(PublicKey certified) {
         try {
             Matcher pem = PKCS8.matcher(new String(TextFiles.pem(settings.key()), StandardCharsets.US_ASCII));
             if (!pem.find()) {
                 problems.add(
                         "cluster.tls.key holds no PKCS#8 private key (openssl pkcs8 -topk8 -nodes converts others)");
-                return;
+                return null;
             }
             byte[] encoded = Base64.getMimeDecoder().decode(pem.group(1));
             PrivateKey key =
@@ -118,8 +119,10 @@ final class ClusterCertificate {
             if (!belong(key, certified)) {
                 problems.add("cluster.tls.key is not the key of cluster.tls.cert");
             }
-        } catch (UncheckedIOException | GeneralSecurityException e) {
+            return key;
+        } catch (UncheckedIOException | GeneralSecurityException | IllegalArgumentException e) {
             problems.add("cluster.tls.key can't be read as the key of cluster.tls.cert (" + e.getMessage() + ")");
+            return null;
         }
     }
 

@@ -1,68 +1,208 @@
 package io.sluice.app.tls;
 
+import io.sluice.app.folder.PeerTrustFile;
+import io.sluice.app.start.StartRefused;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
-import io.sluice.config.TextFiles;
+import io.sluice.log.api.HandshakeFailure;
 import io.sluice.log.api.LogNodeOptions;
+import io.sluice.metrics.Meters;
+import io.sluice.vertxaccess.TlsConnection;
+import io.sluice.vertxaccess.VertxTls;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.http.ClientAuth;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.TCPSSLOptions;
+import io.vertx.core.net.TrustOptions;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
 
 /**
- * Mutual TLS between nodes, where it is configured: for Raft and for the event bus.
- *
- * <p>Vert.x' defaults for the bus trust everyone and ask callers for nothing. It never compares host names there, nor
- * do we for Raft: only nodes have certificates of this CA, and Raft checks the node's id in them.
+ * Mutual TLS between nodes. One key manager and one trust manager serve Raft, the event bus and the grid, and both can
+ * change while the node runs. Safe for any thread.
  */
 public final class ClusterTls {
-    private static final int HANDSHAKE_S = 5;
+    /** For a handshake on any of the three ports. */
+    public static final int HANDSHAKE_S = 5;
 
-    private final ClusterTlsSettings settings;
+    /** In TLS 1.2, the JDK issues a ticket even for an invalidated session. A revoked peer could resume with it. */
+    private static final String PROTOCOL = "TLSv1.3";
 
-    public ClusterTls(ClusterTlsSettings settings) {
-        this.settings = settings;
+    private final ClusterTlsSettings files;
+    private final String nodeId;
+    private final NodeKeyManager keys;
+    private final NodeTrustManager trust;
+    private final SSLContext context;
+    private final PeerConnections connections = new PeerConnections();
+    private final PeerRefusals busRefusals;
+    private final PeerRefusals gridRefusals;
+    private volatile boolean plainGrid;
+
+    /** @throws StartRefused when the files cannot serve this node */
+    public ClusterTls(ClusterTlsSettings files, String nodeId, PeerTrustFile decided, Meters meters)
+            throws StartRefused {
+        this.files = files;
+        this.nodeId = nodeId;
+        NodeCredentials credentials = read(decided.revoked());
+        this.keys = new NodeKeyManager(credentials);
+        this.trust = new NodeTrustManager(credentials.trust(), decided.revoked());
+        this.plainGrid = decided.plainGrid();
+        this.busRefusals = new PeerRefusals(meters, "bus");
+        this.gridRefusals = new PeerRefusals(meters, "grid");
+        try {
+            context = SSLContext.getInstance(PROTOCOL);
+            context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+        } catch (GeneralSecurityException e) {
+            throw new StartRefused("TLS between nodes: this Java runtime lacks TLS 1.3 (" + e.getMessage() + ")");
+        }
+        CertificateWatch.showExpiry(meters, "cluster", () -> keys.current().expiry());
     }
 
-    public void secure(EventBusOptions bus) {
-        if (!settings.enabled()) {
-            return;
+    private NodeCredentials read(Set<String> revoked) throws StartRefused {
+        NodeCredentials found = ClusterCertificate.check(files, nodeId, Instant.now());
+        if (revoked.contains(found.fingerprint())) {
+            throw new StartRefused("TLS between nodes: cluster.tls.cert is revoked (fingerprint " + found.fingerprint()
+                    + "): make a new key and certificate with `./sluice ca issue " + nodeId + " --renew`");
         }
-        bus.setSsl(true)
-                .setClientAuth(ClientAuth.REQUIRED)
-                .setTrustAll(false)
-                .setTrustOptions(trusted())
-                .setKeyCertOptions(own());
-        bus.setSslHandshakeTimeout(HANDSHAKE_S).setSslHandshakeTimeoutUnit(TimeUnit.SECONDS);
+        return found;
+    }
+
+    String nodeId() {
+        return nodeId;
+    }
+
+    NodeCredentials credentials() {
+        return keys.current();
+    }
+
+    /**
+     * Reads the files again, and uses them for new connections. Returns whether they have changed. Blocks.
+     *
+     * @throws StartRefused when they fail the check; nothing is replaced then
+     */
+    synchronized boolean reload() throws StartRefused {
+        NodeCredentials found = read(trust.revoked());
+        if (found.equals(keys.current())) {
+            return false;
+        }
+        X509Certificate[] chain = found.chain().toArray(X509Certificate[]::new);
+        try {
+            found.trust().checkClientTrusted(chain, NodeTrustManager.TLS_13_AUTH_TYPE);
+            found.trust().checkServerTrusted(chain, NodeTrustManager.TLS_13_AUTH_TYPE);
+        } catch (CertificateException e) {
+            throw new StartRefused("TLS between nodes: other nodes would refuse cluster.tls.cert (" + e.getMessage()
+                    + "): it must serve both a client and a server");
+        }
+        trust.trust(found.trust());
+        keys.use(found);
+        return true;
+    }
+
+    PeerTrustFile decided() {
+        return new PeerTrustFile(trust.revoked(), plainGrid);
+    }
+
+    void follow(PeerTrustFile decided) {
+        trust.revoke(decided.revoked());
+        plainGrid = decided.plainGrid();
+    }
+
+    /** Closes the connections that the current certificates no longer cover. */
+    void sweep() {
+        connections.sweep(trust, keys.current().certificate());
+    }
+
+    /** @param port lists the open connections of one port, to which later changes of certificates then apply */
+    public void watch(Supplier<List<TlsConnection>> port) {
+        connections.add(port);
+    }
+
+    /** Until {@link #takeOverBus}, the bus trusts only this node's own certificate. */
+    public void secure(EventBusOptions bus) {
+        NodeCredentials own = keys.current();
+        Buffer certificate;
+        try {
+            certificate = pem("CERTIFICATE", own.certificate().getEncoded());
+        } catch (CertificateException e) {
+            throw new IllegalStateException("cluster.tls.cert was read, but cannot be encoded", e);
+        }
+        Buffer key = pem("PRIVATE KEY", own.key().getEncoded());
+        secured(bus)
+                .setKeyCertOptions(
+                        new PemKeyCertOptions().addCertValue(certificate).addKeyValue(key))
+                .setTrustOptions(new PemTrustOptions().addCertValue(certificate));
+        bus.setClientAuth(ClientAuth.REQUIRED).setTrustAll(false);
+    }
+
+    private static Buffer pem(String type, byte[] der) {
+        String text = Base64.getMimeEncoder().encodeToString(der);
+        return Buffer.buffer("-----BEGIN " + type + "-----\n" + text + "\n-----END " + type + "-----\n");
+    }
+
+    /** Completes when a bus that was started with {@link #secure(EventBusOptions)} accepts the other nodes. */
+    public Future<?> takeOverBus(Vertx vertx) {
+        watch(() -> VertxTls.busConnections(vertx));
+        return VertxTls.secureBus(vertx, server(), client(), failure -> {
+            if (HandshakeFailure.isOne(failure)) {
+                busRefusals.refused("a caller", HandshakeFailure.describe(failure));
+            }
+        });
     }
 
     public LogNodeOptions secure(LogNodeOptions logs) {
-        if (!settings.enabled()) {
-            return logs;
-        }
-        NetServerOptions server = new NetServerOptions()
-                .setSsl(true)
-                .setClientAuth(ClientAuth.REQUIRED)
-                .setTrustOptions(trusted())
-                .setKeyCertOptions(own());
-        NetClientOptions client = new NetClientOptions()
-                .setSsl(true)
-                .setHostnameVerificationAlgorithm("")
-                .setTrustOptions(trusted())
-                .setKeyCertOptions(own());
-        return logs.withTls(server, client);
+        return logs.withTls(server(), client());
     }
 
-    private PemKeyCertOptions own() {
-        return new PemKeyCertOptions()
-                .addCertValue(Buffer.buffer(TextFiles.pem(settings.cert())))
-                .addKeyValue(Buffer.buffer(TextFiles.pem(settings.key())));
+    private NetServerOptions server() {
+        return secured(new NetServerOptions()).setClientAuth(ClientAuth.REQUIRED);
     }
 
-    private PemTrustOptions trusted() {
-        return new PemTrustOptions().addCertValue(Buffer.buffer(TextFiles.pem(settings.ca())));
+    private NetClientOptions client() {
+        return secured(new NetClientOptions()).setHostnameVerificationAlgorithm("");
+    }
+
+    private <T extends TCPSSLOptions> T secured(T options) {
+        options.setSsl(true)
+                .setEnabledSecureTransportProtocols(Set.of(PROTOCOL))
+                .setKeyCertOptions(KeyCertOptions.wrap(keys))
+                .setTrustOptions(TrustOptions.wrap(trust))
+                .setSslHandshakeTimeout(HANDSHAKE_S)
+                .setSslHandshakeTimeoutUnit(TimeUnit.SECONDS);
+        return options;
+    }
+
+    /** For one connection of the grid. @param dials whether this node opened it */
+    public SSLEngine gridEngine(boolean dials) {
+        SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(dials);
+        engine.setNeedClientAuth(true);
+        engine.setEnabledProtocols(new String[] {PROTOCOL});
+        return engine;
+    }
+
+    /** Whether the grid dials without TLS and accepts callers without it, for the nodes of an earlier release. */
+    public boolean allowsPlainGrid() {
+        return plainGrid;
+    }
+
+    public PeerRefusals gridRefusals() {
+        return gridRefusals;
     }
 }

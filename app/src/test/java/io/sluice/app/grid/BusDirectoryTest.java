@@ -19,9 +19,11 @@ final class BusDirectoryTest {
     BusDirectoryTest() throws ConfigException {
         List<String> flags = List.of(
                 "--node-id", "n1", "--cluster-nodes", NODES, "--raft-port", "1", "--grid-port", "2", "--bus-port", "3");
-        directory = new BusDirectory(new ConfigLoader()
-                .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
-                .config());
+        directory = new BusDirectory(
+                new ConfigLoader()
+                        .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
+                        .config(),
+                null);
     }
 
     private int port(String node) {

@@ -3,11 +3,7 @@ package io.sluice.app.grid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sluice.app.process.LogOutput;
 import io.sluice.app.tls.TestCertificates;
-import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
-import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
 import io.sluice.local.FreePorts;
 import io.vertx.core.Future;
@@ -18,11 +14,8 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -33,29 +26,26 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two of the three members of a grid, on loopback: which connections the event bus accepts. */
 final class BusTlsIT {
-    private static final String HOST = "127.0.0.1";
+    private static final String HOST = SecuredMember.HOST;
     private static final int MEMBERS = 3;
 
     @TempDir
     Path folder;
 
-    private final List<Vertx> members = new ArrayList<>();
-    private List<Integer> busPorts = List.of();
-    private List<Integer> gridPorts = List.of();
+    private final List<SecuredMember> members = new ArrayList<>();
+    private List<Integer> ports = List.of();
     private TestCertificates ours;
 
     @BeforeEach
     void findPorts() throws Exception {
-        List<Integer> free = FreePorts.choose(2 * MEMBERS);
-        busPorts = free.subList(0, MEMBERS);
-        gridPorts = free.subList(MEMBERS, 2 * MEMBERS);
+        ports = FreePorts.choose(2 * MEMBERS);
         ours = TestCertificates.authority(folder.resolve("ours"));
     }
 
     @AfterEach
     void leave() throws Exception {
-        for (Vertx member : members) {
-            get(member.close());
+        for (SecuredMember member : members) {
+            member.close();
         }
     }
 
@@ -64,21 +54,9 @@ final class BusTlsIT {
     }
 
     private Vertx join(int index, ClusterTlsSettings tls) throws Exception {
-        String nodes = IntStream.range(0, MEMBERS)
-                .mapToObj(i -> "n%d=%s:%d:%d:%d".formatted(i + 1, HOST, 7_612 + i, gridPorts.get(i), busPorts.get(i)))
-                .collect(Collectors.joining(","));
-        List<String> flags = new ArrayList<>(List.of("--node-id", "n" + (index + 1), "--cluster-nodes", nodes));
-        flags.addAll(List.of("--cluster-host", HOST, "--raft-port", "" + (7_612 + index)));
-        flags.addAll(List.of("--bus-port", "" + busPorts.get(index), "--grid-port", "" + gridPorts.get(index)));
-        flags.addAll(List.of(
-                "--cluster-tls-cert", tls.cert(), "--cluster-tls-key", tls.key(), "--cluster-tls-ca", tls.ca()));
-        SluiceConfig config = new ConfigLoader()
-                .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
-                .config();
-        LogOutput.apply(config.logging());
-        Vertx vertx = get(Grid.join(config));
-        members.add(vertx);
-        return vertx;
+        SecuredMember member = new SecuredMember(index, ports, tls, folder, 0);
+        members.add(member);
+        return member.vertx();
     }
 
     private Vertx joinFirst() throws Exception {
@@ -103,7 +81,7 @@ final class BusTlsIT {
     }
 
     @Test
-    void whoJoinsTheGridWithoutOurCertificateGetsNothingFromTheBus() throws Exception {
+    void aNodeWithoutOurCertificateGetsNothingFromTheBus() throws Exception {
         Vertx first = joinFirst();
         Vertx stranger =
                 join(1, TestCertificates.authority(folder.resolve("other")).issue("n2"));
@@ -122,10 +100,10 @@ final class BusTlsIT {
         Vertx first = joinFirst();
         SSLContext anyone = SSLContext.getInstance("TLS");
         anyone.init(null, new TrustManager[] {new TrustsAll()}, null);
-        try (SSLSocket socket = (SSLSocket) anyone.getSocketFactory().createSocket(HOST, busPorts.get(0))) {
+        try (SSLSocket socket = (SSLSocket) anyone.getSocketFactory().createSocket(HOST, ports.get(0))) {
             assertEnds(socket);
         }
-        try (Socket plain = new Socket(HOST, busPorts.get(0))) {
+        try (Socket plain = new Socket(HOST, ports.get(0))) {
             assertEnds(plain);
         }
         assertThat(get(ask(first, 60_000))).isEqualTo("answer");

@@ -38,7 +38,8 @@ class GoldenReportTest {
                 null,
                 "",
                 KafkaAddresses.NONE,
-                version);
+                version,
+                null);
 
         assertThat(new JsonObject(report.toJson().encode())).isEqualTo(golden);
         assertThat(NodeReport.of(golden)).isEqualTo(report);

@@ -32,7 +32,8 @@ class LastReportsTest {
                 null,
                 "",
                 KafkaAddresses.NONE,
-                "");
+                "",
+                null);
     }
 
     @Test

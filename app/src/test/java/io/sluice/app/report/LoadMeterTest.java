@@ -61,7 +61,8 @@ class LoadMeterTest {
                 null,
                 "",
                 new KafkaAddresses("h:2", "h:3"),
-                "0.5.0");
+                "0.5.0",
+                null);
         assertThat(NodeReport.of(new JsonObject(report.toJson().encode()))).isEqualTo(report);
         assertThat(NodeReport.of(new JsonObject().putNull("load")).load()).isNull();
     }

@@ -34,7 +34,8 @@ final class ClusterCertificateTest {
 
     @Test
     void takesACertificateOfTheNodeAndSaysWhenItEnds() throws Exception {
-        Instant end = ClusterCertificate.check(ours.issue("n1"), "n1", Instant.now());
+        Instant end =
+                ClusterCertificate.check(ours.issue("n1"), "n1", Instant.now()).expiry();
         assertThat(end).isAfter(Instant.now().plus(Duration.ofDays(89)));
     }
 
@@ -91,6 +92,7 @@ final class ClusterCertificateTest {
             Files.writeString(Path.of(file), Files.readString(Path.of(file)), StandardCharsets.UTF_16);
         }
 
-        assertThat(ClusterCertificate.check(files, "n1", Instant.now())).isInTheFuture();
+        assertThat(ClusterCertificate.check(files, "n1", Instant.now()).expiry())
+                .isInTheFuture();
     }
 }

@@ -66,7 +66,7 @@ public final class TenantConnection {
         String trusted = context.find(Setting.TLS_TRUST, trust == null ? null : trust.toString());
         if (trusted != null) {
             Path pem = Path.of(trusted);
-            TrustedPem.read(pem);
+            TrustedPem.read("--tls-trust", pem);
             options.tls(pem);
         } else if (tls || "true".equals(context.find(Setting.TLS, null))) {
             options.tls();

@@ -17,14 +17,14 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** TLS that trusts the certificates in a PEM file and no others. */
-final class TrustedPem {
+public final class TrustedPem {
     private TrustedPem() {}
 
     static SSLContext context(Path pem) {
         try {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);
-            for (Certificate certificate : read(pem)) {
+            for (Certificate certificate : read("--tls-trust", pem)) {
                 trusted.setCertificateEntry("trusted-" + trusted.size(), certificate);
             }
             TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -37,18 +37,18 @@ final class TrustedPem {
         }
     }
 
-    /** The certificates in the file, one at least. */
-    static Collection<? extends Certificate> read(Path pem) {
+    /** The certificates in the file, one at least. @param option named the file, and begins each error */
+    public static Collection<? extends Certificate> read(String option, Path pem) {
         Collection<? extends Certificate> found;
         try (InputStream in = new ByteArrayInputStream(pemOrDer(pem))) {
             found = CertificateFactory.getInstance("X.509").generateCertificates(in);
         } catch (NoSuchFileException e) {
-            throw new CliException("--tls-trust: there is no file " + pem);
+            throw new CliException(option + ": there is no file " + pem);
         } catch (IOException | GeneralSecurityException e) {
-            throw new CliException("--tls-trust: " + pem + " holds no certificate that can be read");
+            throw new CliException(option + ": " + pem + " holds no certificate that can be read");
         }
         if (found.isEmpty()) {
-            throw new CliException("--tls-trust: " + pem + " holds no certificate");
+            throw new CliException(option + ": " + pem + " holds no certificate");
         }
         return found;
     }

@@ -75,10 +75,7 @@ public final class ClusterCommand implements Callable<Integer> {
             description = "a flag for each node, for example --node-flag=--log-shards=4; may be repeated")
     private List<String> flags = List.of();
 
-    @Option(
-            names = "--tls",
-            description =
-                    "mutual TLS between the nodes (Raft and event bus), with a CA and certificates made in DATA/ca")
+    @Option(names = "--tls", description = "mutual TLS between the nodes, with a CA and certificates made in DATA/ca")
     private boolean tls;
 
     @Spec

@@ -4,9 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
+import io.sluice.cli.access.TrustedPem;
 import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.config.KeyFingerprint;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,13 +22,13 @@ import picocli.CommandLine.Parameters;
 /** The nodes and what was done to them. */
 @Command(
         name = "node",
-        description = "Show, add and rebalance nodes and shards; show the audit log.",
+        description = "Show, add and rebalance nodes and shards; revoke certificates; show the audit log.",
         subcommands = RebalanceCommand.class)
 public final class ClusterNodeCommand extends CommandGroup {
     private static final int POLLS = 120;
     private static final long POLL_MS = 500;
 
-    @Command(description = "Nodes and their versions, shards, leaders, replicas.")
+    @Command(description = "Nodes and their versions, shards, leaders, replicas, certificates.")
     void status(@Mixin AdminOptions admin) {
         admin.printer().print(admin.api().get("/v1/cluster"));
     }
@@ -46,6 +53,50 @@ public final class ClusterNodeCommand extends CommandGroup {
             @Parameters(paramLabel = "NODE") String node,
             @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
         admin.printer().print(admin.api().delete(AdminApi.path("cluster", "nodes", node)));
+    }
+
+    @Command(
+            name = "revoke-certificate",
+            description = "Revoke the key of a node's certificate for good. The nodes close its connections.")
+    void revokeCertificate(
+            @Mixin AdminOptions admin,
+            @Parameters(
+                            paramLabel = "FINGERPRINT",
+                            arity = "0..1",
+                            description = "the SHA-256 of its public key, as `node status` shows it")
+                    @Nullable
+                    String fingerprint,
+            @Option(names = "--file", paramLabel = "CERT", description = "the certificate, in place of FINGERPRINT")
+                    @Nullable
+                    Path file,
+            @Option(names = "--force", description = "even if a node uses the key") boolean force,
+            @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN) boolean dryRun) {
+        if ((fingerprint == null) == (file == null)) {
+            throw CliException.usage("give either FINGERPRINT or --file CERT");
+        }
+        JsonNode body = JsonNodeFactory.instance
+                .objectNode()
+                .put("fingerprint", file == null ? fingerprint : fingerprintOf(file));
+        String path = "/v1/cluster/revoked-certificates?force=" + force + "&dryRun=" + dryRun;
+        admin.printer().print(admin.api().post(path, body));
+    }
+
+    private static String fingerprintOf(Path file) {
+        Certificate first = TrustedPem.read("--file", file).iterator().next();
+        if (first instanceof X509Certificate x509 && x509.getBasicConstraints() >= 0 && !namesNode(x509)) {
+            throw new CliException("--file: " + file + " is the certificate of a CA, which cannot be revoked: remove it"
+                    + " from cluster.tls.ca on every node");
+        }
+        return KeyFingerprint.of(first);
+    }
+
+    /** A self-signed certificate of a node is its own CA. */
+    private static boolean namesNode(X509Certificate certificate) {
+        try {
+            return String.valueOf(certificate.getSubjectAlternativeNames()).contains("urn:sluice:node:");
+        } catch (CertificateParsingException unreadable) {
+            return false;
+        }
     }
 
     @Command(name = "add-shard", description = "Add a data shard for good, and wait until it takes groups.")

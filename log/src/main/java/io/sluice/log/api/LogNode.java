@@ -1,5 +1,6 @@
 package io.sluice.log.api;
 
+import io.sluice.vertxaccess.TlsConnection;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -68,6 +69,11 @@ public interface LogNode extends AutoCloseable {
     /** Only logs on a real disk have it. */
     default LogHealth health() {
         throw new UnsupportedOperationException("these logs are not watched");
+    }
+
+    /** The open connections with other nodes, if they have TLS. */
+    default List<TlsConnection> tlsConnections() {
+        return List.of();
     }
 
     /** The port its RPC server is bound to. */

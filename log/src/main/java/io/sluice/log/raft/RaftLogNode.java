@@ -26,6 +26,7 @@ import io.sluice.log.segment.SegmentOptions;
 import io.sluice.log.segment.SegmentStore;
 import io.sluice.log.segment.SmallFile;
 import io.sluice.metrics.Meters;
+import io.sluice.vertxaccess.TlsConnection;
 import io.vertx.core.Context;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;
@@ -404,6 +405,11 @@ public final class RaftLogNode implements LogNode {
     @Override
     public LogHealth health() {
         return health;
+    }
+
+    @Override
+    public List<TlsConnection> tlsConnections() {
+        return server.tlsConnections();
     }
 
     @Override

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.sluice.log.api.HandshakeFailure;
 import io.vertx.core.net.NetSocket;
 import java.util.Map;
 import java.util.Objects;

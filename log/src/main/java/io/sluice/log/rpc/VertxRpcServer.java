@@ -13,11 +13,15 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
+import io.sluice.log.api.HandshakeFailure;
+import io.sluice.vertxaccess.TlsConnection;
+import io.sluice.vertxaccess.VertxTls;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -136,6 +140,11 @@ public final class VertxRpcServer implements RpcServer {
     @Override
     public boolean isStarted() {
         return started;
+    }
+
+    /** Those to this node, and those from it. */
+    public List<TlsConnection> tlsConnections() {
+        return VertxTls.connections(server, transport.client());
     }
 
     private void serve(NetSocket socket) {

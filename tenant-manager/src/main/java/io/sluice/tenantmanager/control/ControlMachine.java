@@ -218,6 +218,8 @@ public final class ControlMachine {
             return NodeRules.settle(pending, settle);
         } else if (command instanceof NodeCommand.PlaceReplicas place) {
             return NodeRules.place(pending, place.plan());
+        } else if (command instanceof NodeCommand.RevokeCertificate revoke) {
+            return NodeRules.revoke(pending, revoke.fingerprint());
         } else if (command instanceof PlacementCommand.Rebalance rebalance) {
             return RebalanceRules.begin(pending, rebalance);
         } else if (command instanceof PlacementCommand.PlaceTenant place) {

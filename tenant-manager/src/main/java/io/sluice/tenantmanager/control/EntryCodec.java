@@ -84,6 +84,7 @@ public final class EntryCodec {
         ADD_SHARD(NodeCommand.AddShard.class),
         SETTLE_LOG(NodeCommand.SettleLog.class),
         PLACE_REPLICAS(NodeCommand.PlaceReplicas.class),
+        REVOKE_CERTIFICATE(NodeCommand.RevokeCertificate.class),
         REBALANCE(PlacementCommand.Rebalance.class),
         RESTORE(Restore.class),
         PLACE_TENANT(PlacementCommand.PlaceTenant.class),

@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.lists.VersionList;
 import io.sluice.tenantmanager.rest.access.OperationAccess;
 import io.sluice.tenantmanager.rest.access.RoleAccess;
 import io.sluice.tenantmanager.rest.cluster.BackupHandlers;
+import io.sluice.tenantmanager.rest.cluster.CertificateHandlers;
 import io.sluice.tenantmanager.rest.cluster.EncryptionHandlers;
 import io.sluice.tenantmanager.rest.cluster.NodeHandlers;
 import io.sluice.tenantmanager.rest.cluster.OperatorHandlers;
@@ -131,6 +132,7 @@ public final class AdminRoutes {
 
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
         addOperator(handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes));
+        handlers.put("revokeCertificate", new CertificateHandlers(control.state(), changes, cluster)::revoke);
         new RebalanceHandlers(control.state(), changes, cluster, shards).addTo(handlers);
         VersionHandlers versions = new VersionHandlers(control.state(), changes, figures.versions());
         handlers.put("getVersion", versions::show);

@@ -36,6 +36,11 @@ public interface ClusterView {
         return null;
     }
 
+    /** The certificate that a node used when it was last heard; null without TLS, and for earlier releases. */
+    default @Nullable Certificate certificate(String node) {
+        return null;
+    }
+
     /** How many data shards fit the heap of a node. */
     default int mostShards(String node) {
         return LogSettings.MAX_SHARDS;
@@ -80,6 +85,16 @@ public interface ClusterView {
      * @param busy by the name of a data shard, the share of the time without room for another entry in flight
      */
     record Load(long heapBytes, long maxHeapBytes, double appendP99Ms, Map<String, Double> busy) {}
+
+    /**
+     * What a node shows to other nodes, and requires of them.
+     *
+     * @param fingerprint of its public key
+     * @param notAfterMs when its certificate expires, in ms since 1970
+     * @param revokedCount how many revoked certificates it refuses
+     * @param gridTls whether its grid port requires a node's certificate
+     */
+    record Certificate(String fingerprint, long notAfterMs, int revokedCount, boolean gridTls) {}
 
     record Shard(String name, String leader, List<Replica> replicas, long diskBytes) {}
 

@@ -6,7 +6,7 @@ import io.sluice.tenantmanager.control.placement.ReplicaPlan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that changes which nodes and shards the cluster has. */
+/** Everything that changes which nodes and shards the cluster has, and which nodes it trusts. */
 public sealed interface NodeCommand extends ControlCommand {
     /**
      * A node begins to serve: forms the cluster if there is none yet, and gives the node its number if it has none.
@@ -116,6 +116,24 @@ public sealed interface NodeCommand extends ControlCommand {
         @Override
         public String target() {
             return log;
+        }
+    }
+
+    /** No node accepts a certificate with this key any more. @param fingerprint 64 hex digits in lower case */
+    record RevokeCertificate(String fingerprint) implements NodeCommand {
+        @Override
+        public int since() {
+            return FormatFeature.REVOKED_CERTIFICATES.since();
+        }
+
+        @Override
+        public String action() {
+            return "revoke certificate";
+        }
+
+        @Override
+        public String target() {
+            return "cluster";
         }
     }
 

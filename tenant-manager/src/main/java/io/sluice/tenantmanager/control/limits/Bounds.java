@@ -25,6 +25,9 @@ public final class Bounds {
     /** Groups and queues together that one command may name; ids of one command have 16 bits. */
     public static final int DEFINITIONS_PER_COMMAND = 10_000;
 
+    /** Certificates of nodes. A revocation is never forgotten. */
+    public static final int REVOKED_CERTIFICATES = 10_000;
+
     /** Of operator and nodes; those of tenants' keys come on top. */
     public static final int AUDIT_RECORDS = 10_000;
 

@@ -61,6 +61,7 @@ public final class ChangeSet {
     Identities identities;
     List<StagedTenant> imports;
     Encryption encryption;
+    List<String> revokedCertificates;
 
     /** If it is set, deleted groups and queues are kept in their shards, and noted here. */
     @Nullable
@@ -86,6 +87,7 @@ public final class ChangeSet {
         this.identities = state.identities();
         this.imports = state.imports();
         this.encryption = state.encryption();
+        this.revokedCertificates = state.revokedCertificates();
     }
 
     /** For tasks that follow from the entry that was just applied. Their ids come after those of its own tasks. */
@@ -267,6 +269,7 @@ public final class ChangeSet {
         state.identities(identities);
         state.imports(imports);
         state.encryption(encryption);
+        state.revokedCertificates(revokedCertificates);
         droppedTasks.forEach(state::removeTask);
         tasks.forEach(state::put);
         if (placed > 0) {

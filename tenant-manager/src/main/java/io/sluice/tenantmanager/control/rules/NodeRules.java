@@ -6,11 +6,13 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.NodeCommand;
+import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.placement.Placements;
 import io.sluice.tenantmanager.control.placement.ReplicaPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -259,5 +261,21 @@ public final class NodeRules {
 
     private static long load(List<List<String>> placed, String node) {
         return placed.stream().filter(holders -> holders.contains(node)).count();
+    }
+
+    public static @Nullable Refused revoke(ChangeSet pending, String fingerprint) {
+        List<String> before = pending.revokedCertificates;
+        if (before.contains(fingerprint)) {
+            return null;
+        }
+        if (before.size() >= Bounds.REVOKED_CERTIFICATES) {
+            return Refused.quota(
+                    "fingerprint",
+                    "at most " + Bounds.REVOKED_CERTIFICATES + " certificates can be revoked: change the CA instead");
+        }
+        pending.revokedCertificates =
+                Stream.concat(before.stream(), Stream.of(fingerprint)).toList();
+        pending.changes.add(Change.create("revocation of certificate " + fingerprint));
+        return null;
     }
 }

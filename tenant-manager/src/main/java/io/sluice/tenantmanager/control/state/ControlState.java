@@ -56,6 +56,7 @@ public final class ControlState {
     private volatile Identities identities = Identities.NONE;
     private volatile List<StagedTenant> imports = List.of();
     private volatile Encryption encryption = Encryption.NONE;
+    private volatile List<String> revokedCertificates = List.of();
 
     /**
      * @param lastIndex of the last entry applied
@@ -143,6 +144,15 @@ public final class ControlState {
 
     public void encryption(Encryption changed) {
         encryption = changed;
+    }
+
+    /** The fingerprints of the revoked certificates of nodes, the oldest revocation first. */
+    public List<String> revokedCertificates() {
+        return revokedCertificates;
+    }
+
+    public void revokedCertificates(List<String> changed) {
+        revokedCertificates = changed;
     }
 
     /** Tenants that are being imported, and are not among {@link #tenants} yet. */
@@ -312,7 +322,8 @@ public final class ControlState {
                 encryption.isUnused() ? null : encryption,
                 offboarding.image(),
                 lastBackup,
-                usage.image());
+                usage.image(),
+                revokedCertificates.isEmpty() ? null : revokedCertificates);
     }
 
     public void load(Image image) {
@@ -335,6 +346,7 @@ public final class ControlState {
         placements = Objects.requireNonNullElse(image.placements(), Placements.NONE);
         identities = Objects.requireNonNullElse(image.identities(), Identities.NONE);
         encryption = Objects.requireNonNullElse(image.encryption(), Encryption.NONE);
+        revokedCertificates = List.copyOf(Objects.requireNonNullElse(image.revokedCertificates(), List.of()));
     }
 
     /** @param placements and what follows: null while there are none, as in the formats before them */
@@ -351,7 +363,8 @@ public final class ControlState {
             @Nullable Encryption encryption,
             Offboarding.@Nullable Stored offboarding,
             @Nullable RecordBackup lastBackup,
-            @Nullable Map<Long, long[]> usage) {}
+            @Nullable Map<Long, long[]> usage,
+            @Nullable List<String> revokedCertificates) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */
     public void verify() {

@@ -86,24 +86,23 @@ public final class OperatorHandlers {
     public void cluster(Request request) {
         NodeSurvey survey = new NodeSurvey(state, cluster);
         Zones zones = survey.zones();
-        request.answer(
-                200,
-                new JsonObject()
-                        .put(
-                                "nodes",
-                                Views.array(
-                                        cluster.nodes(),
-                                        node -> nodeWithLoad(node)
-                                                .put("zone", zones.of(node.id()))
-                                                .put("version", cluster.version(node.id()))))
-                        .put("shards", Views.array(cluster.shards(), this::shardWithLoad))
-                        .put("changing", new JsonArray(state.cluster().changing()))
-                        .put(
-                                "zoneRisk",
-                                survey.finding()
-                                        .map(found -> found.title() + ". " + found.detail())
-                                        .orElse(""))
-                        .put("leaving", state.cluster().leaving()));
+        JsonObject view = new JsonObject()
+                .put(
+                        "nodes",
+                        Views.array(
+                                cluster.nodes(),
+                                node -> nodeWithLoad(node)
+                                        .put("zone", zones.of(node.id()))
+                                        .put("version", cluster.version(node.id()))))
+                .put("shards", Views.array(cluster.shards(), this::shardWithLoad))
+                .put("changing", new JsonArray(state.cluster().changing()))
+                .put(
+                        "zoneRisk",
+                        survey.finding()
+                                .map(found -> found.title() + ". " + found.detail())
+                                .orElse(""))
+                .put("leaving", state.cluster().leaving());
+        request.answer(200, CertificateHandlers.addTo(view, state, cluster));
     }
 
     private JsonObject nodeWithLoad(ClusterView.Node node) {

@@ -137,6 +137,7 @@ final class TenantRouteRows {
                 operators("cancelBackup", 1, dice -> path("id", Cleanup.BACKUP)),
                 operators(
                         "finishBackup", 1, dice -> path("id", Cleanup.BACKUP).mergeIn(body("takenMs", 1, "bytes", 1))),
+                operators("revokeCertificate", 1, dice -> body("fingerprint", "%064x".formatted(dice.below(4)))),
                 operators("raiseVersion", 1, NONE),
                 operators("makeOperator", 1, dice -> body("name", "ann", "role", dice.any("admin", "viewer"))),
                 operators("rotateOperator", 1, dice -> path("operator", "ann").mergeIn(body("oldValidMs", 0))),

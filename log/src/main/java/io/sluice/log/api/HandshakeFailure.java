@@ -1,4 +1,4 @@
-package io.sluice.log.rpc;
+package io.sluice.log.api;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
@@ -10,11 +10,11 @@ import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 
 /** Says in an operator's words why a TLS handshake failed. */
-final class HandshakeFailure {
+public final class HandshakeFailure {
     private HandshakeFailure() {}
 
     /** A connection that closes during its handshake is none: the other node may be stopping. */
-    static boolean isOne(Throwable failure) {
+    public static boolean isOne(Throwable failure) {
         boolean tls = false;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ClosedChannelException) {
@@ -25,7 +25,7 @@ final class HandshakeFailure {
         return tls;
     }
 
-    static String describe(Throwable failure) {
+    public static String describe(Throwable failure) {
         Throwable root = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException) {

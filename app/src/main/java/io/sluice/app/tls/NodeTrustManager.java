@@ -1,0 +1,107 @@
+package io.sluice.app.tls;
+
+import io.sluice.config.KeyFingerprint;
+import io.sluice.log.api.NodeCertificate;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Set;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Decides who is a node, for Raft, the event bus and the grid. A node's certificate is of a trusted CA, names a node
+ * id, and has a key that is not revoked. Host names are not compared. Safe for any thread.
+ */
+final class NodeTrustManager extends X509ExtendedTrustManager {
+    /** What the JDK passes for the certificate of a server in TLS 1.3. */
+    static final String TLS_13_AUTH_TYPE = "UNKNOWN";
+
+    private volatile X509TrustManager authorities;
+    private volatile Set<String> revoked;
+
+    NodeTrustManager(X509TrustManager authorities, Set<String> revoked) {
+        this.authorities = authorities;
+        this.revoked = revoked;
+    }
+
+    void trust(X509TrustManager changed) {
+        authorities = changed;
+    }
+
+    Set<String> revoked() {
+        return revoked;
+    }
+
+    void revoke(Set<String> fingerprints) {
+        revoked = fingerprints;
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        refuseRevoked(chain[0]);
+        authorities.checkClientTrusted(chain, authType);
+        requireNode(chain[0]);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        refuseRevoked(chain[0]);
+        authorities.checkServerTrusted(chain, authType);
+        requireNode(chain[0]);
+    }
+
+    private void refuseRevoked(X509Certificate certificate) throws CertificateException {
+        String fingerprint = KeyFingerprint.of(certificate);
+        if (revoked.contains(fingerprint)) {
+            throw new CertificateException("its certificate is revoked (fingerprint " + fingerprint + ")");
+        }
+    }
+
+    private static void requireNode(X509Certificate certificate) throws CertificateException {
+        if (NodeCertificate.nodeId(certificate).isEmpty()) {
+            throw new CertificateException("its certificate names no node (./sluice ca issue makes one that does)");
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        preventResumption(engine);
+        checkClientTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        preventResumption(engine);
+        checkServerTrusted(chain, authType);
+    }
+
+    /** A resumed session skips the trust manager, so it would admit a certificate that was revoked meanwhile. */
+    private static void preventResumption(SSLEngine engine) {
+        SSLSession session = engine.getHandshakeSession();
+        if (session != null) {
+            session.invalidate();
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        throw new CertificateException("nodes connect with an SSLEngine only");
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        checkClientTrusted(chain, authType, socket);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return authorities.getAcceptedIssuers();
+    }
+}

@@ -1,0 +1,97 @@
+package io.sluice.vertxaccess;
+
+import io.netty.channel.Channel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.impl.clustered.ClusteredEventBus;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.impl.tcp.CleanableNetClient;
+import io.vertx.core.net.impl.tcp.NetClientImpl;
+import io.vertx.core.net.impl.tcp.NetServerImpl;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reaches the TLS connections of Vert.x's servers and clients, also those of the event bus. Safe for any thread. */
+public final class VertxTls {
+    private VertxTls() {}
+
+    /** The connections that the server has accepted, and those that the client has made. */
+    public static List<TlsConnection> connections(NetServer server, NetClient client) {
+        List<TlsConnection> found = new ArrayList<>();
+        collect((ChannelGroup) read(NetServerImpl.class, "channelGroup", server), found);
+        Object unwrapped = client instanceof CleanableNetClient cleanable ? cleanable.unwrap() : client;
+        if (unwrapped instanceof NetClientImpl open) {
+            collect(open.channelGroup, found);
+        }
+        return found;
+    }
+
+    /** @param vertx must be clustered */
+    public static List<TlsConnection> busConnections(Vertx vertx) {
+        return connections(busServer(vertx), busClient(vertx));
+    }
+
+    private static void collect(@Nullable ChannelGroup channels, List<TlsConnection> found) {
+        for (Channel channel : channels == null ? List.<Channel>of() : channels) {
+            SslHandler tls = channel.pipeline().get(SslHandler.class);
+            if (tls != null && tls.handshakeFuture().isSuccess()) {
+                found.add(new TlsConnection(tls.engine().getSession(), () -> VertxSockets.abort(channel)));
+            }
+        }
+    }
+
+    /**
+     * Gives a running event bus these keys and this trust. The bus copies its own options through JSON, which drops a
+     * custom key manager or trust manager.
+     *
+     * @param refused gets the failures of the handshakes with callers
+     */
+    public static Future<?> secureBus(
+            Vertx vertx, NetServerOptions server, NetClientOptions client, Handler<Throwable> refused) {
+        // The public setter refuses a server that listens.
+        Object initializer = Objects.requireNonNull(read(NetServerImpl.class, "initializer", busServer(vertx)));
+        try {
+            field(initializer.getClass(), "exceptionHandler").set(initializer, refused);
+        } catch (IllegalAccessException e) {
+            return Future.failedFuture(e);
+        }
+        return Future.all(
+                busServer(vertx).updateSSLOptions(server.getSslOptions(), true),
+                busClient(vertx).updateSSLOptions(client.getSslOptions(), true));
+    }
+
+    private static NetServer busServer(Vertx vertx) {
+        return (NetServer) Objects.requireNonNull(read(ClusteredEventBus.class, "server", vertx.eventBus()));
+    }
+
+    private static NetClient busClient(Vertx vertx) {
+        return (NetClient) Objects.requireNonNull(read(ClusteredEventBus.class, "client", vertx.eventBus()));
+    }
+
+    private static @Nullable Object read(Class<?> type, String name, Object owner) {
+        try {
+            return field(type, name).get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Field field(Class<?> type, String name) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("this version of Vert.x has no " + type.getName() + "." + name, e);
+        }
+    }
+}
