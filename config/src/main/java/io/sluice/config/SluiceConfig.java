@@ -346,7 +346,7 @@ public record SluiceConfig(
             return new Member(parts[0], parts[1], Integer.parseInt(parts[2]), grid, bus);
         }
 
-        /** Whether the operator accepts Raft and event bus without TLS. */
+        /** Whether the operator accepts Raft, event bus and grid without TLS. */
         public boolean allowsInsecure() {
             return insecure.equals("true");
         }

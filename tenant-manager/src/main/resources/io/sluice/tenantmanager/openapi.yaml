@@ -6839,7 +6839,7 @@ components:
             type: string
     NodeCertificate:
       type: object
-      required: [node, fingerprint, notAfter, gridTls, revokedCount]
+      required: [node, fingerprint, notAfter, gridTls, caCount, revokedCount]
       properties:
         node:
           type: string
@@ -6852,6 +6852,9 @@ components:
         gridTls:
           description: Whether the grid's port requires a node's certificate. It does from format version 6 on.
           type: boolean
+        caCount:
+          description: How many CAs the node trusts.
+          type: integer
         revokedCount:
           description: How many of the revoked certificates this node refuses already.
           type: integer

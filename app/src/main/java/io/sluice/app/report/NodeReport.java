@@ -195,6 +195,7 @@ public record NodeReport(
         return new JsonObject()
                 .put("fingerprint", certificate.fingerprint())
                 .put("notAfterMs", certificate.notAfterMs())
+                .put("cas", certificate.caCount())
                 .put("revoked", certificate.revokedCount())
                 .put("gridTls", certificate.gridTls());
     }
@@ -205,6 +206,7 @@ public record NodeReport(
                 : new Certificate(
                         json.getString("fingerprint", ""),
                         json.getLong("notAfterMs", 0L),
+                        json.getInteger("cas", 0),
                         json.getInteger("revoked", 0),
                         json.getBoolean("gridTls", false));
     }

@@ -101,6 +101,7 @@ public final class ClusterTlsWatch implements AutoCloseable {
         return new ClusterView.Certificate(
                 credentials.fingerprint(),
                 credentials.expiry().toEpochMilli(),
+                credentials.authorities().size(),
                 decided.revoked().size(),
                 !decided.plainGrid());
     }
@@ -180,7 +181,7 @@ public final class ClusterTlsWatch implements AutoCloseable {
             if (tls.reload() || asked) {
                 NodeCredentials now = tls.credentials();
                 LOG.info(
-                        "loaded cluster.tls: the certificate has the fingerprint {} and expires on {}; {} CA trusted",
+                        "loaded cluster.tls: the certificate has the fingerprint {} and expires on {}; trusted CAs: {}",
                         now.fingerprint(),
                         now.expiry(),
                         now.authorities().size());

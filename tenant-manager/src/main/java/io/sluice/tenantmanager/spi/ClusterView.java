@@ -91,10 +91,11 @@ public interface ClusterView {
      *
      * @param fingerprint of its public key
      * @param notAfterMs when its certificate expires, in ms since 1970
+     * @param caCount how many CAs it trusts
      * @param revokedCount how many revoked certificates it refuses
      * @param gridTls whether its grid port requires a node's certificate
      */
-    record Certificate(String fingerprint, long notAfterMs, int revokedCount, boolean gridTls) {}
+    record Certificate(String fingerprint, long notAfterMs, int caCount, int revokedCount, boolean gridTls) {}
 
     record Shard(String name, String leader, List<Replica> replicas, long diskBytes) {}
 

@@ -46,7 +46,7 @@ class ClusterCommandIT {
             Map<String, List<String>> nodes = nodes(command);
             assertThat(nodes).hasSize(3);
             for (Map.Entry<String, List<String>> node : nodes.entrySet()) {
-                for (String port : List.of("--raft-port", "--bus-port")) {
+                for (String port : List.of("--raft-port", "--bus-port", "--grid-port")) {
                     X509Certificate shown = certificateAt(Integer.parseInt(flag(node.getValue(), port)));
                     assertThat(shown.getSubjectX500Principal().getName()).isEqualTo("CN=" + node.getKey());
                     assertThat(shown.getIssuerX500Principal().getName()).isEqualTo("CN=Sluice CA");

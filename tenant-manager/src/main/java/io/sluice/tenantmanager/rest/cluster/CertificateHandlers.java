@@ -39,6 +39,7 @@ public final class CertificateHandlers {
                                 "notAfter",
                                 Instant.ofEpochMilli(certificate.notAfterMs()).toString())
                         .put("gridTls", certificate.gridTls())
+                        .put("caCount", certificate.caCount())
                         .put("revokedCount", certificate.revokedCount()));
             }
         }
