@@ -286,6 +286,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
                     checked.acks().size() + publish.settlements().size());
             unpaid &= bytes == 0;
             localTargets.sent(publish, checked.sections());
+            transactions.sent(publish);
             if (publish.isTransaction()) {
                 commit(publish, checked);
             } else {

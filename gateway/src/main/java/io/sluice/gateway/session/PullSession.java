@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The pull receives of one session, and what it settles by receipt. Leases do not belong to it: they go on when it
@@ -36,8 +35,6 @@ final class PullSession {
     private final SessionScope scope;
     private final Receipts receipts;
     private final Map<Object, PendingReceive> waiting = new LinkedHashMap<>();
-    /** Made at the first message of a client that hears of holds. */
-    private @Nullable WorkerLeases leases;
 
     PullSession(SessionScope scope) {
         this.scope = scope;
@@ -71,8 +68,10 @@ final class PullSession {
     private void noteLeases(Pulled pulled, int leaseMs) {
         long nowMs = nowMs();
         for (Received.Item item : pulled.items()) {
-            leases = leases == null ? new WorkerLeases(scope.heap.clients.part(0)) : leases;
-            leases.add(item.receipt(), leaseMs, nowMs);
+            if (scope.workerLeases == null) {
+                scope.workerLeases = new WorkerLeases(scope.heap.clients.part(0));
+            }
+            scope.workerLeases.add(item.receipt(), leaseMs, nowMs);
         }
     }
 
@@ -81,16 +80,16 @@ final class PullSession {
     }
 
     boolean hasLeases() {
-        return leases != null && !leases.isEmpty();
+        return scope.workerLeases != null && !scope.workerLeases.isEmpty();
     }
 
     /** Call it about once a second. */
     void keepLeases(long msSinceHeld) {
-        WorkerLeases known = Objects.requireNonNull(leases);
+        WorkerLeases known = Objects.requireNonNull(scope.workerLeases);
         known.renew(nowMs(), nowMs() - msSinceHeld)
                 .forEach((keepMs, due) -> scope.connection
                         .ask(core -> settle(SettleReceipts.Action.KEEP, keepMs, due))
-                        .onFailure(refused -> due.forEach(receipt -> known.retry(receipt, nowMs())))
+                        .onFailure(refused -> due.forEach(known::retry))
                         .onSuccess(states -> IntStream.range(0, due.size())
                                 .filter(i -> states.get(i) != State.DONE)
                                 .forEach(i -> known.remove(due.get(i)))));
@@ -137,8 +136,8 @@ final class PullSession {
             String message = "too many settlements of this tenant are under way; wait for their answers";
             throw new Refusal(ErrorCode.THROTTLED, message, RETRY_MS);
         }
-        if (action != SettleReceipts.Action.KEEP && leases != null) {
-            sealed.forEach(leases::remove);
+        if (action != SettleReceipts.Action.KEEP && scope.workerLeases != null) {
+            sealed.forEach(scope.workerLeases::remove);
         }
         Settling settling = new Settling(action, delayMs, sealed);
         scope.flow.operations.settled(sealed.size());

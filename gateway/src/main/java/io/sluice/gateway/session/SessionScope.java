@@ -60,6 +60,10 @@ final class SessionScope {
     @Nullable
     BatchCredit batches;
 
+    /** Made at the first pulled message of a client that hears of holds. */
+    @Nullable
+    WorkerLeases workerLeases;
+
     /** Of the last consumer that lost a message to its ack timeout, since its client may subscribe again. */
     AckTimeout.@Nullable Late late;
 

@@ -32,8 +32,10 @@ final class TransactionTarget {
     private final Route route;
     private final Handles<ClientConsumer> consumers;
 
-    /** Settlements without an outcome, by sequence. */
-    private final TreeMap<Long, List<TagSettlement>> pending = new TreeMap<>();
+    /** What the publishes without an outcome settle, by sequence. */
+    private final TreeMap<Long, Settled> pending = new TreeMap<>();
+
+    private record Settled(List<TagSettlement> pushed, List<byte[]> receipts) {}
 
     /** @param route to the producer's group @param consumers of the producer's connection */
     TransactionTarget(SessionScope scope, Route route, Handles<ClientConsumer> consumers) {
@@ -137,8 +139,15 @@ final class TransactionTarget {
                                 outcome(each.outcome()), each.delayMs(), span.firstTag(), span.lastTag())));
             }
         }
-        pending.put(publish.firstSequence(), publish.settlements());
         return new TransactionParts(groupIds, pushed);
+    }
+
+    /** For any publish that goes to the log now: also a plain one can ack pulled messages. */
+    void sent(Batch publish) {
+        List<byte[]> receipts = scope.workerLeases == null ? List.of() : publish.receipts();
+        if (!publish.settlements().isEmpty() || !receipts.isEmpty()) {
+            pending.put(publish.firstSequence(), new Settled(publish.settlements(), receipts));
+        }
     }
 
     static Outcome outcome(Nack.@Nullable Outcome outcome) {
@@ -151,13 +160,18 @@ final class TransactionTarget {
                 };
     }
 
-    /** Updates the unacked counts that people see of the consumers. */
+    /** Updates the unacked counts that people see of the consumers, and stops keeping the acked leases. */
     void confirmed(long firstSequence, long lastSequence) {
         if (pending.isEmpty()) {
             return;
         }
-        Map<Long, List<TagSettlement>> done = pending.subMap(firstSequence, true, lastSequence, true);
-        done.values().forEach(settlements -> settlements.forEach(this::count));
+        Map<Long, Settled> done = pending.subMap(firstSequence, true, lastSequence, true);
+        for (Settled each : done.values()) {
+            each.pushed().forEach(this::count);
+            if (scope.workerLeases != null) {
+                each.receipts().forEach(scope.workerLeases::remove);
+            }
+        }
         done.clear();
     }
 

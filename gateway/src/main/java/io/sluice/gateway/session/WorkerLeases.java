@@ -28,7 +28,8 @@ final class WorkerLeases {
     private final HeapCharge heap;
     private final Map<ByteBuffer, Lease> open = new LinkedHashMap<>(0);
 
-    private record Lease(int lengthMs, long endMs, long maxEndMs) {}
+    /** @param refused whether the shard has still to be told of that end */
+    private record Lease(int lengthMs, long endMs, long maxEndMs, boolean refused) {}
 
     WorkerLeases(HeapCharge heap) {
         this.heap = heap;
@@ -42,7 +43,7 @@ final class WorkerLeases {
         if (open.size() == MAX_COUNT) {
             remove(open.keySet().iterator().next().array());
         }
-        Lease lease = new Lease(leaseMs, nowMs + leaseMs, nowMs + leaseMs + AckTimer.maxHeldMs(leaseMs));
+        Lease lease = new Lease(leaseMs, nowMs + leaseMs, nowMs + leaseMs + AckTimer.maxHeldMs(leaseMs), false);
         if (open.put(ByteBuffer.wrap(receipt), lease) == null) {
             heap.add(ENTRY_BYTES + receipt.length);
         }
@@ -55,10 +56,9 @@ final class WorkerLeases {
     }
 
     /** The renewal of this lease was refused, so it is due again at the next call of {@link #renew}. */
-    void retry(byte[] receipt, long nowMs) {
+    void retry(byte[] receipt) {
         open.computeIfPresent(
-                ByteBuffer.wrap(receipt),
-                (any, lease) -> new Lease(lease.lengthMs, nowMs + RENEW_BEFORE_MS, lease.maxEndMs));
+                ByteBuffer.wrap(receipt), (any, lease) -> new Lease(lease.lengthMs, lease.endMs, lease.maxEndMs, true));
     }
 
     /**
@@ -72,12 +72,12 @@ final class WorkerLeases {
             Map.Entry<ByteBuffer, Lease> each = all.next();
             byte[] receipt = each.getKey().array();
             Lease lease = each.getValue();
-            long endMs = Math.min(lease.maxEndMs, heldMs + lease.lengthMs);
+            long endMs = Math.max(lease.endMs, Math.min(lease.maxEndMs, heldMs + lease.lengthMs));
             if (lease.endMs <= nowMs) {
                 all.remove();
                 heap.add(-ENTRY_BYTES - receipt.length);
-            } else if (lease.endMs - nowMs < RENEW_BEFORE_MS && endMs > lease.endMs) {
-                each.setValue(new Lease(lease.lengthMs, endMs, lease.maxEndMs));
+            } else if (lease.refused || (lease.endMs - nowMs < RENEW_BEFORE_MS && endMs > lease.endMs)) {
+                each.setValue(new Lease(lease.lengthMs, endMs, lease.maxEndMs, false));
                 due.computeIfAbsent(endMs - nowMs, any -> new ArrayList<>()).add(receipt);
             }
         }

@@ -21,6 +21,7 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.Reject;
 import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.CommandType;
@@ -172,13 +173,100 @@ final class AckTimeoutTest {
     void aPullWorkerKeepsItsLeaseWhileItsPublishesWait(int resultCount, int workMs, ReceiptsSettled.State expected) {
         define(1, "k:0");
         PartitionClient worker = client(CURRENT | Features.HOLDS);
-        worker.send(new Receive(7, 1, 0, 0, TIMEOUT_MS, QUEUE, NONE));
-        byte[] receipt = worker.link.last(Received.class).items().get(0).receipt();
+        byte[] receipt = pull(worker);
         publishResults(worker, resultCount);
         rig.passEverywhere(workMs);
-        worker.send(new SettleReceipts(8, SettleReceipts.Action.ACK, 0, List.of(receipt)));
 
-        assertThat(worker.link.last(ReceiptsSettled.class).states()).containsExactly(expected);
+        assertThat(ack(worker, receipt)).containsExactly(expected);
+    }
+
+    private byte[] pull(PartitionClient worker) {
+        worker.send(new Receive(7, 1, 0, 0, TIMEOUT_MS, QUEUE, NONE));
+        return worker.link.last(Received.class).items().get(0).receipt();
+    }
+
+    private static List<ReceiptsSettled.State> ack(PartitionClient worker, byte[] receipt) {
+        worker.send(new SettleReceipts(8, SettleReceipts.Action.ACK, 0, List.of(receipt)));
+        return worker.link.last(ReceiptsSettled.class).states();
+    }
+
+    private static void publishAndAck(PartitionClient worker, int flags, byte[]... receipts) {
+        ByteBuffer message = MessageWriter.toBuffer(Message.of("r").withKey("result"));
+        List<Publish.Section> sections = List.of(new Publish.Section("q", 1, message.remaining()));
+        worker.send(new Publish(worker.producerIn(0), flags, 1, sections, List.of(receipts), message));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, Publish.TRANSACTION})
+    void theLeaseOfAMessageThatAPublishHasAckedIsNotRenewed(int flags) {
+        define(1, "k:0");
+        PartitionClient worker = client(CURRENT | Features.HOLDS);
+        publishAndAck(worker, flags, pull(worker));
+        assertThat(worker.link.all(Confirm.class)).hasSize(1);
+        publishResults(worker, 20);
+        rig.passEverywhere(2 * TIMEOUT_MS);
+
+        assertThat(rig.shards.count(CommandType.SETTLE_RECEIPTS)).isZero();
+    }
+
+    @Test
+    void theLeaseOfAMessageThatARejectedTransactionNamesIsStillRenewed() {
+        define(1, "a:0", "b:0");
+        PartitionClient worker = client(CURRENT | Features.HOLDS);
+        byte[] gone = pull(worker);
+        byte[] receipt = pull(worker);
+        ack(worker, gone);
+        publishAndAck(worker, Publish.TRANSACTION, receipt, gone);
+        assertThat(worker.link.all(Reject.class)).hasSize(1);
+        publishResults(worker, 20);
+        rig.passEverywhere(3 * TIMEOUT_MS);
+
+        assertThat(ack(worker, receipt)).containsExactly(ReceiptsSettled.State.DONE);
+    }
+
+    /** For that long, other clients of the tenant have as many settlements under way as it may have. */
+    private void refuseSettlements(long ms) {
+        int count = 1_000_000;
+        assertThat(rig.loop.receipts.reserve(AdapterRig.ACME, count)).isTrue();
+        rig.time.after(ms, () -> rig.loop.receipts.release(AdapterRig.ACME, count));
+    }
+
+    @Test
+    void aRefusedRenewalIsRepeatedBeforeTheLeaseEnds() {
+        define(1, "k:0");
+        PartitionClient worker = client(CURRENT | Features.HOLDS);
+        byte[] receipt = pull(worker);
+        publishResults(worker, 20);
+        refuseSettlements(TIMEOUT_MS - 1_500);
+        rig.passEverywhere(3 * TIMEOUT_MS);
+
+        assertThat(ack(worker, receipt)).containsExactly(ReceiptsSettled.State.DONE);
+    }
+
+    @Test
+    void aLeaseIsStillRenewedAfterItsAckWasRefused() {
+        define(1, "k:0");
+        PartitionClient worker = client(CURRENT | Features.HOLDS);
+        byte[] receipt = pull(worker);
+        publishResults(worker, 20);
+        refuseSettlements(STEP_MS);
+        worker.send(new SettleReceipts(8, SettleReceipts.Action.ACK, 0, List.of(receipt)));
+        assertThat(worker.link.all(ReceiptsSettled.class)).isEmpty();
+        rig.passEverywhere(3 * TIMEOUT_MS);
+
+        assertThat(ack(worker, receipt)).containsExactly(ReceiptsSettled.State.DONE);
+    }
+
+    @Test
+    void aRefusedRenewalIsAlsoRepeatedAfterTheHoldHasEnded() {
+        WorkerLeases leases = new WorkerLeases(client(PLAIN).connection.heap().part(0));
+        byte[] receipt = {1};
+        leases.add(receipt, TIMEOUT_MS, 0);
+        assertThat(leases.renew(3_000, 400)).containsOnlyKeys(2_400L);
+        leases.retry(receipt);
+
+        assertThat(leases.renew(4_000, 400)).containsOnlyKeys(1_400L);
+        assertThat(leases.renew(5_000, 400)).isEmpty();
     }
 
     @Test
