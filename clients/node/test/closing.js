@@ -135,12 +135,12 @@ async function receivesEndWhenClosingBegins() {
 
 await receivesEndWhenClosingBegins();
 
-async function whatIsNeverFinishedGoesBack() {
+async function whatIsNeverFinishedGoesBack(timeoutMs) {
   const { client, errors } = await open();
   const queue = await queueWith(client, "stuck", "prefetched");
   await client.receive(await queueWith(client, "leased"), { waitMs: Infinity });
   await new Promise((begun) => client.consume(queue, () => new Promise(() => begun())));
-  await client.close({ timeoutMs: 20 });
+  await client.close({ timeoutMs });
   assert.deepEqual(errors.map(({ message }) => /gave up on 1 (\w+)/.exec(message)[1]), ["unfinished", "received"]);
   const again = await take(observer, queue, 2);
   assert.deepEqual(texts(again).sort(), ["prefetched", "stuck"]);
@@ -198,7 +198,9 @@ async function othersGetWhatWaitsWhileAJobGoesOn(isCut) {
 
 await othersGetWhatWaitsWhileAJobGoesOn(false);
 await othersGetWhatWaitsWhileAJobGoesOn(true);
-await whatIsNeverFinishedGoesBack();
+await whatIsNeverFinishedGoesBack(20);
+// A deadline that has passed.
+await whatIsNeverFinishedGoesBack(-1);
 await aReceiptThatWasPassedOnIsNotAwaited();
 await anOptionLeavesReceivedMessagesLeased();
 await closingEndsAnAttemptToConnect();
