@@ -48,6 +48,7 @@ clientTls:
 
 # TLS between the nodes: a secret with ca.pem, and for each node sluice-0.pem and sluice-0.key, made by
 # `sluice ca issue sluice-0`. Without it, only the network policy keeps others off the ports between the nodes.
+# Changes of the secret reach running pods, and each node sees only its own key.
 clusterTls:
   secretName: ""
 
@@ -58,7 +59,8 @@ clusterTls:
 # it, signing keys must be made anew.
 clusterSecretName: ""
 
-# The operators' token: a secret with the key token. Empty to have one made.
+# The operators' token: a secret with the key token. Empty to have one made. Running nodes follow its changes, and
+# during a rotation it has two lines: see docs/operations/security.md.
 admin:
   tokenSecretName: ""
 

@@ -25,6 +25,41 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- .Values.admin.tokenSecretName | default (printf "%s-admin" (include "sluice.name" .)) }}
 {{- end }}
 
+{{/* Not empty if the nodes follow the token's secret. A setting goes over it, and 0.5.0 refuses admin.tokenFile. */}}
+{{- define "sluice.followsToken" -}}
+{{- $settings := .Values.settings | default dict }}
+{{- $old := regexMatch "^v?0\\.[0-5]($|[^0-9])" (include "sluice.tag" .) }}
+{{- if not (or $old (hasKey $settings "SLUICE_ADMIN_TOKEN") (hasKey $settings "SLUICE_ADMIN_TOKEN_FILE")) }}yes{{ end }}
+{{- end }}
+
+{{/* A container that copies a node's own files out of the secret of all nodes: once, or with a pause for ever. */}}
+{{- define "sluice.certificateCopier" -}}
+image: "{{ .root.Values.image.repository }}:{{ include "sluice.tag" .root }}"
+imagePullPolicy: {{ .root.Values.image.pullPolicy }}
+command:
+  - bash
+  - -c
+  - | {{- .root.Files.Get "files/copy-certificate.sh" | trim | nindent 4 }}
+  - copy-certificate.sh
+args: [/etc/sluice/all-nodes, /etc/sluice/cluster, $(POD_NAME), {{ .pause | quote }}]
+env:
+  - name: POD_NAME
+    valueFrom:
+      fieldRef:
+        fieldPath: metadata.name
+resources:
+  requests: {cpu: 50m, memory: 32Mi}
+  limits: {cpu: 50m, memory: 32Mi}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+volumeMounts:
+  - {name: cluster-tls, mountPath: /etc/sluice/all-nodes, readOnly: true}
+  - {name: own-certificate, mountPath: /etc/sluice/cluster}
+{{- end }}
+
 {{- define "sluice.clusterSecret" -}}
 {{- .Values.clusterSecretName | default (printf "%s-cluster" (include "sluice.name" .)) }}
 {{- end }}

@@ -21,6 +21,10 @@ spec:
   template:
     metadata:
       labels: {{- include "sluice.labels" . | nindent 8 }}
+      {{- if .Values.clusterTls.secretName }}
+      annotations:
+        kubectl.kubernetes.io/default-container: sluice
+      {{- end }}
     spec:
       # Its variables, such as SLUICE_PORT, would look like settings.
       enableServiceLinks: false
@@ -51,6 +55,11 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "sluice.selector" . | nindent 14 }}
+      {{- if .Values.clusterTls.secretName }}
+      initContainers:
+        - name: first-certificate
+          {{- include "sluice.certificateCopier" (dict "root" . "pause" "") | nindent 10 }}
+      {{- end }}
       containers:
         - name: sluice
           image: "{{ .Values.image.repository }}:{{ include "sluice.tag" . }}"
@@ -96,6 +105,11 @@ spec:
                 secretKeyRef:
                   name: {{ include "sluice.tokenSecret" . }}
                   key: token
+            {{- if include "sluice.followsToken" . }}
+            # The node and commands prefer the file, which follows the secret. The variable is for scripts.
+            - name: SLUICE_ADMIN_TOKEN_FILE
+              value: /etc/sluice/admin/token
+            {{- end }}
             - name: SLUICE_CLUSTER_SECRET_KEY
               value: /etc/sluice/secret/cluster.secret
             {{- if gt (int .Values.replicas) 1 }}
@@ -185,6 +199,7 @@ spec:
             - {name: data, mountPath: /var/lib/sluice}
             - {name: tmp, mountPath: /tmp}
             - {name: cluster-secret, mountPath: /etc/sluice/secret, readOnly: true}
+            - {name: admin-token, mountPath: /etc/sluice/admin, readOnly: true}
             {{- if $signOn.caSecretName }}
             - {name: provider-ca, mountPath: /etc/sluice/providers, readOnly: true}
             {{- end }}
@@ -193,16 +208,23 @@ spec:
             {{- end }}
             {{- if .Values.clusterTls.secretName }}
             # Of the secret, a node sees its own key only.
-            - {name: cluster-tls, mountPath: /etc/sluice/cluster/ca.pem, subPath: ca.pem, readOnly: true}
-            - {name: cluster-tls, mountPath: /etc/sluice/cluster/node.pem, subPathExpr: $(POD_NAME).pem, readOnly: true}
-            - {name: cluster-tls, mountPath: /etc/sluice/cluster/node.key, subPathExpr: $(POD_NAME).key, readOnly: true}
+            - {name: own-certificate, mountPath: /etc/sluice/cluster, readOnly: true}
             {{- end }}
+        {{- if .Values.clusterTls.secretName }}
+        - name: next-certificates
+          {{- include "sluice.certificateCopier" (dict "root" . "pause" "5") | nindent 10 }}
+        {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}
         - name: cluster-secret
           # A node refuses one that everybody may read.
           secret: {secretName: {{ include "sluice.clusterSecret" . }}, defaultMode: 0440}
+        - name: admin-token
+          secret:
+            secretName: {{ include "sluice.tokenSecret" . }}
+            defaultMode: 0440
+            items: [{key: token, path: token}]
         {{- with $signOn.caSecretName }}
         - name: provider-ca
           secret: {secretName: {{ . }}, items: [{key: ca.crt, path: ca.crt}]}
@@ -214,6 +236,8 @@ spec:
         {{- with .Values.clusterTls.secretName }}
         - name: cluster-tls
           secret: {secretName: {{ . }}}
+        - name: own-certificate
+          emptyDir: {medium: Memory, sizeLimit: 8Mi}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

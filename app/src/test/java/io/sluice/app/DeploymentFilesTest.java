@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,33 @@ class DeploymentFilesTest {
                         "metadata.labels['topology.kubernetes.io/zone']",
                         "topologyKey: topology.kubernetes.io/zone");
         assertThat(render("zoneLabel: ''")).doesNotContain("SLUICE_NODE_ZONE", "kubernetes.io/zone");
+    }
+
+    @Test
+    void nodesFollowTheTokensSecretUnlessTheirImageOrASettingPreventsIt() throws Exception {
+        for (String values : List.of("{}", "image: {tag: 0.10.0}", "image: {tag: latest}")) {
+            assertThat(render(values))
+                    .containsPattern("SLUICE_ADMIN_TOKEN_FILE\\s+value: /etc/sluice/admin/token")
+                    .contains("{name: admin-token, mountPath: /etc/sluice/admin, readOnly: true}");
+        }
+        for (String values : List.of("image: {tag: 0.5.0}", "image: {tag: 0.5}", "settings: {SLUICE_ADMIN_TOKEN: t}")) {
+            assertThat(render(values)).contains("SLUICE_ADMIN_TOKEN").doesNotContain("SLUICE_ADMIN_TOKEN_FILE");
+        }
+    }
+
+    @Test
+    void certificatesReachARunningNodeWhichSeesNoKeyOfAnother() throws Exception {
+        assertThat(render("{}")).doesNotContain("initContainers", "certificate");
+        String yaml = render("clusterTls: {secretName: nodes}");
+        int node = yaml.indexOf("- name: sluice\n");
+        int sidecar = yaml.indexOf("- name: next-certificates");
+
+        assertThat(yaml).doesNotContain("subPath:", "subPathExpr:");
+        assertThat(yaml.substring(0, node)).contains("initContainers", "/etc/sluice/cluster, $(POD_NAME), \"\"]");
+        assertThat(yaml.substring(node, sidecar))
+                .contains("{name: own-certificate, mountPath: /etc/sluice/cluster, readOnly: true}")
+                .doesNotContain("cluster-tls");
+        assertThat(yaml.substring(sidecar)).contains("/etc/sluice/cluster, $(POD_NAME), \"5\"]", "mv -T");
     }
 
     @Test
