@@ -49,7 +49,7 @@ final class Manual {
           SLUICE_HEAP    heap of the node (default: 512m)
 
         FILES
-          DATA/admin.token     the operator's token, made at the first start unless admin.token is set
+          DATA/admin.token     the operator's token, made at the first start without admin.token or admin.tokenFile
           DATA/cluster.secret  the secret that the nodes of a cluster share, unless cluster.secretKey names another file
 
         EXIT STATUS

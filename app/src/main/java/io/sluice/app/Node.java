@@ -5,10 +5,10 @@ import io.sluice.app.start.ClosingStack;
 import io.sluice.app.start.Lost;
 import io.sluice.app.start.Readiness;
 import io.sluice.app.start.StartRefused;
-import io.sluice.app.tls.CertificateWatch;
 import io.sluice.config.LoadedConfig;
 import io.sluice.gateway.Gateway;
 import io.sluice.tenantmanager.AdminDescriptionCache;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -25,7 +25,7 @@ final class Node {
     private final Readiness readiness;
     private final ClusterReports reports;
     private final Gateway gateway;
-    private final CertificateWatch certificate;
+    private final List<Runnable> reloads;
     private final ClosingStack parts;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -34,13 +34,13 @@ final class Node {
             Readiness readiness,
             ClusterReports reports,
             Gateway gateway,
-            CertificateWatch certificate,
+            List<Runnable> reloads,
             ClosingStack parts) {
         this.readyLine = readyLine;
         this.readiness = readiness;
         this.reports = reports;
         this.gateway = gateway;
-        this.certificate = certificate;
+        this.reloads = reloads;
         this.parts = parts;
     }
 
@@ -68,9 +68,9 @@ final class Node {
         return readyLine;
     }
 
-    /** Loads the certificate for clients again. Blocks. */
+    /** Loads the files of credentials again. Blocks. */
     void reload() {
-        certificate.reload();
+        reloads.forEach(Runnable::run);
     }
 
     /** Sends clients away, lets what is in flight finish, closes everything; whether all of it went in order. Once. */

@@ -12,7 +12,7 @@ import io.sluice.app.grid.Grid;
 import io.sluice.app.health.HealthEffects;
 import io.sluice.app.health.HealthSensors;
 import io.sluice.app.health.HealthWatch;
-import io.sluice.app.operator.AdminToken;
+import io.sluice.app.operator.AdminTokenSource;
 import io.sluice.app.operator.OperatorListener;
 import io.sluice.app.operator.OperatorRoutes;
 import io.sluice.app.operator.OtlpSpans;
@@ -65,7 +65,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -132,7 +131,7 @@ final class NodeStarter {
         MicrometerMeters registry = parts.add("meters", registry());
         ClusterSafety.check(config, registry);
         DataFolder data = openFolder();
-        AdminToken token = AdminToken.of(config.admin().token(), data.path());
+        AdminTokenSource admin = parts.add("admin tokens", AdminTokenSource.open(config.admin(), data.path()));
         ClusterKeys keys = ClusterSecret.read(config.cluster().secretKey(), data.path(), membership.isAlone());
         ReadableMeters meters = new ReadableMeters(registry);
         Vertx vertx = entry.startBus();
@@ -145,7 +144,8 @@ final class NodeStarter {
         ClusterOverview cluster = new ClusterOverview(config.node().id(), reports);
         TokenSource tokens = entry.tokens(vertx, meters, reports);
         TenantManager tenants = startTenants(
-                new TenantManagerEnvironment(logs, vertx, shards, cluster, meters, tokens, keys, heap()), token, data);
+                new TenantManagerEnvironment(logs, vertx, shards, cluster, meters, tokens, keys, heap()), admin, data);
+        reports.own().accepts(() -> admin.tokens().status(keys));
         reports.members(() -> tenants.clusterMap().members().size());
         reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
         ClusterMap map = entry.enterCluster(vertx, tenants, cluster, data, logs);
@@ -160,10 +160,9 @@ final class NodeStarter {
         shardsOpen.complete(RoutedShards.Open.of(
                 groups, config.groups(), () -> tenants.clusterMap().usableShards()));
         parts.add("usage records", tenants.recordUsage());
-        OperatorRoutes routes = startOperatorRoutes(vertx, tenants, registry);
-        OperatorListener.start(vertx, config.admin(), routes, certificate);
+        HttpRoutes http = startOperatorRoutes(vertx, tenants, registry, certificate, admin);
         entry.joinGrid(vertx, meters, reports);
-        Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, routes);
+        Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, http);
         certificate.serve(gateway);
         link.reportDeparturesTo(gateway.departures());
         watchHealth(logs, tenants, reports, cluster, gateway, meters);
@@ -174,9 +173,9 @@ final class NodeStarter {
             parts.add("balance", startBalance(vertx, logs, cluster));
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
-        Path folder = data.path().toAbsolutePath();
-        LOG.info("node {} serves on {}", config.node().id(), folder);
-        return new Node(endpoints.readyLine(data.path()), readiness, reports, gateway, certificate, parts);
+        LOG.info("node {} serves on {}", config.node().id(), data.path().toAbsolutePath());
+        List<Runnable> reloads = List.of(certificate::reload, admin::reload);
+        return new Node(endpoints.readyLine(data.path()), readiness, reports, gateway, reloads, parts);
     }
 
     private TenantLink link(TenantManager tenants, ReadableMeters meters) {
@@ -207,14 +206,21 @@ final class NodeStarter {
         return new LeaderBalance(vertx, logs, config.node().id(), calmMs, () -> cluster.balance(lostMs));
     }
 
-    private OperatorRoutes startOperatorRoutes(Vertx vertx, TenantManager tenants, MicrometerMeters registry)
+    /** Returns what the clients' HTTP port serves of them. */
+    private HttpRoutes startOperatorRoutes(
+            Vertx vertx,
+            TenantManager tenants,
+            MicrometerMeters registry,
+            CertificateWatch certificate,
+            AdminTokenSource source)
             throws IOException {
         Handler<HttpServerRequest> admin =
                 StartStep.await("the admin interface", tenants.adminRoutes(description))::handle;
         OperatorRoutes routes =
                 new OperatorRoutes(vertx, readiness, registry, tenants::admitsOperator, tenants::admits, admin);
         readiness.require("the listeners for clients are not open yet", listening::get);
-        return routes;
+        OperatorListener.start(vertx, config.admin(), routes, certificate);
+        return routes.atGateway(config.admin(), source.tokens())::handle;
     }
 
     private CertificateWatch watchCertificate(Vertx vertx, ReadableMeters meters) throws StartRefused {
@@ -320,12 +326,12 @@ final class NodeStarter {
                                 catchUp.isDone(shard.name(), shard.log().appliedIndex())));
     }
 
-    private TenantManager startTenants(TenantManagerEnvironment needed, AdminToken token, DataFolder data)
+    private TenantManager startTenants(TenantManagerEnvironment needed, AdminTokenSource admin, DataFolder data)
             throws IOException, StartRefused {
         TenantManager tenants = TenantManager.start(
                 needed,
                 new AdminSettings(
-                        token.reveal(),
+                        admin.tokens(),
                         config.admin().maxBodyBytes(),
                         config.admin().clientSecret(),
                         config.admin().providerCa(),
@@ -349,9 +355,8 @@ final class NodeStarter {
             TenantManager tenants,
             ClusterOverview cluster,
             ReadableMeters meters,
-            OperatorRoutes routes)
+            HttpRoutes http)
             throws IOException {
-        HttpRoutes http = routes.atGateway(config.admin())::handle;
         AdapterPorts ports = new AdapterPorts(config);
         List<GatewayProtocol> protocols =
                 new Adapters(config, tenants, cluster, clock, meters, vertx.eventBus()).protocols(ports);

@@ -22,7 +22,7 @@ public final class MisspeltVariables {
 
     /** A name like these may be a script's own, such as SLUICE_URI, so it is not refused. */
     private static final List<String> WARNED =
-            List.of("SLUICE_URL", "SLUICE_HEAP", "SLUICE_JAVA_OPTS", "SLUICE_CONFIG");
+            List.of("SLUICE_URL", "SLUICE_ADMIN_TOKEN_FILE", "SLUICE_HEAP", "SLUICE_JAVA_OPTS", "SLUICE_CONFIG");
 
     private MisspeltVariables() {}
 

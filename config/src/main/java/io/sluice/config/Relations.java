@@ -113,6 +113,7 @@ final class Relations {
         checkReadable("gateway.tls.cert", cert);
         checkReadable("gateway.tls.key", key);
         checkReadable("admin.providerCa", config.admin().providerCa());
+        checkReadable("admin.tokenFile", config.admin().tokenFile());
     }
 
     private void checkClusterTls() {

@@ -221,6 +221,12 @@ public record SluiceConfig(
 
             @Setting(
                     value = "",
+                    doc = "file with one or two admin tokens, one a line, read again every 5 s;"
+                            + " it replaces admin.token")
+            String tokenFile,
+
+            @Setting(
+                    value = "",
                     doc = "address of a listener of its own for the operator's paths; empty: served beside the"
                             + " clients' HTTP")
             String host,

@@ -118,7 +118,7 @@ public final class TenantManager implements AutoCloseable {
                 parts.shards(),
                 id -> admission.usage(id).storageBytes(),
                 keyUse);
-        this.access = new Access(settings.token(), control);
+        this.access = new Access(settings.tokens(), control);
         this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
         this.samples =
                 new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid, heap::warning);

@@ -6781,6 +6781,33 @@ components:
         leaving:
           description: The node that is being removed, or empty.
           type: string
+        adminTokens:
+          description: >-
+            The admin tokens of each node when it was last heard, in the order of its `admin.tokenFile`. Nodes before
+            version 0.6.0 are missing.
+          type: array
+          items:
+            $ref: "#/components/schemas/AdminTokenUse"
+    AdminTokenUse:
+      type: object
+      required: [node, fingerprint, acceptedSince, fileProblem]
+      properties:
+        node:
+          type: string
+        fingerprint:
+          description: The same for the same token on all nodes. It is keyed with the cluster's secret.
+          type: string
+        acceptedSince:
+          description: When the node started, or later found the token in its file.
+          type: string
+          format: date-time
+        lastUsed:
+          description: The last time since then at which a request with it ran at this node; null if none did.
+          type: [string, "null"]
+          format: date-time
+        fileProblem:
+          description: Why the node keeps this token although `admin.tokenFile` may say otherwise; or empty.
+          type: string
     Node:
       type: object
       required: [id, tcp, http, ws, alive]

@@ -8,6 +8,7 @@ import io.sluice.config.SluiceConfig;
 import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gatewaykafka.ReportedCluster;
 import io.sluice.gatewaykafka.spi.NodeBus;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.vertx.core.eventbus.EventBus;
@@ -99,6 +100,12 @@ public final class ClusterOverview implements ClusterView {
     public @Nullable String version(String node) {
         NodeReport report = reports.last().of(node);
         return report == null ? null : report.release();
+    }
+
+    @Override
+    public AdminTokenStatus adminTokens(String node) {
+        NodeReport report = reports.last().of(node);
+        return report == null ? AdminTokenStatus.UNKNOWN : report.adminTokens();
     }
 
     /** A node that never reported is taken to be like this one. */

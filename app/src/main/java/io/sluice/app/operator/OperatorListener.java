@@ -27,7 +27,7 @@ public final class OperatorListener {
     /** They use file descriptors of the reserve for the log. */
     private static final int MOST_CONNECTIONS = 64;
 
-    /** Those that have not shown the admin token, the oldest first. */
+    /** Those whose last request showed no operator's token, the oldest first. */
     private final Set<HttpConnection> strangers = new LinkedHashSet<>();
 
     private final Set<HttpConnection> members = new HashSet<>();
@@ -96,9 +96,18 @@ public final class OperatorListener {
         }
     }
 
+    private synchronized void distrust(HttpConnection connection) {
+        if (members.remove(connection)) {
+            strangers.add(connection);
+        }
+    }
+
+    /** A connection keeps its place only while its token is valid, or a removed token could lock the operator out. */
     private void serve(HttpServerRequest request) {
         if (routes.isFromOperator(request)) {
             trust(request.connection());
+        } else {
+            distrust(request.connection());
         }
         routes.all(request);
     }

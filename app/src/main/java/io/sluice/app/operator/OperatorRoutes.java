@@ -4,6 +4,7 @@ import io.sluice.app.start.Readiness;
 import io.sluice.config.SluiceConfig;
 import io.sluice.gateway.api.FailedLogins;
 import io.sluice.metrics.MicrometerMeters;
+import io.sluice.tenantmanager.api.AdminTokens;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -12,8 +13,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -128,12 +127,12 @@ public final class OperatorRoutes {
     }
 
     /** What the clients' HTTP port serves with these settings. */
-    public Handler<HttpServerRequest> atGateway(SluiceConfig.AdminSettings settings) {
+    public Handler<HttpServerRequest> atGateway(SluiceConfig.AdminSettings settings, AdminTokens adminTokens) {
         if (settings.host().isEmpty()) {
             return this::all;
         }
         return request -> {
-            if (!showsJwt(request, settings.token())) {
+            if (!showsJwt(request, adminTokens)) {
                 clients(request);
             } else if (Boolean.parseBoolean(settings.signOnAtGateway())) {
                 all(request);
@@ -150,15 +149,12 @@ public final class OperatorRoutes {
     }
 
     /** A configured admin token may look like a JWT. */
-    private static boolean showsJwt(HttpServerRequest request, String adminToken) {
+    private static boolean showsJwt(HttpServerRequest request, AdminTokens adminTokens) {
         String given = request.getHeader(HttpHeaders.AUTHORIZATION);
         String token = given != null && given.regionMatches(true, 0, "Bearer ", 0, 7)
                 ? given.substring(7).strip()
                 : "";
-        return new Credential.Key("", token).isToken()
-                && !MessageDigest.isEqual(
-                        token.getBytes(StandardCharsets.UTF_8),
-                        adminToken.strip().getBytes(StandardCharsets.UTF_8));
+        return new Credential.Key("", token).isToken() && !adminTokens.contains(token);
     }
 
     private void health(HttpServerRequest request) {

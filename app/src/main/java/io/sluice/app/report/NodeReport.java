@@ -2,6 +2,7 @@ package io.sluice.app.report;
 
 import io.sluice.app.start.KafkaAddresses;
 import io.sluice.log.api.health.Vitals;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -41,7 +42,8 @@ public record NodeReport(
         @Nullable Vitals vitals,
         String zone,
         KafkaAddresses kafka,
-        String version) {
+        String version,
+        AdminTokenStatus adminTokens) {
     /** What all releases that report no version call themselves. */
     private static final String UNREPORTED_VERSION = "0.1.0";
 
@@ -159,7 +161,10 @@ public record NodeReport(
         if (!version.isEmpty()) {
             json.put("version", version);
         }
-        // Without vitals, a zone, a version and optional ports, the report is exactly that of format 1.
+        if (!adminTokens.equals(AdminTokenStatus.UNKNOWN)) {
+            json.put("adminTokens", AdminTokenJson.write(adminTokens));
+        }
+        // Without the fields above and optional ports, the report is exactly that of format 1.
         return format0.isEmpty() ? json : json.put("format0", format0);
     }
 
@@ -181,7 +186,8 @@ public record NodeReport(
                 json.containsKey("vitals") ? Vitals.of(json.getJsonObject("vitals")) : null,
                 json.getString("zone", ""),
                 new KafkaAddresses(json.getString("kafka", ""), json.getString("kafkas", "")),
-                json.getString("version", ""));
+                json.getString("version", ""),
+                AdminTokenJson.read(json.getJsonObject("adminTokens")));
     }
 
     private static JsonObject loadToJson(Load load) {

@@ -10,6 +10,7 @@ import io.sluice.log.api.health.Vitals;
 import io.sluice.protocol.ReleaseVersion;
 import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,6 +32,7 @@ public final class OwnReport {
     private volatile boolean gridAnswers = true;
     private volatile int mostShards;
     private volatile String zone = "";
+    private volatile Supplier<AdminTokenStatus> adminTokens = () -> AdminTokenStatus.UNKNOWN;
 
     /** @param reserveBytes free disk below which this node says that it is short of it */
     OwnReport(String self, ClusterClock clock, LogNode logs, LedMembers members, long reserveBytes) {
@@ -56,6 +58,10 @@ public final class OwnReport {
 
     public void liesIn(String name) {
         zone = name;
+    }
+
+    public void accepts(Supplier<AdminTokenStatus> tokens) {
+        adminTokens = tokens;
     }
 
     public void fits(int shardCount) {
@@ -108,7 +114,8 @@ public final class OwnReport {
                 vitals,
                 zone,
                 bound == null ? KafkaAddresses.NONE : bound.kafka(),
-                ReleaseVersion.NUMBER);
+                ReleaseVersion.NUMBER,
+                adminTokens.get());
     }
 
     private NodeReport.Replica replica(ShardStatus status) {

@@ -3,6 +3,7 @@ package io.sluice.app.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.KafkaAddresses;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -38,7 +39,8 @@ class GoldenReportTest {
                 null,
                 "",
                 KafkaAddresses.NONE,
-                version);
+                version,
+                AdminTokenStatus.UNKNOWN);
 
         assertThat(new JsonObject(report.toJson().encode())).isEqualTo(golden);
         assertThat(NodeReport.of(golden)).isEqualTo(report);

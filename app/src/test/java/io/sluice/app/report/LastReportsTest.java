@@ -3,6 +3,7 @@ package io.sluice.app.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.KafkaAddresses;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,8 @@ class LastReportsTest {
                 null,
                 "",
                 KafkaAddresses.NONE,
-                "");
+                "",
+                AdminTokenStatus.UNKNOWN);
     }
 
     @Test

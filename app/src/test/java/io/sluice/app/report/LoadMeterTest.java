@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.KafkaAddresses;
 import io.sluice.metrics.MicrometerMeters;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +62,8 @@ class LoadMeterTest {
                 null,
                 "",
                 new KafkaAddresses("h:2", "h:3"),
-                "0.5.0");
+                "0.5.0",
+                new AdminTokenStatus(List.of(new AdminTokenStatus.Token("ab", 1, 2)), "the file is empty"));
         assertThat(NodeReport.of(new JsonObject(report.toJson().encode()))).isEqualTo(report);
         assertThat(NodeReport.of(new JsonObject().putNull("load")).load()).isNull();
     }

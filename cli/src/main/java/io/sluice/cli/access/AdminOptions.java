@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
 /** How to reach the admin interface, and how to print what it answers. */
 public final class AdminOptions {
     private static final String DEFAULT_SERVER = "http://127.0.0.1:7611";
+    private static final String FILE_VARIABLE = "SLUICE_ADMIN_TOKEN_FILE";
 
     @Option(
             names = "--server",
@@ -34,7 +35,8 @@ public final class AdminOptions {
     @Option(
             names = "--admin-token",
             paramLabel = "TOKEN",
-            description = "the operator's token; else SLUICE_ADMIN_TOKEN, else the context's, else DATA/admin.token")
+            description = "the operator's token; else the first in SLUICE_ADMIN_TOKEN_FILE, else SLUICE_ADMIN_TOKEN,"
+                    + " else the context's, else DATA/admin.token")
     private @Nullable String token;
 
     @Option(
@@ -182,9 +184,7 @@ public final class AdminOptions {
     }
 
     private @Nullable String findToken(String address) {
-        String found = data != null && token == null
-                ? null
-                : context.find(Setting.ADMIN_TOKEN, token, Setting.SERVER, address);
+        String found = data != null && token == null ? null : givenToken(address);
         if (found != null) {
             return found;
         }
@@ -195,6 +195,36 @@ public final class AdminOptions {
         } catch (IOException e) {
             throw new CliException("the admin token cannot be read: " + e.getMessage());
         }
+    }
+
+    /** As for a node, the file goes over the variable, which cannot follow a rotation. Of two tokens, the first. */
+    private @Nullable String givenToken(String address) {
+        String file =
+                token == null ? environment().getOrDefault(FILE_VARIABLE, "").strip() : "";
+        String text = file.isEmpty() ? context.find(Setting.ADMIN_TOKEN, token, Setting.SERVER, address) : read(file);
+        if (text == null) {
+            return null;
+        }
+        // A token alone may begin like a comment.
+        List<String> lines = text.strip().lines().map(String::strip).toList();
+        return lines.stream()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .findFirst()
+                .orElse(lines.get(0));
+    }
+
+    private static String read(String file) {
+        String problem = "is empty";
+        try {
+            String text = TextFiles.read(Path.of(file));
+            if (!text.isBlank()) {
+                return text;
+            }
+        } catch (IOException e) {
+            problem = e instanceof FileSystemException ? "cannot be read" : "cannot be read (" + e.getMessage() + ")";
+        }
+        throw new CliException(
+                FILE_VARIABLE + " names " + file + ", which " + problem + ": correct the file, or unset the variable");
     }
 
     public Map<String, String> environment() {

@@ -72,6 +72,14 @@ public final class ClusterKeys {
                 .toList();
     }
 
+    /** Names another secret. Without the first key, the result tells nothing of it, however weak it is. */
+    public String fingerprint(String secret) {
+        SecretKeySpec first = keys.get(0);
+        byte[] own = mac(first, "fingerprint".getBytes(StandardCharsets.US_ASCII));
+        byte[] result = mac(new SecretKeySpec(own, first.getAlgorithm()), secret.getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(result, 0, ID_BYTES);
+    }
+
     /** Encrypts and authenticates; the result is 28 bytes longer, and another one each time. */
     public byte[] seal(String purpose, long tenantId, byte[] plain) {
         byte[] nonce = new byte[NONCE_BYTES];

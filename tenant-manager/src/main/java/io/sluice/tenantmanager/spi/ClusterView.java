@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.spi;
 
 import io.sluice.config.LogSettings;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,11 @@ public interface ClusterView {
     /** The version of the release that a node ran when it was last heard; null if it never was. */
     default @Nullable String version(String node) {
         return null;
+    }
+
+    /** What a node said of its admin tokens when it was last heard. */
+    default AdminTokenStatus adminTokens(String node) {
+        return AdminTokenStatus.UNKNOWN;
     }
 
     /** How many data shards fit the heap of a node. */

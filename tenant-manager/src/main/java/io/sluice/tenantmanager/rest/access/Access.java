@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.access;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.AdminTokens;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
@@ -8,10 +9,11 @@ import io.sluice.tenantmanager.identity.LoginRefused;
 import io.sluice.tenantmanager.rest.request.Caller;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Handler;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,13 +28,12 @@ public final class Access implements Handler<RoutingContext> {
     private static final String BASIC = "basic ";
     private static final Pattern TENANT_PATH = Pattern.compile("/v1/tenants/([^/]+)");
 
-    private final byte[] token;
+    private final AdminTokens adminTokens;
     private final Directory directory;
     private final BearerTokens bearers;
 
-    /** @param adminToken the operator's */
-    public Access(String adminToken, ControlService control) {
-        this.token = adminToken.getBytes(StandardCharsets.UTF_8);
+    public Access(AdminTokens adminTokens, ControlService control) {
+        this.adminTokens = adminTokens;
         this.directory = control.directory();
         this.bearers = new BearerTokens(control.state(), control.directory(), control::nowMs);
     }
@@ -60,12 +61,29 @@ public final class Access implements Handler<RoutingContext> {
             found.problem().send(ctx);
         } else if (found.caller() != null) {
             found.caller().put(ctx);
+            if (found.adminToken() != null) {
+                endWithToken(ctx, found.adminToken());
+            }
             ctx.next();
         }
     }
 
-    /** Who it is, or what is wrong. */
-    private record Found(@Nullable Caller caller, @Nullable Problem problem) {
+    /** An export, or a body that arrives slowly, would otherwise go on after its token was removed. */
+    private void endWithToken(RoutingContext ctx, String token) {
+        HttpConnection connection = ctx.request().connection();
+        Runnable release = adminTokens.hold(token, () -> VertxSockets.abort(VertxSockets.channel(connection)));
+        ctx.addEndHandler(ended -> release.run());
+    }
+
+    /** Who it is, or what is wrong. @param adminToken the one that the caller showed, if any */
+    private record Found(
+            @Nullable Caller caller,
+            @Nullable Problem problem,
+            @Nullable String adminToken) {
+        Found(@Nullable Caller caller, @Nullable Problem problem) {
+            this(caller, problem, null);
+        }
+
         static Found of(Problem problem) {
             return new Found(null, problem);
         }
@@ -79,8 +97,8 @@ public final class Access implements Handler<RoutingContext> {
         String value = header == null ? "" : header + " ";
         boolean bearer = value.regionMatches(true, 0, BEARER, 0, BEARER.length());
         String given = bearer ? value.substring(BEARER.length()).strip() : "";
-        if (MessageDigest.isEqual(token, given.getBytes(StandardCharsets.UTF_8)) && bearer) {
-            return new Found(Caller.OPERATOR, null);
+        if (adminTokens.use(given)) {
+            return new Found(Caller.OPERATOR, null, given);
         } else if (!bearer) {
             return unauthenticated("send Authorization: Bearer TOKEN with the admin token (SLUICE_ADMIN_TOKEN, or"
                     + " DATA/admin.token), or as a tenant its name and key as user and password");

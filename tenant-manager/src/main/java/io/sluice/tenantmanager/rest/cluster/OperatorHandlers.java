@@ -103,7 +103,8 @@ public final class OperatorHandlers {
                                 survey.finding()
                                         .map(found -> found.title() + ". " + found.detail())
                                         .orElse(""))
-                        .put("leaving", state.cluster().leaving()));
+                        .put("leaving", state.cluster().leaving())
+                        .put("adminTokens", AdminTokenViews.of(cluster)));
     }
 
     private JsonObject nodeWithLoad(ClusterView.Node node) {

@@ -1,0 +1,109 @@
+package io.sluice.app.operator;
+
+import io.sluice.app.folder.StoredSecret;
+import io.sluice.app.start.StartRefused;
+import io.sluice.config.SluiceConfig.AdminSettings;
+import io.sluice.config.TextFiles;
+import io.sluice.tenantmanager.api.AdminTokens;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the admin tokens of this node, and follows the changes of {@code admin.tokenFile}.
+ *
+ * <p><em>Invariants:</em> a file that fails the check never replaces the tokens in use. Safe for any thread.
+ */
+public final class AdminTokenSource implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminTokenSource.class);
+    /** Contents are compared: Kubernetes exchanges links, which a watch on a file misses. */
+    private static final long EVERY_S = 5;
+
+    private final @Nullable Path file;
+    private final AdminTokens tokens;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "admin-tokens"));
+
+    // Guarded by this.
+    private List<String> inUse;
+    private String lastProblem = "";
+
+    private AdminTokenSource(@Nullable Path file, List<String> first) {
+        this.file = file;
+        this.inUse = first;
+        this.tokens = new AdminTokens(first, System::currentTimeMillis);
+    }
+
+    /**
+     * Takes {@code admin.tokenFile}, else {@code admin.token}, else the data folder's token, which is made if need be.
+     *
+     * @throws StartRefused when {@code admin.tokenFile} cannot be used
+     */
+    public static AdminTokenSource open(AdminSettings settings, Path data) throws IOException, StartRefused {
+        String configured = settings.token().strip();
+        if (settings.tokenFile().isEmpty()) {
+            return new AdminTokenSource(null, List.of(settings.token().isEmpty() ? stored(data) : configured));
+        }
+        Path file = Path.of(settings.tokenFile());
+        AdminTokenSource source;
+        try {
+            source = new AdminTokenSource(file, AdminTokenFile.read(file, List.of(configured)));
+        } catch (IOException e) {
+            throw new StartRefused("admin.tokenFile: " + e.getMessage());
+        }
+        LOG.info("the admin tokens are those in {}; admin.token and DATA/admin.token do not count", file);
+        var unused = source.timer.scheduleWithFixedDelay(() -> source.load(false), EVERY_S, EVERY_S, TimeUnit.SECONDS);
+        return source;
+    }
+
+    private static String stored(Path data) throws IOException {
+        Path file = data.resolve("admin.token");
+        StoredSecret.provide(file, "sla_");
+        return TextFiles.read(file).strip();
+    }
+
+    public AdminTokens tokens() {
+        return tokens;
+    }
+
+    /** Loads {@code admin.tokenFile} now if it is set, and logs the result. Blocks. */
+    public void reload() {
+        load(true);
+    }
+
+    private synchronized void load(boolean asked) {
+        if (file == null) {
+            return;
+        }
+        try {
+            List<String> found = AdminTokenFile.read(file, inUse);
+            if (asked || !found.equals(inUse) || !lastProblem.isEmpty()) {
+                long addedCount =
+                        found.stream().filter(each -> !inUse.contains(each)).count();
+                long removedCount = inUse.size() + addedCount - found.size();
+                tokens.replace(found);
+                inUse = found;
+                LOG.info("loaded admin.tokenFile: {} token(s) added, {} removed", addedCount, removedCount);
+            }
+            lastProblem = "";
+        } catch (IOException | RuntimeException e) {
+            String problem = String.valueOf(e.getMessage());
+            if (asked || !problem.equals(lastProblem)) {
+                LOG.warn("admin.tokenFile: {}. The tokens in use stay valid", problem);
+            }
+            tokens.keepBecause(problem);
+            lastProblem = problem;
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,30 @@
+package io.sluice.tenantmanager.rest.cluster;
+
+import io.sluice.tenantmanager.api.AdminTokenStatus;
+import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.spi.ClusterView;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+
+/** The admin tokens of all nodes, as these last reported them. */
+final class AdminTokenViews {
+    private AdminTokenViews() {}
+
+    /** One row for each token of each node. */
+    static JsonArray of(ClusterView cluster) {
+        JsonArray rows = new JsonArray();
+        for (ClusterView.Node node : cluster.nodes()) {
+            AdminTokenStatus status = cluster.adminTokens(node.id());
+            for (AdminTokenStatus.Token token : status.tokens()) {
+                boolean used = token.lastUsedMs() != AdminTokenStatus.NEVER;
+                rows.add(new JsonObject()
+                        .put("node", node.id())
+                        .put("fingerprint", token.fingerprint())
+                        .put("acceptedSince", Views.time(token.sinceMs()))
+                        .put("lastUsed", used ? Views.time(token.lastUsedMs()) : null)
+                        .put("fileProblem", status.problem()));
+            }
+        }
+        return rows;
+    }
+}
