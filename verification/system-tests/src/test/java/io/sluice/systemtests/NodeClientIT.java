@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(SluiceExtension.class)
 class NodeClientIT {
     @ParameterizedTest
-    @CsvSource({"arguments, 5", "handlers, 7", "closing, 21", "waiting, 1", "long-job, 2", "held, 0"})
+    @CsvSource({"arguments, 5", "handlers, 7", "closing, 23", "waiting, 1", "long-job, 2", "held, 0"})
     void theScriptEndsByItself(String name, int queueCount, Tenant tenant) throws Exception {
         Language.NODE.assumeInstalled();
         tenant.createQueue("g/dead");
