@@ -68,7 +68,7 @@ final class Node {
         return readyLine;
     }
 
-    /** Loads the certificates for clients and for other nodes again. Blocks. */
+    /** Loads the files of credentials again. Blocks. */
     void reload() {
         reloads.forEach(Runnable::run);
     }

@@ -6837,6 +6837,13 @@ components:
           type: array
           items:
             type: string
+        adminTokens:
+          description: >-
+            The admin tokens of each node when it was last heard, in the order of its `admin.tokenFile`. Nodes before
+            version 0.6.0 are missing.
+          type: array
+          items:
+            $ref: "#/components/schemas/AdminTokenUse"
     NodeCertificate:
       type: object
       required: [node, fingerprint, notAfter, gridTls, caCount, revokedCount]
@@ -6847,8 +6854,9 @@ components:
           description: The SHA-256 of the certificate's public key, in hex.
           type: string
         notAfter:
-          description: When the certificate expires, as in 2028-02-02T10:00:00Z.
+          description: When the certificate expires.
           type: string
+          format: date-time
         gridTls:
           description: Whether the grid's port requires a node's certificate. It does from format version 6 on.
           type: boolean
@@ -6858,6 +6866,26 @@ components:
         revokedCount:
           description: How many of the revoked certificates this node refuses already.
           type: integer
+    AdminTokenUse:
+      type: object
+      required: [node, fingerprint, acceptedSince, fileProblem]
+      properties:
+        node:
+          type: string
+        fingerprint:
+          description: The same for the same token on all nodes. It is keyed with the cluster's secret.
+          type: string
+        acceptedSince:
+          description: When the node started, or later found the token in its file.
+          type: string
+          format: date-time
+        lastUsed:
+          description: The last time since then at which a request with it ran at this node; null if none did.
+          type: [string, "null"]
+          format: date-time
+        fileProblem:
+          description: Why the node keeps this token although `admin.tokenFile` may say otherwise; or empty.
+          type: string
     Node:
       type: object
       required: [id, tcp, http, ws, alive]

@@ -3,6 +3,7 @@ package io.sluice.app.report;
 import io.sluice.app.start.KafkaAddresses;
 import io.sluice.log.api.health.Vitals;
 import io.sluice.tenantmanager.spi.ClusterView.Certificate;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -44,6 +45,7 @@ public record NodeReport(
         String zone,
         KafkaAddresses kafka,
         String version,
+        AdminTokenStatus adminTokens,
         @Nullable Certificate certificate) {
     /** What all releases that report no version call themselves. */
     private static final String UNREPORTED_VERSION = "0.1.0";
@@ -165,7 +167,10 @@ public record NodeReport(
         if (certificate != null) {
             json.put("certificate", certificateToJson(certificate));
         }
-        // Without vitals, a zone, a version and optional ports, the report is exactly that of format 1.
+        if (!adminTokens.equals(AdminTokenStatus.UNKNOWN)) {
+            json.put("adminTokens", AdminTokenJson.write(adminTokens));
+        }
+        // Without the fields above and optional ports, the report is exactly that of format 1.
         return format0.isEmpty() ? json : json.put("format0", format0);
     }
 
@@ -188,6 +193,7 @@ public record NodeReport(
                 json.getString("zone", ""),
                 new KafkaAddresses(json.getString("kafka", ""), json.getString("kafkas", "")),
                 json.getString("version", ""),
+                AdminTokenJson.read(json.getJsonObject("adminTokens")),
                 certificateOf(json.getJsonObject("certificate")));
     }
 

@@ -11,6 +11,7 @@ import io.sluice.protocol.ReleaseVersion;
 import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Certificate;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,6 +34,7 @@ public final class OwnReport {
     private volatile boolean gridAnswers = true;
     private volatile int mostShards;
     private volatile String zone = "";
+    private volatile Supplier<AdminTokenStatus> adminTokens = () -> AdminTokenStatus.UNKNOWN;
 
     /** @param reserveBytes free disk below which this node says that it is short of it */
     OwnReport(String self, ClusterClock clock, LogNode logs, LedMembers members, long reserveBytes) {
@@ -62,6 +64,10 @@ public final class OwnReport {
 
     public void liesIn(String name) {
         zone = name;
+    }
+
+    public void accepts(Supplier<AdminTokenStatus> tokens) {
+        adminTokens = tokens;
     }
 
     public void fits(int shardCount) {
@@ -115,6 +121,7 @@ public final class OwnReport {
                 zone,
                 bound == null ? KafkaAddresses.NONE : bound.kafka(),
                 ReleaseVersion.NUMBER,
+                adminTokens.get(),
                 certificate == null ? null : certificate.get());
     }
 

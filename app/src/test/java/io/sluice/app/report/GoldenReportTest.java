@@ -3,6 +3,7 @@ package io.sluice.app.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.KafkaAddresses;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -39,6 +40,7 @@ class GoldenReportTest {
                 "",
                 KafkaAddresses.NONE,
                 version,
+                AdminTokenStatus.UNKNOWN,
                 null);
 
         assertThat(new JsonObject(report.toJson().encode())).isEqualTo(golden);

@@ -3,6 +3,7 @@ package io.sluice.app.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.KafkaAddresses;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ class LastReportsTest {
                 "",
                 KafkaAddresses.NONE,
                 "",
+                AdminTokenStatus.UNKNOWN,
                 null);
     }
 

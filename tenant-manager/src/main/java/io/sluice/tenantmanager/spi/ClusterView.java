@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.spi;
 
 import io.sluice.config.LogSettings;
+import io.sluice.tenantmanager.api.AdminTokenStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,11 @@ public interface ClusterView {
     /** The certificate that a node used when it was last heard; null without TLS, and for earlier releases. */
     default @Nullable Certificate certificate(String node) {
         return null;
+    }
+
+    /** What a node said of its admin tokens when it was last heard. */
+    default AdminTokenStatus adminTokens(String node) {
+        return AdminTokenStatus.UNKNOWN;
     }
 
     /** How many data shards fit the heap of a node. */
