@@ -2,8 +2,8 @@ package io.sluice.app.report;
 
 import io.sluice.app.start.KafkaAddresses;
 import io.sluice.log.api.health.Vitals;
-import io.sluice.tenantmanager.spi.ClusterView.Certificate;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
+import io.sluice.tenantmanager.spi.ClusterView.Certificate;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -31,7 +31,7 @@ class ClusterCredentialsIT {
     private Load load;
 
     @Test
-    void anUpgradeANewCaAndARevocationLoseNoMessage() throws Exception {
+    void anUpgradeANewCaANewTokenAndARevocationLoseNoMessage() throws Exception {
         files = NodeCertificates.make(dir.resolve("first"));
         int format = OldRelease.testedFormat();
         LocalCluster nodes = OldRelease.ofFormat(format).start(TestCluster.SIZE, dir.resolve("data"), files.flags());
@@ -39,19 +39,22 @@ class ClusterCredentialsIT {
                 Load running = Load.of(started, "shop")) {
             cluster = started;
             load = running.consumeOn(1).produceOn(0).passes(MESSAGES);
-            upgrade();
+            Path tokens = Files.writeString(dir.resolve("tokens"), nodes.node(0).adminToken());
+            upgrade(tokens);
             List<LocalNode> upgraded = nodes.nodes();
             NodeCertificates second = changeTheCa();
+            changeTheToken(tokens);
             revokeTheThirdNode(second);
             load.finish("changes of credentials");
             assertThat(upgraded).allMatch(LocalNode::alive);
         }
     }
 
-    private void upgrade() throws Exception {
+    private void upgrade(Path tokens) throws Exception {
         for (int node : ALL) {
             assertThat(cluster.local().stop(node)).isZero();
-            cluster.local().start(node, OldRelease::present);
+            cluster.local()
+                    .start(node, spec -> OldRelease.present(spec).withFlags(List.of("--admin-token-file=" + tokens)));
             cluster.awaitServing(node);
             load.passes(MESSAGES);
             awaitGrid(node, 3);
@@ -82,6 +85,24 @@ class ClusterCredentialsIT {
         load.passes(MESSAGES);
         ALL.forEach(node -> awaitGrid(node, 3));
         return second;
+    }
+
+    private void changeTheToken(Path tokens) throws IOException {
+        String next = "the-next-token-of-this-test";
+        Files.writeString(tokens, cluster.node(0).adminToken() + "\n" + next);
+        awaitTokensOfEachNode(2);
+        for (int node : ALL) {
+            Files.writeString(cluster.node(node).data().resolve("admin.token"), next);
+        }
+        Files.writeString(tokens, next);
+        awaitTokensOfEachNode(1);
+        load.passes(MESSAGES);
+    }
+
+    private void awaitTokensOfEachNode(int count) {
+        Eventually.holds(
+                () -> view(0).getJsonArray("adminTokens").size() == count * ALL.size(),
+                () -> "not " + count + " tokens on each node: " + view(0));
     }
 
     private void revokeTheThirdNode(NodeCertificates second) throws Exception {

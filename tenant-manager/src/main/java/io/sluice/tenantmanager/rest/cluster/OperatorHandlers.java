@@ -101,7 +101,8 @@ public final class OperatorHandlers {
                         survey.finding()
                                 .map(found -> found.title() + ". " + found.detail())
                                 .orElse(""))
-                .put("leaving", state.cluster().leaving()).put("adminTokens", AdminTokenViews.of(cluster));
+                .put("leaving", state.cluster().leaving())
+                .put("adminTokens", AdminTokenViews.of(cluster));
         request.answer(200, CertificateHandlers.addTo(view, state, cluster));
     }
 
