@@ -1,5 +1,6 @@
 package io.sluice.app;
 
+import java.nio.file.Path;
 import io.sluice.app.cluster.ClusterEntry;
 import io.sluice.app.cluster.ClusterOverview;
 import io.sluice.app.cluster.ClusterSecurity;

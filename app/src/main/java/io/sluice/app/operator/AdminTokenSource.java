@@ -53,13 +53,19 @@ public final class AdminTokenSource implements AutoCloseable {
         Path file = Path.of(settings.tokenFile());
         AdminTokenSource source;
         try {
-            source = new AdminTokenSource(file, AdminTokenFile.read(file, List.of(configured)));
+            source = new AdminTokenSource(file, AdminTokenFile.read(file, tokensIn(configured)));
         } catch (IOException e) {
             throw new StartRefused("admin.tokenFile: " + e.getMessage());
         }
         LOG.info("the admin tokens are those in {}; admin.token and DATA/admin.token do not count", file);
         var unused = source.timer.scheduleWithFixedDelay(() -> source.load(false), EVERY_S, EVERY_S, TimeUnit.SECONDS);
         return source;
+    }
+
+    /** In the Helm chart, {@code admin.token} is the whole file. During a rotation it has several lines. */
+    private static List<String> tokensIn(String configured) {
+        List<String> lines = configured.lines().map(String::strip).toList();
+        return lines.size() == 1 ? lines : lines.stream().filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
     }
 
     private static String stored(Path data) throws IOException {

@@ -1,5 +1,6 @@
 package io.sluice.app.tls;
 
+import io.sluice.app.folder.PeerTrustFile.GridPort;
 import io.sluice.app.folder.PeerTrustFile;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
@@ -53,7 +54,7 @@ public final class ClusterTls {
     private final PeerConnections connections = new PeerConnections();
     private final PeerRefusals busRefusals;
     private final PeerRefusals gridRefusals;
-    private volatile boolean plainGrid;
+    private volatile GridPort gridPort;
 
     /** @throws StartRefused when the files cannot serve this node */
     public ClusterTls(ClusterTlsSettings files, String nodeId, PeerTrustFile decided, Meters meters)
@@ -63,7 +64,7 @@ public final class ClusterTls {
         NodeCredentials credentials = read(decided.revoked());
         this.keys = new NodeKeyManager(credentials);
         this.trust = new NodeTrustManager(credentials.trust(), decided.revoked());
-        this.plainGrid = decided.plainGrid();
+        this.gridPort = decided.grid();
         this.busRefusals = new PeerRefusals(meters, "bus");
         this.gridRefusals = new PeerRefusals(meters, "grid");
         try {
@@ -116,12 +117,12 @@ public final class ClusterTls {
     }
 
     PeerTrustFile decided() {
-        return new PeerTrustFile(trust.revoked(), plainGrid);
+        return new PeerTrustFile(trust.revoked(), gridPort);
     }
 
     void follow(PeerTrustFile decided) {
         trust.revoke(decided.revoked());
-        plainGrid = decided.plainGrid();
+        gridPort = decided.grid();
     }
 
     /** Closes the connections that the current certificates no longer cover. */
@@ -159,6 +160,7 @@ public final class ClusterTls {
     /** Completes when a bus that was started with {@link #secure(EventBusOptions)} accepts the other nodes. */
     public Future<?> takeOverBus(Vertx vertx) {
         watch(() -> VertxTls.busConnections(vertx));
+        VertxTls.limitHandshakes(VertxTls.busServer(vertx), caller -> busRefusals.refused(caller, HandshakeFailure.CROWDED));
         return VertxTls.secureBus(vertx, server(), client(), failure -> {
             if (HandshakeFailure.isOne(failure)) {
                 busRefusals.refused("a caller", HandshakeFailure.describe(failure));
@@ -199,7 +201,7 @@ public final class ClusterTls {
 
     /** Whether the grid dials without TLS and accepts callers without it, for the nodes of an earlier release. */
     public boolean allowsPlainGrid() {
-        return plainGrid;
+        return gridPort == GridPort.OPEN;
     }
 
     public PeerRefusals gridRefusals() {

@@ -60,9 +60,8 @@ public final class ClusterTlsWatch implements AutoCloseable {
     public static ClusterTlsWatch start(SluiceConfig config, DataFolder data, Meters meters)
             throws StartRefused, IOException {
         PeerTrustFile stored = PeerTrustFile.read(data.path());
-        boolean hasPeers = config.cluster().members().size() > 1;
-        boolean upgrades = hasPeers && !FormatFeature.GRID_TLS.isIn(data.formerFormat());
-        PeerTrustFile first = new PeerTrustFile(stored.revoked(), stored.plainGrid() || upgrades);
+        int nodeCount = config.cluster().members().size();
+        PeerTrustFile first = new PeerTrustFile(stored.revoked(), GridPortRule.atStart(stored.grid(), data.formerFormat(), nodeCount));
         if (!first.equals(stored)) {
             first.write(data.path());
         }
@@ -108,10 +107,11 @@ public final class ClusterTlsWatch implements AutoCloseable {
 
     private synchronized void tick() {
         try {
+            boolean upToDate = entered;
             PeerTrustFile before = tls.decided();
             Set<String> all = new HashSet<>(before.revoked());
             all.addAll(revoked.get());
-            PeerTrustFile now = new PeerTrustFile(all, needsPlainGrid(before.plainGrid()));
+            PeerTrustFile now = new PeerTrustFile(all, GridPortRule.next(before.grid(), map.get(), tls.nodeId(), upToDate));
             tls.follow(now);
             logChange(before, now);
             tls.sweep();
@@ -123,25 +123,6 @@ public final class ClusterTlsWatch implements AutoCloseable {
             }
             failing = true;
         }
-    }
-
-    /** A member that has never started has the version 0. It must not open the port of a new cluster. */
-    private boolean needsPlainGrid(boolean before) {
-        ClusterMap now = map.get();
-        if (FormatFeature.GRID_TLS.isIn(now.version()) || now.members().size() == 1) {
-            return false;
-        }
-        boolean hasEarlierRelease = now.members().stream()
-                .anyMatch(member -> member.version() > 0 && !FormatFeature.GRID_TLS.isIn(member.version()));
-        return before || (hasEarlierRelease && (entered || isBeingAdded(now)));
-    }
-
-    /** Such a node needs the grid in order to enter, and the version cannot rise before it has entered. */
-    private boolean isBeingAdded(ClusterMap now) {
-        return now.members().stream()
-                .anyMatch(member -> member.id().equals(tls.nodeId())
-                        && member.version() == 0
-                        && !member.host().isEmpty());
     }
 
     private void logChange(PeerTrustFile before, PeerTrustFile now) {

@@ -1,5 +1,9 @@
 package io.sluice.app.tls;
 
+import java.security.GeneralSecurityException;
+import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Arrays;
 import io.sluice.config.KeyFingerprint;
 import io.sluice.log.api.NodeCertificate;
 import java.net.Socket;
@@ -41,22 +45,39 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        refuseRevoked(chain[0]);
+        refuseRevoked(chain);
         authorities.checkClientTrusted(chain, authType);
         requireNode(chain[0]);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        refuseRevoked(chain[0]);
+        refuseRevoked(chain);
         authorities.checkServerTrusted(chain, authType);
         requireNode(chain[0]);
     }
 
-    private void refuseRevoked(X509Certificate certificate) throws CertificateException {
-        String fingerprint = KeyFingerprint.of(certificate);
-        if (revoked.contains(fingerprint)) {
-            throw new CertificateException("its certificate is revoked (fingerprint " + fingerprint + ")");
+    /** A node's certificate may be a CA too, as a self-signed one often is. Its key must not sign a way back in. */
+    private void refuseRevoked(X509Certificate[] chain) throws CertificateException {
+        Stream<X509Certificate> signers = Arrays.stream(authorities.getAcceptedIssuers())
+                .filter(anchor -> isRevoked(anchor) && Arrays.stream(chain).anyMatch(link -> hasSigned(anchor, link)));
+        Optional<X509Certificate> found = Stream.concat(Arrays.stream(chain).filter(this::isRevoked), signers).findFirst();
+        if (found.isPresent()) {
+            throw new CertificateException("its certificate is revoked (fingerprint " + KeyFingerprint.of(found.get()) + ")");
+        }
+    }
+
+    /** Only the keys of nodes count. The fingerprint of a CA would cut all nodes off, for good. */
+    private boolean isRevoked(X509Certificate certificate) {
+        return revoked.contains(KeyFingerprint.of(certificate)) && !NodeCertificate.nodeId(certificate).isEmpty();
+    }
+
+    private static boolean hasSigned(X509Certificate signer, X509Certificate certificate) {
+        try {
+            certificate.verify(signer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException another) {
+            return false;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.app.tls;
 
+import java.security.cert.CertificateNotYetValidException;
 import io.sluice.log.api.HandshakeFailure;
 import io.sluice.log.api.NodeCertificate;
 import io.sluice.vertxaccess.TlsConnection;
@@ -66,14 +67,14 @@ final class PeerConnections {
         return found;
     }
 
-    /** Empty for a certificate that has only expired: closing its connections would turn a lapse into an outage. */
-    private static String distrust(NodeTrustManager trust, X509Certificate[] chain) {
+    /** Empty if only the dates are wrong: a missed renewal or a wrong clock must not close connections. */
+    static String distrust(NodeTrustManager trust, X509Certificate[] chain) {
         try {
             trust.checkClientTrusted(chain, NodeTrustManager.TLS_13_AUTH_TYPE);
             return "";
         } catch (CertificateException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-                if (cause instanceof CertificateExpiredException) {
+                if (cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException) {
                     return "";
                 }
             }

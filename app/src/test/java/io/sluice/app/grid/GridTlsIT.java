@@ -170,19 +170,29 @@ final class GridTlsIT {
     @Test
     void aCrowdOfSilentOrBrokenCallersKeepsNoNodeOut() throws Exception {
         start(0).grid();
-        Random random = new Random(11);
+        SSLContext node = ours.caller(ours.issue("n2"));
         List<Socket> crowd = new ArrayList<>();
-        for (int i = 0; i < 400; i++) {
-            crowd.add(dial(null, ports.get(1)));
-            if (i % 4 == 0) {
-                byte[] record = new byte[1 + random.nextInt(4_000)];
-                random.nextBytes(record);
-                record[0] = 22;
-                crowd.get(i).getOutputStream().write(record);
+        for (int port : ports.subList(0, 2)) {
+            for (int i = 0; i < 400; i++) {
+                crowd.add(dial(null, port));
+            }
+            try (SSLSocket socket = (SSLSocket) dial(node, port)) {
+                socket.startHandshake();
             }
         }
-        try (Socket node = dial(ours.caller(ours.issue("n2")), ports.get(1))) {
-            assertThat(isGreeted(node)).isTrue();
+        for (String port : List.of("bus", "grid")) {
+            assertThat(log).anyMatch(line -> line.startsWith(port) && line.contains("too many connections"));
+        }
+        Random random = new Random(11);
+        for (int i = 0; i < 100; i++) {
+            byte[] record = new byte[1 + random.nextInt(4_000)];
+            random.nextBytes(record);
+            record[0] = 22;
+            crowd.add(dial(null, ports.get(1)));
+            crowd.get(crowd.size() - 1).getOutputStream().write(record);
+        }
+        try (Socket socket = dial(node, ports.get(1))) {
+            assertThat(isGreeted(socket)).isTrue();
         }
         for (Socket stranger : crowd) {
             assertEnds(stranger);

@@ -1,5 +1,7 @@
 package io.sluice.vertxaccess;
 
+import java.util.function.Consumer;
+import java.net.SocketAddress;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.ssl.SslHandler;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reaches the TLS connections of Vert.x's servers and clients, also those of the event bus. Safe for any thread. */
 public final class VertxTls {
+    public static final int MAX_HANDSHAKES = 256;
+
     private VertxTls() {}
 
     /** The connections that the server has accepted, and those that the client has made. */
@@ -42,11 +46,27 @@ public final class VertxTls {
 
     private static void collect(@Nullable ChannelGroup channels, List<TlsConnection> found) {
         for (Channel channel : channels == null ? List.<Channel>of() : channels) {
-            SslHandler tls = channel.pipeline().get(SslHandler.class);
-            if (tls != null && tls.handshakeFuture().isSuccess()) {
+            SslHandler tls = established(channel);
+            if (tls != null) {
                 found.add(new TlsConnection(tls.engine().getSession(), () -> VertxSockets.abort(channel)));
             }
         }
+    }
+
+    /** Null until the channel's handshake has succeeded. */
+    static @Nullable SslHandler established(Channel channel) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        return tls != null && tls.handshakeFuture().isSuccess() ? tls : null;
+    }
+
+    /**
+     * Keeps at most {@value #MAX_HANDSHAKES} callers with an unfinished handshake at a server that listens with TLS.
+     *
+     * @param closed gets the address of each caller that is closed for that
+     */
+    public static void limitHandshakes(NetServer server, Consumer<SocketAddress> closed) {
+        Future<?> bound = (Future<?>) Objects.requireNonNull(read(NetServerImpl.class, "bindFuture", server));
+        ((Channel) bound.result()).pipeline().addFirst(new HandshakeLimit(MAX_HANDSHAKES, closed));
     }
 
     /**
@@ -69,7 +89,8 @@ public final class VertxTls {
                 busClient(vertx).updateSSLOptions(client.getSslOptions(), true));
     }
 
-    private static NetServer busServer(Vertx vertx) {
+    /** @param vertx must be clustered */
+    public static NetServer busServer(Vertx vertx) {
         return (NetServer) Objects.requireNonNull(read(ClusteredEventBus.class, "server", vertx.eventBus()));
     }
 

@@ -11,6 +11,8 @@ import javax.net.ssl.SSLException;
 
 /** Says in an operator's words why a TLS handshake failed. */
 public final class HandshakeFailure {
+    public static final String CROWDED = "too many connections have not finished their handshake";
+
     private HandshakeFailure() {}
 
     /** A connection that closes during its handshake is none: the other node may be stopping. */

@@ -49,6 +49,7 @@ public final class VertxRpcServer implements RpcServer {
     private static final int STOP_TIMEOUT_S = 10;
 
     private final NetServer server;
+    private final boolean hasTls;
     private final String address;
     private final RpcTransport transport;
     private final Executor fallback;
@@ -69,6 +70,7 @@ public final class VertxRpcServer implements RpcServer {
     public VertxRpcServer(NetServerOptions options, RpcTransport transport, Executor fallback, Executor installs) {
         this.server = transport.vertx().createNetServer(options);
         this.address = "cluster.raftPort " + options.getPort() + " on " + options.getHost();
+        this.hasTls = options.isSsl();
         this.transport = transport;
         this.fallback = fallback;
         this.installs = installs;
@@ -91,6 +93,9 @@ public final class VertxRpcServer implements RpcServer {
                     .toCompletionStage()
                     .toCompletableFuture()
                     .get(START_TIMEOUT_S, TimeUnit.SECONDS);
+            if (hasTls) {
+                VertxTls.limitHandshakes(server, caller -> transport.refusals().refuse(RpcRefusals.Reason.CROWD, caller, HandshakeFailure.CROWDED));
+            }
             started = true;
             return true;
         } catch (InterruptedException e) {

@@ -1,5 +1,7 @@
 package io.sluice.app.grid.tls;
 
+import io.sluice.log.api.HandshakeFailure;
+import io.sluice.vertxaccess.VertxTls;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
@@ -35,7 +37,7 @@ import java.util.function.Function;
  * than a handshake may take. Safe for any thread.
  */
 public final class GridTls implements AutoCloseable {
-    static final int MAX_UNPROVEN = 256;
+    static final int MAX_UNPROVEN = VertxTls.MAX_HANDSHAKES;
 
     private static final long HANDSHAKE_NS = TimeUnit.SECONDS.toNanos(ClusterTls.HANDSHAKE_S);
     private static final long CHECK_EVERY_MS = 250;
@@ -106,7 +108,7 @@ public final class GridTls implements AutoCloseable {
             }
         });
         if (!channel.isClientMode()) {
-            crowdedOutBy(secured).forEach(oldest -> oldest.refuse("too many connections have not sent a message yet"));
+            crowdedOutBy(secured).forEach(oldest -> oldest.refuse(HandshakeFailure.CROWDED));
         }
     }
 
