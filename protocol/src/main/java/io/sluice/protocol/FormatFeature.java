@@ -170,6 +170,10 @@ public enum FormatFeature {
     RELAYED_HOLDS(6),
     /** A consumer group with member epochs can have classic members too. */
     MIXED_GROUPS(6),
+    /** A caller can supply the secret of a key, and then repeat its request. */
+    SUPPLIED_SECRETS(6),
+    /** Nodes can list only the connections that use the old secret of a key. */
+    OLD_SECRET_SEARCH(6),
     /** A pruned key is kept for a grace period, and can be undeleted. */
     KEPT_KEYS(5),
     /** Kafka's transactions, and the stable offsets of streams. */

@@ -10,6 +10,12 @@ info:
     `GET /v1/pending` tells when it is done. Fields that a request does not name keep their value, or take their default
     where the thing is new. A node that is cut off from the others answers what it last knew: the header `Age` then says
     for how many seconds it has heard nothing.
+
+    What a GET returns can be edited and sent to the PUT of the same path, which ignores the `readOnly` fields. Null in
+    place of an optional list or map is the same as leaving the field out.
+
+    Responses of later releases may have more fields, and more values where a field has `x-extensible-enum`. Their
+    schemas are open for that reason alone: a request with a field or a value that is not listed here is refused.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -129,6 +135,7 @@ paths:
             If they lack the room already, a request with this parameter is refused with 409.
           schema:
             type: integer
+            format: int64
             minimum: 1
             maximum: 31536000000
         - name: purge
@@ -171,7 +178,7 @@ paths:
       description: >-
         As `putTenant` with `exact=true`, for a tenant's key. It needs `manage:GROUP/*` for each group, and
         `manage:keys` if a key is new or changes. Settings and limits stay, and the body may only repeat them.
-        It must have no `limitRules`. A change of `owner` or `contact` needs `manage:*/*`.
+        The same holds for `limitRules`. A change of `owner` or `contact` needs `manage:*/*`.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
@@ -539,7 +546,8 @@ paths:
       summary: Make a key, shown in the answer and never again; with `signing`, one for clients that sign requests
       description: >-
         Where the answer was lost, the same request may be refused as `CONFLICT`, since the key was made. Then
-        `rotateKey` with `oldValidMs` 0 gives it a secret that you see.
+        `rotateKey` with `oldValidMs` 0 gives it a secret that you see. A request with `secret` can be repeated, and
+        then answers 200.
       parameters:
         - $ref: "#/components/parameters/Tenant"
       requestBody:
@@ -549,6 +557,8 @@ paths:
             schema:
               $ref: "#/components/schemas/KeyPost"
       responses:
+        "200":
+          $ref: "#/components/responses/KeyMade"
         "201":
           $ref: "#/components/responses/KeyMade"
         default:
@@ -582,8 +592,8 @@ paths:
       x-permission: keys
       summary: Make a key of 28 characters for each name, shown in the answer and never again
       description: >-
-        If a name is taken, no key is made. Device keys are rotated and revoked like other keys. They are no part of the
-        tenant's definition.
+        If a name is taken, no key is made, unless that key has the supplied secret and these permissions. Device keys
+        are rotated and revoked like other keys. They are no part of the tenant's definition.
       parameters:
         - $ref: "#/components/parameters/Tenant"
       requestBody:
@@ -593,8 +603,14 @@ paths:
             schema:
               $ref: "#/components/schemas/DeviceKeysPost"
       responses:
+        "200":
+          description: All keys exist already.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DeviceKeysMade"
         "201":
-          description: The names with their secrets.
+          description: The names, with the secrets that the request has not supplied.
           content:
             application/json:
               schema:
@@ -631,6 +647,7 @@ paths:
           description: Keep it for undeletion for so long. Before format version 5 the request is refused.
           schema:
             type: integer
+            format: int64
             minimum: 1
             maximum: 31536000000
       responses:
@@ -740,6 +757,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/FindConnection"
+        - $ref: "#/components/parameters/OldSecret"
         - $ref: "#/components/parameters/BeforeConnection"
         - $ref: "#/components/parameters/ConnectionLimit"
       responses:
@@ -1134,6 +1152,7 @@ paths:
           description: Messages of a page; 20 unless said.
           schema:
             type: integer
+            format: int32
             minimum: 1
             maximum: 100
         - name: after
@@ -1141,6 +1160,7 @@ paths:
           description: "`next` of the page before."
           schema:
             type: integer
+            format: int64
             minimum: 0
         - name: key
           in: query
@@ -1449,8 +1469,11 @@ paths:
           content:
             application/json:
               schema:
-                anyOf:
-                  - type: object
+                title: LocalPurgeAnswer
+                oneOf:
+                  - title: LocalPurged
+                    type: object
+                    additionalProperties: true
                     required: [purged]
                     properties:
                       consequences:
@@ -1864,6 +1887,7 @@ paths:
           description: Most tenants to list, 50 if not given.
           schema:
             type: integer
+            format: int32
             minimum: 1
             maximum: 1000
         - name: recent
@@ -1914,6 +1938,7 @@ paths:
       summary: The clients of all tenants on all nodes, the newest first
       parameters:
         - $ref: "#/components/parameters/FindConnection"
+        - $ref: "#/components/parameters/OldSecret"
         - $ref: "#/components/parameters/BeforeConnection"
         - $ref: "#/components/parameters/ConnectionLimit"
       responses:
@@ -2109,12 +2134,15 @@ paths:
             application/json:
               schema:
                 type: object
+                additionalProperties: true
                 required: [takenMs, format, changes, logs]
                 properties:
                   takenMs:
                     type: integer
+                    format: int64
                   format:
                     type: integer
+                    format: int64
                   changes:
                     type: array
                     items:
@@ -2125,6 +2153,7 @@ paths:
                     type: array
                     items:
                       type: object
+                      additionalProperties: true
                       required: [name, node, cluster, term, snapshotIndex, lastIndex, files]
                       properties:
                         name:
@@ -2135,20 +2164,25 @@ paths:
                           type: string
                         term:
                           type: integer
+                          format: int64
                         snapshotIndex:
                           type: integer
+                          format: int64
                         lastIndex:
                           type: integer
+                          format: int64
                         files:
                           type: array
                           items:
                             type: object
+                            additionalProperties: true
                             required: [name, bytes]
                             properties:
                               name:
                                 type: string
                               bytes:
                                 type: integer
+                                format: int64
         default:
           $ref: "#/components/responses/Problem"
     delete:
@@ -2181,6 +2215,7 @@ paths:
             application/json:
               schema:
                 type: object
+                additionalProperties: true
                 required: [sha256]
                 properties:
                   sha256:
@@ -2202,6 +2237,7 @@ paths:
           in: query
           schema:
             type: integer
+            format: int64
             minimum: 0
             maximum: 9007199254740991
       responses:
@@ -2233,10 +2269,12 @@ paths:
               properties:
                 takenMs:
                   type: integer
+                  format: int64
                   minimum: 0
                   maximum: 9007199254740991
                 bytes:
                   type: integer
+                  format: int64
                   minimum: 0
                   maximum: 9007199254740991
       responses:
@@ -2377,6 +2415,7 @@ paths:
             application/json:
               schema:
                 type: object
+                additionalProperties: true
                 required: [enabled, clusterKeys]
                 properties:
                   warnings:
@@ -2388,12 +2427,14 @@ paths:
                     description: The keys of the cluster's secret, in the order of this node's file.
                     items:
                       type: object
+                      additionalProperties: true
                       required: [id, tenants]
                       properties:
                         id:
                           type: string
                         tenants:
                           type: integer
+                          format: int64
                           description: How many storage keys it wraps. Keep the key until this is 0.
         default:
           $ref: "#/components/responses/Problem"
@@ -2415,24 +2456,29 @@ paths:
               properties:
                 enabled:
                   type: boolean
+                clusterKeys:
+                  readOnly: true
+                  type: [array, "null"]
+                  items:
+                    type: object
+                warnings:
+                  readOnly: true
+                  type: [array, "null"]
+                  items:
+                    type: string
       responses:
         "200":
           description: The new state, and what has changed.
           content:
             application/json:
               schema:
-                type: object
-                properties:
-                  warnings:
-                    $ref: "#/components/schemas/Warnings"
-                  enabled:
-                    type: boolean
-                  changes:
-                    type: array
-                    items:
-                      type: object
-                  nodesNotReached:
-                    $ref: "#/components/schemas/NodesNotReached"
+                additionalProperties: true
+                allOf:
+                  - $ref: "#/components/schemas/ChangesOrPreview"
+                  - type: object
+                    properties:
+                      enabled:
+                        type: boolean
         default:
           $ref: "#/components/responses/Problem"
   /v1/identity:
@@ -2653,6 +2699,7 @@ components:
       description: The grace period, 7 days if not given. With it, what cannot be kept is refused with 409.
       schema:
         type: integer
+        format: int64
         minimum: 1
         maximum: 31536000000
     Purge:
@@ -2667,6 +2714,7 @@ components:
       description: Which deletion of that name; else the last one that had messages, or the last one.
       schema:
         type: integer
+        format: int64
         minimum: 1
     UndeleteAs:
       name: as
@@ -2693,6 +2741,7 @@ components:
       description: Most items in the answer, 100 if not given.
       schema:
         type: integer
+        format: int32
         minimum: 1
         maximum: 1000
     After:
@@ -2733,6 +2782,7 @@ components:
       description: Only presences with a greater id; `next` of the page before.
       schema:
         type: integer
+        format: int64
         minimum: 0
     ClientId:
       name: clientId
@@ -2747,6 +2797,7 @@ components:
       description: The `next` of the page before.
       schema:
         type: integer
+        format: int64
         minimum: 0
     AfterQueue:
       name: after
@@ -2760,6 +2811,7 @@ components:
       description: Only records with a lower sequence; `next` of the page before.
       schema:
         type: integer
+        format: int64
         minimum: 1
     FindConnection:
       name: find
@@ -2768,6 +2820,12 @@ components:
       schema:
         type: string
         maxLength: 130
+    OldSecret:
+      name: oldSecret
+      in: query
+      description: Only the clients that use the old secret of a key that is being rotated. From format version 6 on.
+      schema:
+        type: boolean
     BeforeConnection:
       name: before
       in: query
@@ -2780,6 +2838,7 @@ components:
       description: Most connections in the answer, 50 if not given.
       schema:
         type: integer
+        format: int32
         minimum: 1
         maximum: 200
     EventKind:
@@ -2849,6 +2908,7 @@ components:
       description: Needed if several deleted tenants had that name.
       schema:
         type: integer
+        format: int64
         minimum: 1
     TenantQuery:
       name: tenant
@@ -2861,10 +2921,13 @@ components:
       content:
         application/json:
           schema:
+            title: Backups
             type: object
+            additionalProperties: true
             properties:
               last:
                 type: object
+                additionalProperties: true
                 required: [id, taken, ageMs, bytes]
                 properties:
                   id:
@@ -2878,8 +2941,10 @@ components:
                     format: date-time
                   ageMs:
                     type: integer
+                    format: int64
                   bytes:
                     type: integer
+                    format: int64
               changes:
                 type: array
                 items:
@@ -2909,7 +2974,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: RoutingAnswer
+            oneOf:
               - $ref: "#/components/schemas/RoutingChanged"
               - $ref: "#/components/schemas/Preview"
     Operators:
@@ -2917,7 +2983,9 @@ components:
       content:
         application/json:
           schema:
+            title: Operators
             type: object
+            additionalProperties: true
             required: [operators]
             properties:
               operators:
@@ -2929,6 +2997,8 @@ components:
       content:
         application/json:
           schema:
+            title: OperatorMade
+            additionalProperties: true
             allOf:
               - $ref: "#/components/schemas/OperatorView"
               - $ref: "#/components/schemas/Changes"
@@ -2949,9 +3019,7 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
-              - $ref: "#/components/schemas/Changes"
-              - $ref: "#/components/schemas/Preview"
+            $ref: "#/components/schemas/ChangesOrPreview"
     TenantPage:
       description: One page.
       content:
@@ -2963,7 +3031,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: TenantAnswer
+            oneOf:
               - $ref: "#/components/schemas/TenantChanged"
               - $ref: "#/components/schemas/Preview"
     TenantChanged:
@@ -2995,19 +3064,25 @@ components:
       content:
         application/json:
           schema:
+            title: Imported
             type: object
+            additionalProperties: true
             required: [tenant, groups, queues, messages, bytes, notes]
             properties:
               tenant:
                 type: string
               groups:
                 type: integer
+                format: int64
               queues:
                 type: integer
+                format: int64
               messages:
                 type: integer
+                format: int64
               bytes:
                 type: integer
+                format: int64
               expiry:
                 $ref: "#/components/schemas/ExpiryReport"
               notes:
@@ -3020,7 +3095,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: TenantDeletionAnswer
+            oneOf:
               - $ref: "#/components/schemas/TenantDeleted"
               - $ref: "#/components/schemas/Preview"
     Heap:
@@ -3052,7 +3128,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: KeyRevocationAnswer
+            oneOf:
               - $ref: "#/components/schemas/KeyRevoked"
               - $ref: "#/components/schemas/Preview"
     KeyChanged:
@@ -3072,7 +3149,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: GroupAnswer
+            oneOf:
               - $ref: "#/components/schemas/GroupChanged"
               - $ref: "#/components/schemas/Preview"
     GroupChanged:
@@ -3092,7 +3170,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: GroupDeletionAnswer
+            oneOf:
               - $ref: "#/components/schemas/GroupDeleted"
               - $ref: "#/components/schemas/Preview"
     Definition:
@@ -3100,11 +3179,7 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
-              - $ref: "#/components/schemas/TenantPut"
-              - description: With `full`.
-                type: object
-                additionalProperties: true
+            $ref: "#/components/schemas/Definition"
     FoundQueues:
       description: The first matches.
       content:
@@ -3181,7 +3256,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: QueueAnswer
+            oneOf:
               - $ref: "#/components/schemas/QueueChanged"
               - $ref: "#/components/schemas/Preview"
     QueueChanged:
@@ -3201,7 +3277,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: QueueDeletionAnswer
+            oneOf:
               - $ref: "#/components/schemas/QueueDeleted"
               - $ref: "#/components/schemas/Preview"
     DeletedPage:
@@ -3209,7 +3286,9 @@ components:
       content:
         application/json:
           schema:
+            title: DeletedPage
             type: object
+            additionalProperties: true
             required: [deleted, next]
             properties:
               deleted:
@@ -3223,15 +3302,14 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
-              - $ref: "#/components/schemas/DeletionEnded"
-              - $ref: "#/components/schemas/Preview"
+            $ref: "#/components/schemas/DeletionEnded"
     QueuePurged:
       description: The queue is purged.
       content:
         application/json:
           schema:
-            anyOf:
+            title: QueuePurgeAnswer
+            oneOf:
               - $ref: "#/components/schemas/QueuePurged"
               - $ref: "#/components/schemas/Preview"
     ConsumerGroupPage:
@@ -3269,9 +3347,9 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: LocalDeletionAnswer
+            oneOf:
               - $ref: "#/components/schemas/LocalDeleted"
-              - $ref: "#/components/schemas/QueueDeleted"
               - $ref: "#/components/schemas/Preview"
     SubscriptionPage:
       description: One page.
@@ -3284,7 +3362,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: SubscriptionDeletionAnswer
+            oneOf:
               - $ref: "#/components/schemas/SubscriptionDeleted"
               - $ref: "#/components/schemas/Preview"
     SubscriptionPatched:
@@ -3298,7 +3377,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: SeekAnswer
+            oneOf:
               - $ref: "#/components/schemas/SubscriptionMoved"
               - $ref: "#/components/schemas/Preview"
     SubscriptionPurged:
@@ -3306,7 +3386,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: SubscriptionPurgeAnswer
+            oneOf:
               - $ref: "#/components/schemas/SubscriptionPurged"
               - $ref: "#/components/schemas/Preview"
     PlanPage:
@@ -3326,7 +3407,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: PlanAnswer
+            oneOf:
               - $ref: "#/components/schemas/PlanChanged"
               - $ref: "#/components/schemas/Preview"
     PlanChanged:
@@ -3376,7 +3458,9 @@ components:
       content:
         application/json:
           schema:
+            title: Versions
             type: object
+            additionalProperties: true
             required: [inForce, newest, nodes]
             properties:
               changes:
@@ -3385,19 +3469,21 @@ components:
                   $ref: "#/components/schemas/Change"
               nodesNotReached:
                 $ref: "#/components/schemas/NodesNotReached"
-              inForce: {type: integer, description: The version in which the cluster writes}
-              newest: {type: integer, description: The newest version that the answering node knows}
+              inForce: {type: integer, format: int64, description: The version in which the cluster writes}
+              newest: {type: integer, format: int64, description: The newest version that the answering node knows}
               nodes:
                 type: array
                 items:
                   type: object
+                  additionalProperties: true
                   required: [id, knows, allows]
                   properties:
                     id: {type: string}
                     knows:
                       type: [integer, "null"]
+                      format: int64
                       description: Null if the node does not answer, or runs the release of format 1
-                    allows: {type: integer, description: 0 until the node has started}
+                    allows: {type: integer, format: int64, description: 0 until the node has started}
     Placement:
       description: "The placement of the tenant."
       content:
@@ -3409,7 +3495,8 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
+            title: PlacementAnswer
+            oneOf:
               - $ref: "#/components/schemas/PlacementChanged"
               - $ref: "#/components/schemas/Preview"
     RebalancePlan:
@@ -3429,15 +3516,14 @@ components:
       content:
         application/json:
           schema:
-            anyOf:
-              - $ref: "#/components/schemas/Preview"
-              - $ref: "#/components/schemas/Changes"
+            $ref: "#/components/schemas/ChangesOrPreview"
     NodesAnswer:
       description: "The cluster after the change, or with `dryRun` what would change."
       content:
         application/json:
           schema:
-            anyOf:
+            title: NodesAnswer
+            oneOf:
               - $ref: "#/components/schemas/NodesChanged"
               - $ref: "#/components/schemas/Preview"
     NodesChanged:
@@ -3461,6 +3547,7 @@ components:
   schemas:
     Problem:
       type: object
+      additionalProperties: true
       required: [type, title, status, detail, code]
       properties:
         type:
@@ -3469,6 +3556,7 @@ components:
           type: string
         status:
           type: integer
+          format: int64
         detail:
           type: string
         field:
@@ -3486,7 +3574,7 @@ components:
       pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]{0,79}$"
     OperatorRole:
       type: string
-      enum: [admin, operator, viewer, metrics]
+      x-extensible-enum: [admin, operator, viewer, metrics]
     OperatorPost:
       type: object
       additionalProperties: false
@@ -3499,6 +3587,7 @@ components:
         validMs:
           description: Lifetime of the token, 90 days if not given.
           type: integer
+          format: int64
           minimum: 1
           maximum: 315360000000
     OperatorRotation:
@@ -3508,15 +3597,18 @@ components:
         validMs:
           description: Lifetime of the token, 90 days if not given.
           type: integer
+          format: int64
           minimum: 1
           maximum: 315360000000
         oldValidMs:
           description: How long the old token stays valid, an hour if not given.
           type: integer
+          format: int64
           minimum: 0
           maximum: 2592000000
     OperatorView:
       type: object
+      additionalProperties: true
       required: [name]
       properties:
         name:
@@ -3551,7 +3643,7 @@ components:
           $ref: "#/components/schemas/RevokedClaim"
     Identity:
       type: object
-      additionalProperties: false
+      additionalProperties: true
       required: [origins]
       properties:
         origins:
@@ -3564,7 +3656,7 @@ components:
             maxLength: 256
         signIn:
           type: object
-          additionalProperties: false
+          additionalProperties: true
           required: [issuer, clientId, grants]
           properties:
             issuer:
@@ -3601,7 +3693,7 @@ components:
               maxItems: 4096
               items:
                 type: object
-                additionalProperties: false
+                additionalProperties: true
                 required: [group]
                 properties:
                   group:
@@ -3613,24 +3705,24 @@ components:
                   tenant:
                     $ref: "#/components/schemas/Name"
                   permissions:
-                    type: array
+                    type: [array, "null"]
                     maxItems: 64
                     items:
                       type: string
                       minLength: 1
                       maxLength: 256
             revoked:
-              type: array
+              type: [array, "null"]
               maxItems: 1000
               items:
                 $ref: "#/components/schemas/RevokedClaim"
     Logins:
       type: object
-      additionalProperties: false
+      additionalProperties: true
       properties:
         jwt:
           type: object
-          additionalProperties: false
+          additionalProperties: true
           required: [issuer, audience]
           properties:
             issuer:
@@ -3659,11 +3751,11 @@ components:
           maxLength: 16384
         rules:
           description: The first one that matches gives the permissions.
-          type: array
+          type: [array, "null"]
           maxItems: 32
           items:
             type: object
-            additionalProperties: false
+            additionalProperties: true
             required: [name, by, claim, value, permissions]
             properties:
               name:
@@ -3671,7 +3763,7 @@ components:
                 pattern: "^[a-z0-9][a-z0-9._-]{0,47}$"
               by:
                 type: string
-                enum: [jwt, certificate]
+                x-extensible-enum: [jwt, certificate]
               claim:
                 type: string
                 minLength: 1
@@ -3689,7 +3781,7 @@ components:
                   minLength: 1
                   maxLength: 256
         revoked:
-          type: array
+          type: [array, "null"]
           maxItems: 1000
           items:
             $ref: "#/components/schemas/RevokedClaim"
@@ -3700,6 +3792,7 @@ components:
       properties:
         shard:
           type: integer
+          format: int32
           minimum: 0
           maximum: 63
         role:
@@ -3708,7 +3801,7 @@ components:
           enum: [general, keep, spare]
     PlacementRole:
       type: string
-      enum: [general, dedicated]
+      x-extensible-enum: [general, dedicated]
     PlacementPut:
       type: object
       additionalProperties: false
@@ -3718,13 +3811,35 @@ components:
           $ref: "#/components/schemas/PlacementRole"
         nodes:
           description: One node for each replica of the dedicated shard, its leader first. Leave it out for any.
-          type: array
+          type: [array, "null"]
           maxItems: 64
           items:
             type: string
             maxLength: 255
+        pinned:
+          description: >-
+            False says that `nodes` only repeats where the shard is, and that its replicas may move. A request with this
+            field that repeats the placement moves no group.
+          type: boolean
+        tenant:
+          readOnly: true
+          type: string
+        status:
+          readOnly: true
+          type: string
+        shard:
+          readOnly: true
+          type: integer
+          format: int64
+        next:
+          readOnly: true
+          type: string
+        stalled:
+          readOnly: true
+          type: boolean
     Placement:
       type: object
+      additionalProperties: true
       required: [tenant, role, status]
       properties:
         tenant:
@@ -3736,6 +3851,7 @@ components:
         shard:
           description: The dedicated shard.
           type: integer
+          format: int64
         nodes:
           type: array
           items:
@@ -3750,6 +3866,7 @@ components:
           description: Whether moves failed repeatedly; `next` says why.
           type: boolean
     PlacementChanged:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/Placement"
         - $ref: "#/components/schemas/Changes"
@@ -3760,6 +3877,7 @@ components:
       properties:
         shard:
           type: integer
+          format: int32
           minimum: 0
           maximum: 63
           description: The next free number. The number of a shard that exists changes nothing.
@@ -3778,6 +3896,7 @@ components:
           description: Where the other nodes reach it (its cluster.host).
         raftPort:
           type: integer
+          format: int32
           minimum: 1
           maximum: 65535
           description: Its cluster.raftPort.
@@ -3788,6 +3907,7 @@ components:
       properties:
         shard:
           type: integer
+          format: int32
           minimum: 0
           maximum: 65535
           description: Number of the shard that the group goes to.
@@ -3817,26 +3937,128 @@ components:
         limits:
           $ref: "#/components/schemas/Limits"
         limitRules:
-          type: array
+          type: [array, "null"]
           maxItems: 1100
-          description: Replaces the lasting rules. Temporary ones stay, and those that have ended are ignored.
+          description: >-
+            Replaces the lasting rules, so an empty list removes them. Temporary ones stay, and those that have ended
+            are ignored.
           items:
             $ref: "#/components/schemas/LimitRule"
         weight:
           type: integer
+          format: int32
           minimum: 1
           maximum: 100
           description: Share in the fair append.
         groups:
-          type: array
+          type: [array, "null"]
           maxItems: 1000
           items:
             $ref: "#/components/schemas/Group"
         keys:
-          type: array
+          type: [array, "null"]
           maxItems: 20000
           items:
             $ref: "#/components/schemas/KeySpec"
+        tenant:
+          readOnly: true
+          type: string
+        account:
+          readOnly: true
+          type: string
+        suspended:
+          readOnly: true
+          type: boolean
+        protected:
+          readOnly: true
+          type: boolean
+        created:
+          readOnly: true
+          type: string
+          format: date-time
+        changed:
+          readOnly: true
+          type: string
+          format: date-time
+        groupCount:
+          readOnly: true
+          type: integer
+          format: int64
+        queueCount:
+          readOnly: true
+          type: integer
+          format: int64
+        published:
+          readOnly: true
+          type: number
+          format: double
+        waiting:
+          readOnly: true
+          type: number
+          format: double
+        effectiveLimits:
+          readOnly: true
+          type: object
+        endpoints:
+          readOnly: true
+          type: object
+        logins:
+          readOnly: true
+          type: object
+        placement:
+          readOnly: true
+          type: object
+    Definition:
+      type: object
+      additionalProperties: true
+      properties:
+        displayName:
+          type: string
+        owner:
+          $ref: "#/components/schemas/Owner"
+        contact:
+          $ref: "#/components/schemas/Contact"
+        plan:
+          $ref: "#/components/schemas/Name"
+        limits:
+          $ref: "#/components/schemas/DefinedLimits"
+        limitRules:
+          type: array
+          items:
+            $ref: "#/components/schemas/LimitRule"
+        weight:
+          type: integer
+          format: int32
+          maximum: 100
+        groups:
+          type: array
+          items:
+            $ref: "#/components/schemas/Group"
+        keys:
+          type: array
+          items:
+            $ref: "#/components/schemas/KeySpec"
+        protected:
+          description: With `full`, like `logins` and `placement`.
+          type: boolean
+        logins:
+          $ref: "#/components/schemas/Logins"
+        placement:
+          type: object
+          additionalProperties: true
+          required: [role]
+          properties:
+            role:
+              $ref: "#/components/schemas/PlacementRole"
+            nodes:
+              type: array
+              items:
+                type: string
+    DefinedLimits:
+      type: object
+      additionalProperties: true
+      allOf:
+        - $ref: "#/components/schemas/Limits"
     TenantPatch:
       type: object
       additionalProperties: false
@@ -3854,6 +4076,7 @@ components:
           $ref: "#/components/schemas/Limits"
         weight:
           type: integer
+          format: int32
           minimum: 1
           maximum: 100
     LimitRulesPatch:
@@ -3869,7 +4092,7 @@ components:
             $ref: "#/components/schemas/LimitRule"
     LimitRule:
       type: object
-      additionalProperties: false
+      additionalProperties: true
       description: A rule is known by its scope, its limit, `observe`, and whether it has `until`.
       required: [scope, limit, value]
       properties:
@@ -3881,13 +4104,11 @@ components:
         limit:
           description: Groups, queues and keys have the first four.
           type: string
-          enum: [publish.messagesPerSecond, publish.bytesPerSecond, deliver.messagesPerSecond, deliver.bytesPerSecond,
-            operations.perSecond, connections, queues, groups, storageBytes, messageBytes, unackedMessages]
+          x-extensible-enum: [publish.messagesPerSecond, publish.bytesPerSecond, deliver.messagesPerSecond,
+            deliver.bytesPerSecond, operations.perSecond, connections, queues, groups, storageBytes, messageBytes,
+            unackedMessages]
         value:
-          description: A number, or rate and burst, or `unlimited`, or null to remove the rule.
-          anyOf:
-            - $ref: "#/components/schemas/Rate"
-            - $ref: "#/components/schemas/Quota"
+          $ref: "#/components/schemas/LimitValue"
         observe:
           type: boolean
           description: Only report what the rule would do. An enforced limit stays in force.
@@ -3910,6 +4131,9 @@ components:
       properties:
         limits:
           $ref: "#/components/schemas/Limits"
+        plan:
+          readOnly: true
+          type: string
     Limits:
       type: object
       additionalProperties: false
@@ -3944,42 +4168,61 @@ components:
           $ref: "#/components/schemas/Quota"
         overRate:
           description: What happens to a publish over a rate. Null, from format version 5 on, for what the plan says.
-          anyOf:
+          oneOf:
             - type: string
-              enum: [pace, reject]
+              x-extensible-enum: [pace, reject]
             - type: "null"
     Rate:
       description: A number (its burst is one second's worth), or rate and burst, or `unlimited`, or null for what the
         plan says.
-      anyOf:
+      oneOf:
         - type: integer
+          format: int64
           minimum: 1
           maximum: 1000000000
-        - type: object
-          additionalProperties: false
-          required: [rate]
-          properties:
-            rate:
-              type: integer
-              minimum: 1
-              maximum: 1000000000
-            burst:
-              type: integer
-              minimum: 1
-              maximum: 10000000000
-        - const: unlimited
+        - $ref: "#/components/schemas/RateWithBurst"
+        - $ref: "#/components/schemas/Unlimited"
         - type: "null"
+    RateWithBurst:
+      type: object
+      additionalProperties: true
+      required: [rate]
+      properties:
+        rate:
+          type: integer
+          format: int64
+          minimum: 1
+          maximum: 1000000000
+        burst:
+          type: integer
+          format: int64
+          minimum: 1
+          maximum: 10000000000
+    Unlimited:
+      type: string
+      x-extensible-enum: [unlimited]
     Quota:
       description: A number, or `unlimited`, or null for what the plan says.
-      anyOf:
+      oneOf:
         - type: integer
+          format: int64
           minimum: 0
           maximum: 1000000000000000
-        - const: unlimited
+        - $ref: "#/components/schemas/Unlimited"
+        - type: "null"
+    LimitValue:
+      description: A number, or rate and burst, or `unlimited`, or null to remove the rule.
+      oneOf:
+        - type: integer
+          format: int64
+          minimum: 0
+          maximum: 1000000000000000
+        - $ref: "#/components/schemas/RateWithBurst"
+        - $ref: "#/components/schemas/Unlimited"
         - type: "null"
     Group:
       type: object
-      additionalProperties: false
+      additionalProperties: true
       required: [name]
       properties:
         name:
@@ -3989,20 +4232,27 @@ components:
         storage:
           $ref: "#/components/schemas/Storage"
         queues:
-          type: array
+          type: [array, "null"]
           maxItems: 10000
           items:
             $ref: "#/components/schemas/Queue"
+        shard:
+          readOnly: true
+          type: integer
+          format: int64
+        status:
+          readOnly: true
+          type: string
     FormOfGroup:
       description: The form of new queues. `transient` is short for form `topic` with storage `memory`.
       type: string
-      enum: [work, topic, stream, state, transient]
+      x-extensible-enum: [work, topic, stream, state, transient]
     Storage:
       description: >-
         Where a group keeps its messages; `disk` for a new group if not given. A group in `memory` loses its messages
         when the leader of its shard changes. The storage can change while the group is in use.
       type: string
-      enum: [disk, memory]
+      x-extensible-enum: [disk, memory]
     GroupPut:
       type: object
       additionalProperties: false
@@ -4012,10 +4262,20 @@ components:
         storage:
           $ref: "#/components/schemas/Storage"
         queues:
-          type: array
+          type: [array, "null"]
           maxItems: 10000
           items:
             $ref: "#/components/schemas/Queue"
+        name:
+          readOnly: true
+          type: string
+        shard:
+          readOnly: true
+          type: integer
+          format: int64
+        status:
+          readOnly: true
+          type: string
     Form:
       description: >-
         `work`: consumers compete for the messages. `topic`: each subscription gets every message that matches its
@@ -4023,27 +4283,35 @@ components:
         `state`: keeps the newest message of each key.
         A group's form is that of its new queues, dead-letter queues excepted. Both can change.
       type: string
-      enum: [work, topic, stream, state]
+      x-extensible-enum: [work, topic, stream, state]
     ConsumerMode:
       description: >-
         Who gets messages, in a topic of each subscription. `shared`: all consumers, in turn. `exclusive`: one, and
         others are refused. `single`: one, and others take over when it goes.
       type: string
-      enum: [shared, exclusive, single]
+      x-extensible-enum: [shared, exclusive, single]
     Queue:
       type: object
+      additionalProperties: true
+      required: [name]
       allOf:
         - $ref: "#/components/schemas/QueueOptions"
         - $ref: "#/components/schemas/QueueOptionLimits"
-      unevaluatedProperties: false
-      required: [name]
-      properties:
-        name:
-          $ref: "#/components/schemas/QueueName"
-        labels:
-          $ref: "#/components/schemas/Labels"
-        inForce:
-          $ref: "#/components/schemas/InForce"
+        - type: object
+          properties:
+            name:
+              $ref: "#/components/schemas/QueueName"
+            labels:
+              $ref: "#/components/schemas/Labels"
+            inForce:
+              readOnly: true
+              $ref: "#/components/schemas/InForce"
+            status:
+              readOnly: true
+              type: string
+            mergesInto:
+              readOnly: true
+              type: string
     QueueOptions:
       description: The options of a queue, in requests and in answers.
       type: object
@@ -4052,19 +4320,22 @@ components:
           $ref: "#/components/schemas/Form"
         maxMessages:
           type: integer
+          format: int64
           description: Most messages held; 0 for no bound. Of a topic, for each filter.
         maxBytes:
           type: integer
+          format: int64
           description: Most message bytes held; 0 for no bound. Of a topic, for each filter.
         overflow:
           type: string
-          enum: [reject, drop-oldest, dead-letter]
+          x-extensible-enum: [reject, drop-oldest, dead-letter]
           description: >-
             What happens when a publish exceeds a bound: it is rejected, or the oldest waiting messages are dropped, or
             moved to the dead-letter queue. A dead letter that exceeds a bound of its queue displaces others under
             drop-oldest only; else it stays where it was. A topic has reject and drop-oldest, which is its default.
         maxDeliveries:
           type: integer
+          format: int64
           description: >-
             Failures after which a message is dead-lettered. Without a dead-letter queue it stays, and waits longer each
             time. 20 if not given.
@@ -4073,6 +4344,7 @@ components:
           description: A queue of the same group, or empty for none.
         ttlMs:
           type: integer
+          format: int64
           description: Time to live of messages without one of their own; 0 for no limit. 7 days for a new topic.
         orderByKey:
           type: boolean
@@ -4080,14 +4352,17 @@ components:
           $ref: "#/components/schemas/ConsumerMode"
         redeliveryDelayMs:
           type: integer
+          format: int64
           description: Wait after the first failure that names no delay; doubles with each, up to maxRedeliveryDelayMs.
         maxRedeliveryDelayMs:
           type: integer
+          format: int64
         delayMs:
           type: integer
+          format: int64
           description: Wait before the first delivery of messages that name no delay; 0 for none.
         subscriptions:
-          type: object
+          type: [object, "null"]
           additionalProperties:
             type: string
           description: >-
@@ -4103,6 +4378,7 @@ components:
             not stored again. Empty for none.
         dedupeWindowMs:
           type: integer
+          format: int64
           description: How long after a message its repeats are found; five minutes if not given.
         dedupeScope:
           $ref: "#/components/schemas/DedupeScope"
@@ -4119,9 +4395,11 @@ components:
             Whether the priority of `all` messages counts, or of `keyless` ones only. The others then count as 4.
         partitions:
           type: integer
+          format: int64
           description: Into how many partitions the queue is divided. It never falls. Bounds hold for each partition.
         maxPriority:
           type: integer
+          format: int64
           description: Higher priorities count as this one; 9 if not given. Only AMQP clients send priorities above 9.
         priorityRule:
           type: string
@@ -4130,25 +4408,30 @@ components:
             form one level, which gets two turns of three.
         priorityAgeMs:
           type: integer
+          format: int64
           description: >-
             A message goes before one of the next higher priority that was published so much later. So none waits
             without end. Ten seconds if not given.
         ackTimeoutMs:
           type: integer
+          format: int64
           description: >-
             Time that a consumer has for the oldest of its messages; then that one returns as failed. 0 for no limit.
         paused:
           $ref: "#/components/schemas/Paused"
         maxAgeMs:
           type: integer
+          format: int64
           description: How long a stream keeps a message. 0 for no limit.
         compact:
           $ref: "#/components/schemas/Compact"
         tombstoneMs:
           type: integer
+          format: int64
           description: How long a tombstone stays after compaction has removed the older messages of its key.
         compactionLagMs:
           type: integer
+          format: int64
           description: How old a message must be before compaction looks at it.
         defaultSubscription:
           $ref: "#/components/schemas/DefaultSubscription"
@@ -4213,16 +4496,16 @@ components:
       description: What a request may set. Answers have no such limits, since other protocols make queues too.
       type: object
       properties:
-        maxMessages: {type: integer, minimum: 0, maximum: 1000000000000}
-        maxBytes: {type: integer, minimum: 0, maximum: 1000000000000000}
-        maxDeliveries: {type: integer, minimum: 1, maximum: 1000000}
+        maxMessages: {type: integer, format: int64, minimum: 0, maximum: 1000000000000}
+        maxBytes: {type: integer, format: int64, minimum: 0, maximum: 1000000000000000}
+        maxDeliveries: {type: integer, format: int64, minimum: 1, maximum: 1000000}
         deadLetterQueue: {type: string, pattern: "^([A-Za-z0-9_-][A-Za-z0-9._-]{0,79})?$"}
-        ttlMs: {type: integer, minimum: 0, maximum: 31536000000000}
-        redeliveryDelayMs: {type: integer, minimum: 0, maximum: 86400000}
-        maxRedeliveryDelayMs: {type: integer, minimum: 0, maximum: 86400000}
+        ttlMs: {type: integer, format: int64, minimum: 0, maximum: 31536000000000}
+        redeliveryDelayMs: {type: integer, format: int64, minimum: 0, maximum: 86400000}
+        maxRedeliveryDelayMs: {type: integer, format: int64, minimum: 0, maximum: 86400000}
         delayMs: {$ref: "#/components/schemas/DelayMs"}
         subscriptions:
-          type: object
+          type: [object, "null"]
           maxProperties: 100
           additionalProperties: {type: string, minLength: 1, maxLength: 255}
         dedupeHeader: {$ref: "#/components/schemas/DedupeHeader"}
@@ -4256,6 +4539,7 @@ components:
         The values in force of the options whose defaults depend on when the queue was made, also under its policy.
         Shown for a single defined queue, from format version 5 on. A request may send it back, which changes nothing.
       type: object
+      additionalProperties: true
       properties:
         refusal:
           type: string
@@ -4268,13 +4552,13 @@ components:
       maxLength: 255
     AbsentSessions:
       type: string
-      enum: ["", keep, bound]
+      x-extensible-enum: ["", keep, bound]
     KeySyntax:
       type: string
-      enum: [dots, mqtt]
+      x-extensible-enum: [dots, mqtt]
     Exchange:
       type: object
-      additionalProperties: false
+      additionalProperties: true
       required: [name, type]
       properties:
         name:
@@ -4282,7 +4566,7 @@ components:
           maxLength: 255
         type:
           type: string
-          enum: [direct, fanout, topic, headers, x-consistent-hash, x-delayed-message]
+          x-extensible-enum: [direct, fanout, topic, headers, x-consistent-hash, x-delayed-message]
         durable:
           description: Only compared with later declarations; true if not given.
           type: boolean
@@ -4295,12 +4579,13 @@ components:
           maxLength: 255
         arguments:
           description: "`x-delayed-type`, `hash-header` or `hash-property`, for the types that begin with `x-`."
-          type: object
+          type: [object, "null"]
           additionalProperties:
             type: string
         delayed:
           description: The messages that a delayed exchange holds. Ignored in a request.
           type: integer
+          format: int64
     ExchangeDeletion:
       type: object
       additionalProperties: false
@@ -4325,11 +4610,12 @@ components:
           description: The routing key.
           maxLength: 255
         headers:
-          type: object
+          type: [object, "null"]
           additionalProperties:
             type: string
     Route:
       type: object
+      additionalProperties: true
       required: [queues, delayedBy]
       properties:
         queues:
@@ -4347,7 +4633,7 @@ components:
           description: Why the message would be rejected; missing if it would not.
     Binding:
       type: object
-      additionalProperties: false
+      additionalProperties: true
       required: [source, destination]
       properties:
         source:
@@ -4363,11 +4649,12 @@ components:
           type: string
           maxLength: 255
         arguments:
-          type: object
+          type: [object, "null"]
           additionalProperties:
             type: string
     ExchangePage:
       type: object
+      additionalProperties: true
       properties:
         exchanges:
           type: array
@@ -4375,6 +4662,7 @@ components:
             $ref: "#/components/schemas/Exchange"
         next:
           type: [integer, "null"]
+          format: int64
         rates:
           description: >-
             Messages a second over the last 5 to 10 s, for the exchanges of this page and those named `amq.*`. An
@@ -4382,18 +4670,26 @@ components:
           type: array
           items:
             type: object
+            additionalProperties: true
             required: [exchange, inPerSecond, routedPerSecond, unroutablePerSecond]
             properties:
               exchange: {type: string}
-              inPerSecond: {type: number, description: "From clients, from other exchanges, and dead letters"}
-              routedPerSecond: {type: number, description: Messages that matched one of its bindings}
-              unroutablePerSecond: {type: number, description: "The others, also if an alternate exchange took them"}
+              inPerSecond:
+                type: number
+                format: double
+                description: From clients, from other exchanges, and dead letters
+              routedPerSecond: {type: number, format: double, description: Messages that matched one of its bindings}
+              unroutablePerSecond:
+                type: number
+                format: double
+                description: The others, also if an alternate exchange took them
     QueueHistory:
       type: object
+      additionalProperties: true
       required: [queue, stepMs, fields, points]
       properties:
         queue: {type: string}
-        stepMs: {type: integer}
+        stepMs: {type: integer, format: int64}
         fields:
           description: >-
             The values of a point. `timeMs` is the end of its step, in milliseconds since 1970. `waiting`, `unacked` and
@@ -4409,8 +4705,10 @@ components:
             type: array
             items:
               type: number
+              format: double
     BindingPage:
       type: object
+      additionalProperties: true
       properties:
         bindings:
           type: array
@@ -4418,9 +4716,10 @@ components:
             $ref: "#/components/schemas/Binding"
         next:
           type: [integer, "null"]
+          format: int64
     Policy:
       type: object
-      additionalProperties: false
+      additionalProperties: true
       required: [name, pattern, definition]
       properties:
         name:
@@ -4433,17 +4732,23 @@ components:
         applyTo:
           description: "`all` if not given."
           type: string
-          enum: [all, queues, exchanges, classic_queues, quorum_queues, streams]
+          x-extensible-enum: [all, queues, exchanges, classic_queues, quorum_queues, streams]
         priority:
           description: Only the matching policy with the greatest priority holds; 0 if not given.
           type: integer
+          format: int32
           minimum: -2147483648
           maximum: 2147483647
         definition:
           description: Under RabbitMQ's keys, such as `message-ttl`, `max-length` and `dead-letter-exchange`.
           type: object
           additionalProperties:
-            type: [string, integer]
+            $ref: "#/components/schemas/PolicyValue"
+    PolicyValue:
+      oneOf:
+        - type: string
+        - type: integer
+          format: int64
     PolicyDeletion:
       type: object
       additionalProperties: false
@@ -4454,6 +4759,7 @@ components:
           maxLength: 255
     PolicyPage:
       type: object
+      additionalProperties: true
       properties:
         policies:
           type: array
@@ -4461,8 +4767,11 @@ components:
             $ref: "#/components/schemas/Policy"
         next:
           type: [integer, "null"]
+          format: int64
     RoutingChanged:
       type: object
+      additionalProperties: true
+      required: [group, done]
       properties:
         consequences:
           $ref: "#/components/schemas/Consequences"
@@ -4474,25 +4783,25 @@ components:
           type: string
     Poison:
       type: string
-      enum: [stay, dead-letter]
+      x-extensible-enum: [stay, dead-letter]
     SuspectRule:
       type: string
-      enum: ["", timed, settled]
+      x-extensible-enum: ["", timed, settled]
     FifoRule:
       type: string
-      enum: [strict, sqs]
+      x-extensible-enum: [strict, sqs]
     TtlRule:
       type: string
-      enum: [own, least]
+      x-extensible-enum: [own, least]
     Bounds:
       type: string
-      enum: [all, ready]
+      x-extensible-enum: [all, ready]
     MaxBytesOf:
       type: string
-      enum: [auto, bodies, messages]
+      x-extensible-enum: [auto, bodies, messages]
     CopyRefusal:
       type: string
-      enum: [auto, copy, message, dead-letter]
+      x-extensible-enum: [auto, copy, message, dead-letter]
     DeadLetterExchange:
       type: string
       maxLength: 255
@@ -4501,6 +4810,7 @@ components:
       maxLength: 255
     AckTimeoutMs:
       type: integer
+      format: int64
       minimum: 0
       maximum: 86400000
     StickyKeys:
@@ -4508,21 +4818,24 @@ components:
       description: With `orderByKey`, a key stays with its consumer while that is connected, as a group of JMS does.
     OutcomeRule:
       type: string
-      enum: [plain, jms]
+      x-extensible-enum: [plain, jms]
     OrderBy:
       type: string
       maxLength: 255
     MaxAgeMs:
       type: integer
+      format: int64
       minimum: 0
     Compact:
       description: Whether a stream removes each message that a later one of its key has replaced.
       type: boolean
     TombstoneMs:
       type: integer
+      format: int64
       minimum: 0
     CompactionLagMs:
       type: integer
+      format: int64
       minimum: 0
     DefaultSubscription:
       description: >-
@@ -4534,13 +4847,14 @@ components:
       type: boolean
     DelayMs:
       type: integer
+      format: int64
       minimum: 0
       maximum: 315360000000
     Labels:
       description: >-
         Texts that are kept for you and for other protocols, by name. Those that are not named stay; null removes
         one. At most 100 with 32,768 characters for a queue, and 1,000,000 characters for a tenant.
-      type: object
+      type: [object, "null"]
       maxProperties: 100
       additionalProperties:
         type: ["string", "null"]
@@ -4549,13 +4863,14 @@ components:
       maxLength: 256
     DedupeWindowMs:
       type: integer
+      format: int64
       minimum: 1
       maximum: 604800000
     Selectors:
       description: >-
         Of a topic or stream: the selector of each declared subscription that has one, by its name. An example is
         `region = 'eu' AND total > 100`. The selector of a subscription cannot change.
-      type: object
+      type: [object, "null"]
       maxProperties: 100
       additionalProperties:
         type: string
@@ -4564,7 +4879,7 @@ components:
     DedupeScope:
       description: Whether a repeat is looked for in the whole queue, or only among messages with its key.
       type: string
-      enum: [queue, key]
+      x-extensible-enum: [queue, key]
     FairBy:
       type: string
       maxLength: 256
@@ -4574,21 +4889,24 @@ components:
       type: boolean
     PriorityFor:
       type: string
-      enum: [all, keyless]
+      x-extensible-enum: [all, keyless]
     PartitionCount:
       type: integer
+      format: int64
       minimum: 1
       maximum: 256
       description: Into how many partitions the queue is divided. It never falls. Bounds hold for each partition.
     MaxPriority:
       type: integer
+      format: int64
       minimum: 1
       maximum: 255
     PriorityRule:
       type: string
-      enum: [age, strict, share]
+      x-extensible-enum: [age, strict, share]
     PriorityAgeMs:
       type: integer
+      format: int64
       minimum: 1
       maximum: 315360000000
     QueuePut:
@@ -4596,36 +4914,59 @@ components:
       allOf:
         - $ref: "#/components/schemas/QueueOptions"
         - $ref: "#/components/schemas/QueueOptionLimits"
+        - $ref: "#/components/schemas/QueueFigures"
       unevaluatedProperties: false
       properties:
         labels:
           $ref: "#/components/schemas/Labels"
-        inForce:
-          $ref: "#/components/schemas/InForce"
+        name:
+          readOnly: true
+          type: string
+        status:
+          readOnly: true
+          type: string
+        mergesInto:
+          readOnly: true
+          type: string
+    Secret:
+      description: >-
+        A secret of the caller's choice, from format version 6 on: 32 to 128 random characters of `A-Z a-z 0-9 _ -`, or
+        28 to 128 for a device key. No response repeats it. No other key of the tenant may have it.
+      type: string
+      format: password
+      writeOnly: true
     KeyRotation:
       type: object
       additionalProperties: false
       properties:
         oldValidMs:
           type: integer
+          format: int64
           minimum: 0
           maximum: 2592000000
           description: How long the old secret stays valid, at most 30 days. An hour if not given; 0 ends it at once.
+        secret:
+          $ref: "#/components/schemas/Secret"
     KeySpec:
       type: object
-      additionalProperties: false
+      additionalProperties: true
       required: [name, permissions]
       properties:
         name:
           $ref: "#/components/schemas/Name"
+        secret:
+          $ref: "#/components/schemas/Secret"
         signing:
           description: Of a signing key that exists. `makeKey` makes new ones.
           type: object
-          additionalProperties: false
+          additionalProperties: true
           required: [group]
           properties:
             group:
               $ref: "#/components/schemas/Name"
+            accessKeyId:
+              readOnly: true
+              type: string
         permissions:
           type: array
           minItems: 1
@@ -4635,6 +4976,29 @@ components:
             maxLength: 160
             description: publish:GROUP/QUEUE or consume:GROUP/QUEUE, * for any characters. With mqtt/topics:FILTER
               in place of GROUP/QUEUE, it holds for those topics and for MQTT clients only.
+        created:
+          readOnly: true
+          type: string
+          format: date-time
+        rotated:
+          readOnly: true
+          type: string
+          format: date-time
+        oldSecretEnds:
+          readOnly: true
+          type: string
+          format: date-time
+        madeBy:
+          readOnly: true
+          type: string
+        reason:
+          readOnly: true
+          type: string
+        expires:
+          description: An entry with this field makes no key. `makeKey` makes keys that expire.
+          readOnly: true
+          type: string
+          format: date-time
     KeyPost:
       type: object
       additionalProperties: false
@@ -4642,6 +5006,8 @@ components:
       properties:
         name:
           $ref: "#/components/schemas/Name"
+        secret:
+          $ref: "#/components/schemas/Secret"
         permissions:
           type: array
           minItems: 1
@@ -4669,6 +5035,7 @@ components:
           properties:
             afterMs:
               type: integer
+              format: int64
               minimum: 1
               maximum: 31536000000
               description: How long it is valid, at most 365 days.
@@ -4680,6 +5047,7 @@ components:
     # What the interface answers. Answers may get more fields in later releases.
     Signing:
       type: object
+      additionalProperties: true
       required: [accessKeyId, group]
       properties:
         accessKeyId:
@@ -4694,11 +5062,12 @@ components:
       type: ["string", "null"]
     Change:
       type: object
+      additionalProperties: true
       required: [op, what]
       properties:
         op:
           type: string
-          enum: [create, update, delete]
+          x-extensible-enum: [create, update, delete]
         what:
           type: string
         from:
@@ -4740,6 +5109,7 @@ components:
       type: array
       items:
         type: object
+        additionalProperties: true
         required: [what, drops]
         properties:
           what:
@@ -4748,6 +5118,7 @@ components:
             type: boolean
           messages:
             type: integer
+            format: int64
             description: How many it drops at most. Missing if it drops none, or if a shard did not answer.
           wayBack:
             type: string
@@ -4762,6 +5133,7 @@ components:
       type: array
       items:
         type: object
+        additionalProperties: true
         required: [item, what, known]
         properties:
           item:
@@ -4775,13 +5147,14 @@ components:
     DeletedItem:
       description: A queue, group or key in its grace period.
       type: object
+      additionalProperties: true
       required: [id, kind, group, deleted, deletedBy, keptUntil]
       properties:
         id:
           type: string
         kind:
           type: string
-          enum: [queue, group, key, subscription]
+          x-extensible-enum: [queue, group, key, subscription]
         key:
           type: string
         permissions:
@@ -4808,9 +5181,12 @@ components:
           format: date-time
         messages:
           type: integer
+          format: int64
         bytes:
           type: integer
+          format: int64
     DeletionEnded:
+      additionalProperties: true
       allOf:
         - type: object
           properties:
@@ -4826,6 +5202,7 @@ components:
             merge:
               description: How far the merge is. Missing if the name was free.
               type: object
+              additionalProperties: true
               required: [from, left, delayed, finished]
               properties:
                 from:
@@ -4833,8 +5210,10 @@ components:
                   description: The queue that has the rest until the merge is finished, as `group/queue`.
                 left:
                   type: integer
+                  format: int64
                 delayed:
                   type: integer
+                  format: int64
                   description: Those of `left` that are not due yet.
                 finished:
                   type: boolean
@@ -4849,10 +5228,11 @@ components:
               $ref: "#/components/schemas/DeletedItem"
             expiry:
               $ref: "#/components/schemas/ExpiryReport"
-        - $ref: "#/components/schemas/Changes"
+        - $ref: "#/components/schemas/ChangesOrPreview"
     Preview:
       description: The answer to a request with `dryRun=true`.
       type: object
+      additionalProperties: true
       required: [dryRun, created, changes]
       properties:
         consequences:
@@ -4876,24 +5256,47 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Change"
-    RateView:
-      anyOf:
+    ChangesOrPreview:
+      description: What has changed, or with `dryRun=true` what would change.
+      additionalProperties: true
+      allOf:
+        - $ref: "#/components/schemas/Changes"
         - type: object
-          required: [rate, burst]
           properties:
-            rate:
-              type: integer
-              description: Tokens per second.
-            burst:
-              type: integer
-        - const: unlimited
+            dryRun:
+              const: true
+            created:
+              description: As in `Preview`, like `needsForce` and `drops`.
+              type: boolean
+            needsForce:
+              type: boolean
+            drops:
+              type: boolean
+    RateView:
+      oneOf:
+        - $ref: "#/components/schemas/RateInForce"
+        - $ref: "#/components/schemas/Unlimited"
+    RateInForce:
+      type: object
+      additionalProperties: true
+      required: [rate, burst]
+      properties:
+        rate:
+          type: integer
+          format: int64
+          description: Tokens per second.
+        burst:
+          type: integer
+          format: int64
     QuotaView:
-      anyOf:
+      oneOf:
         - type: integer
-        - const: unlimited
+          format: int64
+        - $ref: "#/components/schemas/Unlimited"
     LimitsView:
       description: Limits that are not named are unlimited, or those of the plan.
       type: object
+      additionalProperties: true
       properties:
         publish.messagesPerSecond:
           $ref: "#/components/schemas/RateView"
@@ -4919,13 +5322,14 @@ components:
           $ref: "#/components/schemas/QuotaView"
         overRate:
           type: string
-          enum: [pace, reject]
+          x-extensible-enum: [pace, reject]
     TenantSummary:
       type: object
+      additionalProperties: true
       required: [tenant, account, displayName, plan, weight, suspended, created, changed, groupCount, queueCount]
       properties:
-        published: {type: number, description: "Messages a second; only in a list with `figures`."}
-        waiting: {type: number, description: "As in `TenantNow`; only in a list with `figures`."}
+        published: {type: number, format: double, description: "Messages a second; only in a list with `figures`."}
+        waiting: {type: number, format: double, description: "As in `TenantNow`; only in a list with `figures`."}
         tenant:
           $ref: "#/components/schemas/Name"
         account:
@@ -4941,6 +5345,8 @@ components:
           $ref: "#/components/schemas/Name"
         weight:
           type: integer
+          format: int32
+          maximum: 100
         suspended:
           type: boolean
         created:
@@ -4949,10 +5355,13 @@ components:
           $ref: "#/components/schemas/Time"
         groupCount:
           type: integer
+          format: int64
         queueCount:
           type: integer
+          format: int64
     TenantPage:
       type: object
+      additionalProperties: true
       required: [tenants, next]
       properties:
         tenants:
@@ -4962,6 +5371,7 @@ components:
         next:
           $ref: "#/components/schemas/NextName"
     TenantView:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/TenantSummary"
         - type: object
@@ -4990,6 +5400,7 @@ components:
             endpoints:
               description: Where a client of the tenant connects. Missing while no node takes clients.
               type: object
+              additionalProperties: true
               required: [tcp, ws]
               properties:
                 tcp:
@@ -5011,6 +5422,7 @@ components:
                   description: The same with TLS.
                   type: string
     TenantChanged:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/TenantView"
         - $ref: "#/components/schemas/Changes"
@@ -5020,16 +5432,20 @@ components:
               $ref: "#/components/schemas/ExpiryReport"
     ExpiryReport:
       type: object
+      additionalProperties: true
       required: [overdue, expiring, heldQueues, complete, queues]
       properties:
         overdue:
           type: integer
+          format: int64
           description: Messages that are past their original time.
         expiring:
           type: integer
+          format: int64
           description: Those of them that expire as soon as their queue is in service.
         heldQueues:
           type: integer
+          format: int64
         complete:
           type: boolean
           description: False if a shard did not answer in time.
@@ -5038,14 +5454,17 @@ components:
           description: The 1,000 with the most overdue messages.
           items:
             type: object
+            additionalProperties: true
             required: [queue, overdue, expiring, held, exact]
             properties:
               queue:
                 type: string
               overdue:
                 type: integer
+                format: int64
               expiring:
                 type: integer
+                format: int64
               held:
                 type: boolean
               exact:
@@ -5061,6 +5480,7 @@ components:
     FormerTenant:
       description: A kept tenant, or the receipt of its purge. `messages` and `bytes` are missing if a shard was silent.
       type: object
+      additionalProperties: true
       required: [tenant, account, deleted, deletedBy, groupCount, queueCount, keyCount]
       properties:
         tenant:
@@ -5081,16 +5501,22 @@ components:
           $ref: "#/components/schemas/Time"
         groupCount:
           type: integer
+          format: int64
         queueCount:
           type: integer
+          format: int64
         keyCount:
           type: integer
+          format: int64
         messages:
           type: integer
+          format: int64
         bytes:
           type: integer
+          format: int64
     FormerTenantPage:
       type: object
+      additionalProperties: true
       required: [next]
       properties:
         tenants:
@@ -5104,6 +5530,7 @@ components:
         next:
           $ref: "#/components/schemas/NextName"
     TenantDeleted:
+      additionalProperties: true
       allOf:
         - type: object
           required: [tenant, deleted]
@@ -5122,6 +5549,7 @@ components:
         - $ref: "#/components/schemas/Changes"
     Usage:
       type: object
+      additionalProperties: true
       required: [tenant, suspended, usage]
       properties:
         tenant:
@@ -5138,12 +5566,14 @@ components:
     TenantHeap:
       description: The tenant's heap on the node where it holds most. `room` is what each use may still take.
       type: object
+      additionalProperties: true
       required: [node, heldBytes, limitBytes, uses, room]
       properties:
         node:
           type: string
         heldBytes:
           type: integer
+          format: int64
         limitBytes:
           $ref: "#/components/schemas/HeapLimit"
         uses:
@@ -5153,13 +5583,16 @@ components:
     HeapLimit:
       description: What one tenant may hold now. It falls as the node fills. Beyond it, each use keeps an allowance.
       type: integer
+      format: int64
     HeapUses:
       description: Bytes by use, such as `subscriptions` or `backlog`.
       type: object
       additionalProperties:
         type: integer
+        format: int64
     Heap:
       type: object
+      additionalProperties: true
       required: [nodes, silent]
       properties:
         nodes:
@@ -5173,14 +5606,17 @@ components:
             type: string
     NodeHeap:
       type: object
+      additionalProperties: true
       required: [node, heldBytes, capacityBytes, limitBytes, uses, tenants]
       properties:
         node:
           type: string
         heldBytes:
           type: integer
+          format: int64
         capacityBytes:
           type: integer
+          format: int64
         limitBytes:
           $ref: "#/components/schemas/HeapLimit"
         uses:
@@ -5190,30 +5626,38 @@ components:
           type: array
           items:
             type: object
+            additionalProperties: true
             required: [tenant, heldBytes, uses]
             properties:
               tenant:
                 $ref: "#/components/schemas/Name"
               heldBytes:
                 type: integer
+                format: int64
               uses:
                 $ref: "#/components/schemas/HeapUses"
     LimitUsage:
       type: object
+      additionalProperties: true
       required: [limit]
       properties:
         limit:
-          anyOf:
-            - $ref: "#/components/schemas/RateView"
-            - $ref: "#/components/schemas/QuotaView"
+          oneOf:
+            - type: integer
+              format: int64
+            - $ref: "#/components/schemas/RateInForce"
+            - $ref: "#/components/schemas/Unlimited"
         used:
           type: integer
+          format: int64
           description: Of a quota.
         reserved:
           type: integer
+          format: int64
           description: Of `unackedMessages`, what consumers were sent and have not settled.
         tokensLeft:
           type: integer
+          format: int64
           description: Of a rate. Below 0 the tenant has to wait until the debt is paid.
     DeviceKeysPost:
       type: object
@@ -5234,7 +5678,14 @@ components:
             type: string
             maxLength: 160
             description: As for other keys. In a filter of mqtt/topics, the level {key} stands for the key's name.
+        secrets:
+          description: By name, for some or all of `names`.
+          type: [object, "null"]
+          maxProperties: 500
+          additionalProperties:
+            $ref: "#/components/schemas/Secret"
     DeviceKeysMade:
+      additionalProperties: true
       allOf:
         - type: object
           required: [keys]
@@ -5243,7 +5694,8 @@ components:
               type: array
               items:
                 type: object
-                required: [name, key]
+                additionalProperties: true
+                required: [name]
                 properties:
                   name:
                     $ref: "#/components/schemas/Name"
@@ -5253,6 +5705,7 @@ components:
         - $ref: "#/components/schemas/Changes"
     KeyPage:
       type: object
+      additionalProperties: true
       required: [keys, next]
       properties:
         keys:
@@ -5263,6 +5716,7 @@ components:
           $ref: "#/components/schemas/NextName"
     KeyView:
       type: object
+      additionalProperties: true
       required: [name, permissions, created]
       properties:
         name:
@@ -5291,6 +5745,7 @@ components:
           description: The secret, only in the answer to the request that made it.
     Keys:
       type: object
+      additionalProperties: true
       required: [keys]
       properties:
         keys:
@@ -5298,9 +5753,10 @@ components:
           items:
             $ref: "#/components/schemas/KeyView"
     KeyMade:
+      additionalProperties: true
       allOf:
         - type: object
-          required: [name, permissions, key]
+          required: [name, permissions]
           properties:
             name:
               $ref: "#/components/schemas/Name"
@@ -5310,7 +5766,7 @@ components:
                 type: string
             key:
               type: string
-              description: The secret.
+              description: The secret, unless the request has supplied it.
             created:
               $ref: "#/components/schemas/Time"
             rotated:
@@ -5327,10 +5783,12 @@ components:
               $ref: "#/components/schemas/Name"
         - $ref: "#/components/schemas/Changes"
     KeyChanged:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/KeyView"
         - $ref: "#/components/schemas/Changes"
     KeyRevoked:
+      additionalProperties: true
       allOf:
         - type: object
           required: [name, revoked, made]
@@ -5350,9 +5808,10 @@ components:
     ReadyStatus:
       description: pending until the data shards have confirmed it, as with 202; incomplete if a partition is silent.
       type: string
-      enum: [ready, pending, incomplete]
+      x-extensible-enum: [ready, pending, incomplete]
     GroupView:
       type: object
+      additionalProperties: true
       required: [name, form, status, queues]
       properties:
         name:
@@ -5364,6 +5823,7 @@ components:
         shard:
           description: For the operator only.
           type: integer
+          format: int64
         status:
           $ref: "#/components/schemas/ReadyStatus"
         queues:
@@ -5372,6 +5832,7 @@ components:
             $ref: "#/components/schemas/QueueDefinition"
     GroupPage:
       type: object
+      additionalProperties: true
       required: [groups, next]
       properties:
         groups:
@@ -5381,10 +5842,12 @@ components:
         next:
           $ref: "#/components/schemas/NextName"
     GroupChanged:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/GroupView"
         - $ref: "#/components/schemas/Changes"
     GroupDeleted:
+      additionalProperties: true
       allOf:
         - type: object
           required: [group, deleted]
@@ -5401,6 +5864,7 @@ components:
         [name, status, form, maxMessages, maxBytes, overflow, maxDeliveries, deadLetterQueue, ttlMs, orderByKey,
          consumerMode, redeliveryDelayMs, maxRedeliveryDelayMs, delayMs, subscriptions, dedupeHeader,
          dedupeWindowMs, dedupeScope, fairBy, priority, priorityAgeMs, ackTimeoutMs, paused]
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/QueueOptions"
         - type: object
@@ -5423,193 +5887,291 @@ components:
       type: object
       properties:
         in:
+          readOnly: true
           type: integer
+          format: int64
           description: Messages that were published or moved to the queue since it exists.
         out:
+          readOnly: true
           type: integer
+          format: int64
           description: Messages that left the queue since it exists, whatever the reason.
         inPerSecond:
+          readOnly: true
           type: number
+          format: double
           description: Messages a second that came over the last seconds, as `outPerSecond`.
         outPerSecond:
+          readOnly: true
           type: number
+          format: double
         stopped:
+          readOnly: true
           type: boolean
           description: Whether an error in Sluice stopped its group. Its commands are refused until it is deleted.
         depth:
+          readOnly: true
           type: integer
+          format: int64
           description: "`ready` and `delayed` messages. In a stream or state queue, all that it retains."
         waiting:
+          readOnly: true
           type: integer
+          format: int64
           description: As `depth`, but a stream or state queue counts the lag of its slowest named subscription.
         oldestWaitingMs:
+          readOnly: true
           type: integer
+          format: int64
           description: As `oldestAgeMs`, but without what a stream or state queue only retains; 0 for none.
         ready:
+          readOnly: true
           type: integer
+          format: int64
         delayed:
+          readOnly: true
           type: integer
+          format: int64
         unacked:
+          readOnly: true
           type: integer
+          format: int64
           description: Messages that consumers have and did not ack yet.
         consumers:
+          readOnly: true
           type: integer
+          format: int64
         bytes:
+          readOnly: true
           type: integer
+          format: int64
         oldestAgeMs:
+          readOnly: true
           type: integer
+          format: int64
           description: Time since the oldest message was published that waits, is unacked, or is retained by a stream.
         failing:
+          readOnly: true
           type: integer
+          format: int64
           description: Messages that failed `maxDeliveries` times and stay, since no dead-letter queue took them.
         blockedKeys:
+          readOnly: true
           type: integer
+          format: int64
           description: Keys whose later messages wait for one of these.
         firstOffset:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a stream, the offset of its oldest message. Compaction does not raise it.
         nextOffset:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a stream, the offset that its next message gets.
         stableOffset:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a stream, the offset at which an unfinished transaction stops readers. Absent if none does.
         gaps:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a stream, the offsets between these two that have no message. Absent if none.
         aborted:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a stream, the aborted records that it keeps in its gaps for Kafka's read_uncommitted.
             Absent if none.
         abortedBytes:
+          readOnly: true
           type: integer
+          format: int64
           description: Their size. It counts for the tenant's storage, but not for bytes. Absent if none.
         unretained:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a stream, at most so many messages have no retained offset, but still wait or are unacked.
             Absent if none.
         uncompacted:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a compacted stream, the messages that compaction has yet to look at.
         compactionDeferred:
+          readOnly: true
           type: integer
+          format: int64
           description: Partitions whose compaction is incomplete, since the tenant is short of heap. Absent if none.
         forwarding:
+          readOnly: true
           type: integer
+          format: int64
           description: Published or redriven messages on their way to their partition. Absent if none.
         deadLettering:
+          readOnly: true
           type: integer
+          format: int64
           description: Dead letters that have left the queue, and wait for its dead-letter exchange. Absent if none.
         awaitingRoom:
+          readOnly: true
           type: integer
+          format: int64
           description: Dead letters, due messages and wills that wait until the queue has room. Absent if none.
         refilling:
+          readOnly: true
           type: integer
+          format: int64
           description: After a change to or from `state`, messages that have yet to enter the queue. Absent if none.
         outdated:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a state queue, values that its subscriptions skipped since a newer one had come.
         retained:
+          readOnly: true
           type: integer
+          format: int64
           description: Of a topic with `keySyntax` `mqtt`, its retained messages.
         deadLettered:
+          readOnly: true
           type: integer
+          format: int64
           description: Messages that went to the dead-letter queue since the queue exists.
         dropped:
+          readOnly: true
           description: Messages that were dropped since the queue exists, by reason (expired, overflow, purged,
             discarded, unrouted).
-          type: object
+          type: [object, "null"]
           additionalProperties:
             type: integer
+            format: int64
         policy:
+          readOnly: true
           description: The name of the policy that holds for the queue, if there is one.
           type: string
         inForce:
+          readOnly: true
           $ref: "#/components/schemas/InForce"
         policyOptions:
+          readOnly: true
           description: The options that this policy changes, with the values that hold.
-          type: object
+          type: [object, "null"]
           additionalProperties:
-            type: [string, integer]
+            $ref: "#/components/schemas/PolicyValue"
         unsorted:
+          readOnly: true
           description: Ready messages that are not in their lanes yet, after a change of `fairBy` or `priority`.
           type: integer
+          format: int64
         lanes:
+          readOnly: true
           description: Where messages take turns, the lanes whose oldest message waits longest. `position` finds it
             among the messages.
-          type: array
+          type: [array, "null"]
           items:
             $ref: "#/components/schemas/Lane"
         redrive:
+          readOnly: true
           $ref: "#/components/schemas/RedriveProgress"
         growing:
+          readOnly: true
           type: string
           description: Why the backlog grows, for people; missing if it does not.
         hotPartition:
+          readOnly: true
           type: integer
+          format: int64
           description: A partition with over three times the others' mean of new or waiting messages, if there is one.
         hot:
+          readOnly: true
           type: string
           description: Its share, for people.
         partitionFigures:
-          type: array
+          readOnly: true
+          type: [array, "null"]
           description: For the plain name of a queue with partitions; not in lists.
           items:
             $ref: "#/components/schemas/PartitionFigures"
     PartitionFigures:
       description: As in `QueueFigures`. Only the operator sees `shard`.
       type: object
+      additionalProperties: true
       required: [partition, status]
       properties:
         status:
           type: string
-          enum: [ready, pending, unavailable, stopped]
+          x-extensible-enum: [ready, pending, unavailable, stopped]
         partition:
           type: integer
+          format: int64
         shard:
           type: integer
+          format: int64
         depth:
           type: integer
+          format: int64
         waiting:
           type: integer
+          format: int64
         oldestWaitingMs:
           type: integer
+          format: int64
         unacked:
           type: integer
+          format: int64
         consumers:
           type: integer
+          format: int64
         bytes:
           type: integer
+          format: int64
         oldestAgeMs:
           type: integer
+          format: int64
         inPerSecond:
           type: number
+          format: double
         outPerSecond:
           type: number
+          format: double
         firstOffset:
           type: integer
+          format: int64
         stableOffset:
           type: integer
+          format: int64
         nextOffset:
           type: integer
+          format: int64
         inForce:
           description: Only if it differs from that of partition 0.
           $ref: "#/components/schemas/InForce"
     Lane:
       type: object
+      additionalProperties: true
       required: [position, oldestAgeMs, ready, unacked]
       properties:
         position:
           type: integer
+          format: int64
         oldestAgeMs:
           type: integer
+          format: int64
         ready:
           type: integer
+          format: int64
         unacked:
           type: integer
+          format: int64
     RedriveProgress:
       description: Of the last time that messages were sent back.
       type: object
+      additionalProperties: true
       required: [to, messagesPerSecond, started, moved, messages, running, stopped]
       properties:
         to:
@@ -5617,13 +6179,16 @@ components:
           description: Null where each message goes to the queue that it came from.
         messagesPerSecond:
           type: [integer, "null"]
+          format: int64
           description: The rate that was asked for; null for none.
         started:
           $ref: "#/components/schemas/Time"
         moved:
           type: integer
+          format: int64
         messages:
           type: integer
+          format: int64
           description: How many were to go.
         running:
           type: boolean
@@ -5632,11 +6197,13 @@ components:
           description: Whether somebody stopped it before all had gone.
     QueueView:
       description: The figures are missing while `status` is pending, or incomplete since a partition does not answer.
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/QueueDefinition"
         - $ref: "#/components/schemas/QueueFigures"
     QueuePage:
       type: object
+      additionalProperties: true
       required: [queues, next]
       properties:
         queues:
@@ -5647,11 +6214,13 @@ components:
           $ref: "#/components/schemas/NextName"
     FoundQueues:
       type: object
+      additionalProperties: true
       required: [queues, count, complete]
       properties:
         queues:
           type: array
           items:
+            additionalProperties: true
             allOf:
               - type: object
                 required: [tenant, queue, form, status]
@@ -5673,17 +6242,20 @@ components:
               - $ref: "#/components/schemas/QueueFigures"
         count:
           type: integer
+          format: int64
           description: All matches.
         complete:
           type: boolean
           description: False if only the first 10,000 matches were compared, or if local queues may be missing.
     AllQueuesPage:
       type: object
+      additionalProperties: true
       required: [queues, next]
       properties:
         queues:
           type: array
           items:
+            additionalProperties: true
             allOf:
               - type: object
                 required: [queue, status]
@@ -5701,7 +6273,7 @@ components:
                     description: True for a local queue, else missing.
                   status:
                     type: string
-                    enum: [ready, paused, pending, unavailable, incomplete]
+                    x-extensible-enum: [ready, paused, pending, unavailable, incomplete]
                   partitions:
                     $ref: "#/components/schemas/PartitionCount"
               - $ref: "#/components/schemas/QueueFigures"
@@ -5717,6 +6289,7 @@ components:
     Connection:
       description: A client that is logged in.
       type: object
+      additionalProperties: true
       required:
         - id
         - node
@@ -5742,6 +6315,9 @@ components:
         key:
           description: Name of the key that it logged in with.
           type: string
+        oldSecret:
+          description: Only while its key has two valid secrets. Whether the connection ends with the old one.
+          type: boolean
         client:
           description: The name that the client gave itself; may be empty.
           type: string
@@ -5755,17 +6331,22 @@ components:
         published:
           description: Messages a second, as `delivered`.
           type: number
+          format: double
         delivered:
           type: number
+          format: double
         producerCount:
           type: integer
+          format: int64
         consumerCount:
           type: integer
+          format: int64
         consumers:
           description: The first 20.
           type: array
           items:
             type: object
+            additionalProperties: true
             required: [queue, prefetch, unacked]
             properties:
               queue:
@@ -5774,9 +6355,11 @@ components:
               prefetch:
                 description: Most messages that it may have unacked.
                 type: integer
+                format: int64
               unacked:
                 description: Messages that it was sent over this connection and did not ack yet.
                 type: integer
+                format: int64
         heldBy:
           description: >-
             What holds it back now. `acks`: a consumer has its whole prefetch and does not ack. `reading`: the client
@@ -5787,6 +6370,7 @@ components:
             type: string
     ConnectionPage:
       type: object
+      additionalProperties: true
       required: [connections, next, silent]
       properties:
         connections:
@@ -5803,6 +6387,7 @@ components:
             type: string
     ConnectionClosed:
       type: object
+      additionalProperties: true
       required: [id, closed]
       properties:
         id:
@@ -5811,7 +6396,7 @@ components:
           const: true
     EventKind:
       type: string
-      enum:
+      x-extensible-enum:
         - rate-reached
         - limit-observed
         - quota-used-up
@@ -5834,6 +6419,7 @@ components:
     Event:
       description: Something that happened, once or over a while.
       type: object
+      additionalProperties: true
       required: [time, until, kind, subject, text, count]
       properties:
         time:
@@ -5858,8 +6444,10 @@ components:
             Messages where they were dropped or refused by a dead-letter queue; seconds where a rate was reached, and
             where a node, disk or shard was in trouble; else how often it happened.
           type: integer
+          format: int64
     UsageRecords:
       type: object
+      additionalProperties: true
       required: [records]
       properties:
         records:
@@ -5868,6 +6456,7 @@ components:
             $ref: "#/components/schemas/UsageRecord"
     UsageRecord:
       type: object
+      additionalProperties: true
       required: [time, tenant, tenantId, published, publishedBytes, delivered, deliveredBytes, acked, storedBytes,
         storedByteHours, connections, heldBackMs]
       properties:
@@ -5880,38 +6469,49 @@ components:
         tenantId:
           description: Tells apart tenants that had the same name.
           type: integer
+          format: int64
         queue:
           description: GROUP/QUEUE, with `by=queue`. Empty in the record with connections and time held back.
           type: string
         published:
           description: Messages that were confirmed.
           type: integer
+          format: int64
         publishedBytes:
           description: Their size with keys and headers.
           type: integer
+          format: int64
         delivered:
           description: Deliveries, repeated ones too.
           type: integer
+          format: int64
         deliveredBytes:
           description: Their size with keys and headers.
           type: integer
+          format: int64
         acked:
           description: Messages that were acked.
           type: integer
+          format: int64
         storedBytes:
           description: The most that was stored at the end of an hour, or is stored now.
           type: integer
+          format: int64
         storedByteHours:
           description: The sum of what was stored at the end of each hour.
           type: integer
+          format: int64
         connections:
           description: The most at one time.
           type: integer
+          format: int64
         heldBackMs:
           description: Time in which a rate held the tenant back.
           type: integer
+          format: int64
     EventPage:
       type: object
+      additionalProperties: true
       required: [events, next]
       properties:
         events:
@@ -5928,6 +6528,7 @@ components:
       maxItems: 100
       items:
         type: integer
+        format: int64
         minimum: 1
     Redrive:
       type: object
@@ -5938,10 +6539,12 @@ components:
           description: Name of another queue of the group; if missing, each message goes to the one that it came from.
         messages:
           type: integer
+          format: int64
           minimum: 1
           description: How many at most; all that wait now unless said.
         messagesPerSecond:
           type: integer
+          format: int32
           minimum: 1
           maximum: 1000000
           description: As fast as possible unless said.
@@ -5950,9 +6553,16 @@ components:
           minLength: 1
           description: A selector; only the messages that match go. The answer's `messages` is then an upper bound.
         positions:
-          $ref: "#/components/schemas/Positions"
+          type: [array, "null"]
+          minItems: 1
+          maxItems: 100
+          items:
+            type: integer
+            format: int64
+            minimum: 1
     Redriven:
       type: object
+      additionalProperties: true
       required: [queue, to, messages]
       properties:
         queue:
@@ -5962,8 +6572,10 @@ components:
           type: [string, "null"]
         messages:
           type: integer
+          format: int64
     RedriveStopped:
       type: object
+      additionalProperties: true
       required: [queue, stopped]
       properties:
         queue:
@@ -5980,6 +6592,7 @@ components:
           $ref: "#/components/schemas/Positions"
     Discarded:
       type: object
+      additionalProperties: true
       required: [queue, discarded]
       properties:
         queue:
@@ -5987,8 +6600,10 @@ components:
           description: As `group/queue`.
         discarded:
           type: integer
+          format: int64
     MessageTrace:
       type: object
+      additionalProperties: true
       required: [events, complete, silent]
       properties:
         events:
@@ -6005,22 +6620,25 @@ components:
             type: string
     MessageEvent:
       type: object
+      additionalProperties: true
       required: [time, message, event, queue]
       properties:
         time:
           type: string
         message:
           type: integer
+          format: int64
           description: Numbers the messages of this answer. Those with equal id, traceparent and body share a number.
         event:
           type: string
-          enum: [published, rejected, unconfirmed, delivered, acked, nacked, discarded, released, extended, unsettled,
-            dead-lettered, dropped]
+          x-extensible-enum: [published, rejected, unconfirmed, delivered, acked, nacked, discarded, released, extended,
+            unsettled, dead-lettered, dropped]
         queue:
           type: string
           description: "`group/queue`; `group/*` for an exchange, and for a receipt of a local queue."
         delivery:
           type: integer
+          format: int64
           description: 1 for the first delivery in this queue.
         node:
           type: string
@@ -6041,6 +6659,7 @@ components:
           type: string
     MessagePage:
       type: object
+      additionalProperties: true
       required: [messages, next]
       properties:
         messages:
@@ -6049,19 +6668,24 @@ components:
             $ref: "#/components/schemas/StoredMessage"
         examined:
           type: integer
+          format: int64
           description: Of a search, the messages that this step examined.
         unread:
           type: integer
+          format: int64
           description: Of these, the compressed ones whose body is damaged or above 4 MiB, and was not searched.
         waitMs:
           type: integer
+          format: int64
           description: Of a search, the time until the tenant's rates allow the next step.
         next:
           type: [integer, "null"]
+          format: int64
           description: "`after` for the next page; null at the end."
     DeadLetter:
       description: From where a message came to a dead-letter queue.
       type: object
+      additionalProperties: true
       required: [queue, reason, time, deliveries, failures]
       properties:
         queue:
@@ -6072,22 +6696,27 @@ components:
           description: Of a topic, the name of the subscription in which the message failed.
         reason:
           type: string
-          enum: [failed, discarded, overflow]
+          x-extensible-enum: [failed, discarded, overflow]
         time:
           $ref: "#/components/schemas/Time"
         deliveries:
           type: integer
+          format: int64
         failures:
           type: integer
+          format: int64
     StoredMessage:
       type: object
+      additionalProperties: true
       required: [published, deliveries, failures, bytes]
       properties:
         position:
           type: integer
+          format: int64
           description: Names a message that is ready, to send it back or to discard it.
         partition:
           type: integer
+          format: int64
           description: If the queue has partitions. The position holds only there.
         published:
           type: string
@@ -6095,12 +6724,15 @@ components:
           type: string
         deliveries:
           type: integer
+          format: int64
           description: How often it was given out.
         failures:
           type: integer
+          format: int64
           description: How often it failed.
         bytes:
           type: integer
+          format: int64
           description: Its size, at least about.
         deadLetter:
           $ref: "#/components/schemas/DeadLetter"
@@ -6117,20 +6749,24 @@ components:
           type: string
         bodyBytes:
           type: integer
+          format: int64
           description: Size of the whole body, where only its beginning is shown.
         cut:
           type: boolean
           description: Whether only the beginning of the body is shown.
         compression:
           type: string
-          enum: [lz4]
+          x-extensible-enum: [lz4]
         uncompressedBytes:
           type: integer
+          format: int64
     QueueChanged:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/QueueDefinition"
         - $ref: "#/components/schemas/Changes"
     QueueDeleted:
+      additionalProperties: true
       allOf:
         - type: object
           required: [queue, deleted]
@@ -6145,6 +6781,7 @@ components:
         - $ref: "#/components/schemas/Changes"
     QueuePurged:
       type: object
+      additionalProperties: true
       required: [queue, purged]
       properties:
         consequences:
@@ -6158,6 +6795,7 @@ components:
           const: true
     ConsumerGroupPage:
       type: object
+      additionalProperties: true
       required: [consumerGroups, next]
       properties:
         consumerGroups:
@@ -6169,6 +6807,7 @@ components:
           type: ["string", "null"]
     TransactionPage:
       type: object
+      additionalProperties: true
       required: [transactions, total, next]
       properties:
         transactions:
@@ -6178,11 +6817,13 @@ components:
         total:
           description: Unfinished transactions in the group.
           type: integer
+          format: int64
         next:
           description: For `after`; null on the last page. Other pages may also have fewer items than `limit`.
           type: ["string", "null"]
     TransactionView:
       type: object
+      additionalProperties: true
       required: [id, instance, state, ageMs, timeoutMs, topics]
       properties:
         id:
@@ -6196,17 +6837,20 @@ components:
             In any state but `open`, the outcome is decided and has yet to reach some partitions. With `ending`, a new
             producer has taken the id meanwhile.
           type: string
-          enum: [open, committing, aborting, ending]
+          x-extensible-enum: [open, committing, aborting, ending]
         ageMs:
           type: integer
+          format: int64
         timeoutMs:
           type: integer
+          format: int64
         topics:
           type: array
           items:
             $ref: "#/components/schemas/TransactionTopic"
     TransactionTopic:
       type: object
+      additionalProperties: true
       required: [topic, queue, partitions]
       properties:
         topic:
@@ -6218,6 +6862,7 @@ components:
           type: array
           items:
             type: integer
+            format: int64
     TransactionChoice:
       type: object
       required: [id]
@@ -6233,6 +6878,7 @@ components:
           maxLength: 64
     TransactionAborted:
       type: object
+      additionalProperties: true
       required: [aborted]
       properties:
         consequences:
@@ -6246,14 +6892,17 @@ components:
         lag:
           description: Stored offsets that the group has not committed. Missing while a shard does not answer.
           type: integer
+          format: int64
         missed:
           description: Offsets that were deleted before the group committed them. Missing with `lag`.
           type: integer
+          format: int64
         committed:
           description: When the group committed last.
           type: string
           format: date-time
     ConsumerGroupView:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/LagFigures"
         - type: object
@@ -6270,11 +6919,13 @@ components:
             members:
               description: With the classic protocol, after the last complete rebalance.
               type: integer
+              format: int64
             topics:
               type: array
               items:
                 $ref: "#/components/schemas/TopicLag"
     TopicLag:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/LagFigures"
         - type: object
@@ -6291,6 +6942,7 @@ components:
               items:
                 $ref: "#/components/schemas/PartitionLag"
     PartitionLag:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/LagFigures"
         - type: object
@@ -6298,14 +6950,18 @@ components:
           properties:
             partition:
               type: integer
+              format: int64
             offset:
               description: The committed offset. It counts from 0, as in Kafka.
               type: integer
+              format: int64
             endOffset:
               description: Of the next record that is written. Missing while the shard does not answer.
               type: integer
+              format: int64
     PresencePage:
       type: object
+      additionalProperties: true
       required: [presences, total, next]
       properties:
         presences:
@@ -6315,14 +6971,17 @@ components:
         total:
           description: In the group.
           type: integer
+          format: int64
         next:
           $ref: "#/components/schemas/NextName"
     PresenceView:
       type: object
+      additionalProperties: true
       required: [id, clientId, key, connected, since, subscriptions, exclusiveQueues, will]
       properties:
         id:
           type: integer
+          format: int64
         clientId:
           description: Empty for none.
           type: string
@@ -6339,12 +6998,15 @@ components:
           type: string
         subscriptions:
           type: integer
+          format: int64
         exclusiveQueues:
           type: integer
+          format: int64
         will:
           type: boolean
     LocalQueuePage:
       type: object
+      additionalProperties: true
       required: [queues, total, next]
       properties:
         queues:
@@ -6354,10 +7016,12 @@ components:
         total:
           description: In the group.
           type: integer
+          format: int64
         next:
           $ref: "#/components/schemas/NextName"
     LocalQueueView:
       type: object
+      additionalProperties: true
       required: [name, alias, form, autoDelete, idleMs, depth, unacked, consumers, bytes]
       properties:
         name:
@@ -6372,20 +7036,27 @@ components:
         exclusiveTo:
           description: The id of its presence.
           type: integer
+          format: int64
         autoDelete:
           type: boolean
         idleMs:
           type: integer
+          format: int64
         depth:
           type: integer
+          format: int64
         unacked:
           type: integer
+          format: int64
         consumers:
           type: integer
+          format: int64
         bytes:
           type: integer
+          format: int64
     LocalDeleted:
       type: object
+      additionalProperties: true
       required: [deleted]
       properties:
         consequences:
@@ -6394,8 +7065,26 @@ components:
           $ref: "#/components/schemas/InUse"
         deleted:
           type: boolean
+          x-extensible-enum: [true]
+        kept:
+          $ref: "#/components/schemas/DeletedItem"
+        warnings:
+          $ref: "#/components/schemas/Warnings"
+        nodesNotReached:
+          $ref: "#/components/schemas/NodesNotReached"
+        status:
+          $ref: "#/components/schemas/ReadyStatus"
+        queue:
+          type: string
+        changes:
+          type: array
+          items:
+            $ref: "#/components/schemas/Change"
+        see:
+          type: string
     SubscriptionPage:
       type: object
+      additionalProperties: true
       required: [subscriptions, next]
       properties:
         subscriptions:
@@ -6406,6 +7095,7 @@ components:
           $ref: "#/components/schemas/NextName"
     SubscriptionView:
       type: object
+      additionalProperties: true
       required: [name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed]
       properties:
         name:
@@ -6423,31 +7113,41 @@ components:
           description: Whether it was paused by itself, and not with its topic.
         consumers:
           type: integer
+          format: int64
         lag:
           type: integer
+          format: int64
           description: Messages that it still has to deliver.
         lagBytes:
           type: integer
+          format: int64
           description: Their bytes, about.
         oldestAgeMs:
           type: integer
+          format: int64
           description: Time since the oldest message that it is not done with was published.
         unacked:
           type: integer
+          format: int64
         missed:
           type: integer
+          format: int64
           description: Messages that were dropped before it got them, or expired before a redelivery, since it exists.
         in:
           type: integer
+          format: int64
           description: Messages that came to it, which is `out` + `lag` + `unacked`.
         out:
           type: integer
+          format: int64
           description: Messages that it is done with, whatever the reason. Counted from format version 3 on.
         offset:
           type: integer
+          format: int64
           description: In a stream, the lowest offset that it has not acked.
     SubscriptionDeleted:
       type: object
+      additionalProperties: true
       required: [queue, subscription, deleted]
       properties:
         consequences:
@@ -6487,6 +7187,7 @@ components:
           description: One of `earliest`, `latest`, an offset, or a time such as `2026-01-31T08:00:00Z`.
     SubscriptionMoved:
       type: object
+      additionalProperties: true
       required: [queue, subscription, to]
       properties:
         consequences:
@@ -6509,6 +7210,7 @@ components:
           type: boolean
     SubscriptionPatched:
       type: object
+      additionalProperties: true
       required: [queue, subscription, paused]
       properties:
         queue:
@@ -6520,6 +7222,7 @@ components:
           type: boolean
     SubscriptionPurged:
       type: object
+      additionalProperties: true
       required: [queue, subscription, purged]
       properties:
         consequences:
@@ -6535,6 +7238,7 @@ components:
           const: true
     PlanView:
       type: object
+      additionalProperties: true
       required: [plan, limits]
       properties:
         plan:
@@ -6543,6 +7247,7 @@ components:
           $ref: "#/components/schemas/LimitsView"
     PlanPage:
       type: object
+      additionalProperties: true
       required: [plans, next]
       properties:
         plans:
@@ -6552,17 +7257,20 @@ components:
         next:
           $ref: "#/components/schemas/NextName"
     PlanChanged:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/PlanView"
         - $ref: "#/components/schemas/Changes"
     PendingTasks:
       type: object
+      additionalProperties: true
       required: [pending, count]
       properties:
         pending:
           type: array
           items:
             type: object
+            additionalProperties: true
             required: [tenant, what, shard, since]
             properties:
               tenant:
@@ -6571,38 +7279,52 @@ components:
                 type: string
               shard:
                 type: integer
+                format: int64
               since:
                 $ref: "#/components/schemas/Time"
         count:
           type: integer
+          format: int64
           description: How many there are, beyond the limit too.
     Activity:
       description: Messages, bytes and acks are a second.
       type: object
+      additionalProperties: true
       required: [published, confirmed, delivered, acked, bytesIn, bytesOut, waiting, unacked, storageBytes, connections]
       properties:
         published:
           type: number
+          format: double
         confirmed:
           type: number
+          format: double
         delivered:
           type: number
+          format: double
         acked:
           type: number
+          format: double
         bytesIn:
           type: number
+          format: double
         bytesOut:
           type: number
+          format: double
         waiting:
           type: number
+          format: double
           description: The sum of `waiting` of all queues.
         unacked:
           type: number
+          format: double
         storageBytes:
           type: number
+          format: double
         connections:
           type: number
+          format: double
     TenantNow:
+      additionalProperties: true
       allOf:
         - $ref: "#/components/schemas/Activity"
         - type: object
@@ -6612,35 +7334,42 @@ components:
               $ref: "#/components/schemas/Name"
             heldBack:
               type: number
+              format: double
               description: Part of the time, 0 to 1, in which a rate held the tenant back.
             logWaitMs:
               type: number
+              format: double
               description: Mean time that a command waits for its turn in the log.
             logShare:
               type: number
+              format: double
               description: Its part, 0 to 1, of the bytes that all tenants write to the logs. Only in `/v1/now`.
             limits:
               description: Like `heldBack`, by the name of the rate. Missing where none did.
               type: object
               additionalProperties:
                 type: number
+                format: double
             refused:
               description: Requests refused a second, by the name of the quota that is used up. Missing where none was.
               type: object
               additionalProperties:
                 type: number
+                format: double
             recent:
               type: array
               items:
                 type: integer
+                format: int64
     Finding:
       description: What an operator should know first.
       type: object
+      additionalProperties: true
       required: [kind, severity, title, detail]
       properties:
         kind:
           type: string
-          enum:
+          x-extensible-enum:
             - shard-without-leader
             - node-silent
             - node-unhealthy
@@ -6657,7 +7386,7 @@ components:
             - fine
         severity:
           type: string
-          enum: [bad, warning, fine]
+          x-extensible-enum: [bad, warning, fine]
         title:
           type: string
         detail:
@@ -6672,11 +7401,12 @@ components:
           type: string
     Session:
       type: object
+      additionalProperties: true
       required: [role, permissions]
       properties:
         role:
           type: string
-          enum: [operator, tenant]
+          x-extensible-enum: [operator, tenant]
         safeChanges:
           description: This node knows the parameter `safe`.
           const: true
@@ -6696,6 +7426,7 @@ components:
             type: string
     OwnNow:
       type: object
+      additionalProperties: true
       required: [time, finding, tenant]
       properties:
         time:
@@ -6706,6 +7437,7 @@ components:
           $ref: "#/components/schemas/TenantNow"
     Now:
       type: object
+      additionalProperties: true
       required: [time, node, finding, nodes, shards, total, tenants, tenantCount]
       properties:
         time:
@@ -6732,9 +7464,11 @@ components:
             $ref: "#/components/schemas/TenantNow"
         tenantCount:
           type: integer
+          format: int64
           description: All tenants, quiet ones included.
     History:
       type: object
+      additionalProperties: true
       required: [tenant, from, stepMs, since, fields, points]
       properties:
         tenant:
@@ -6744,6 +7478,7 @@ components:
           $ref: "#/components/schemas/Time"
         stepMs:
           type: integer
+          format: int64
         since:
           description: The node has no figures from before.
           $ref: "#/components/schemas/Time"
@@ -6758,8 +7493,10 @@ components:
             type: array
             items:
               type: number
+              format: double
     Cluster:
       type: object
+      additionalProperties: true
       required: [nodes, shards, changing, leaving]
       properties:
         nodes:
@@ -6783,6 +7520,7 @@ components:
           type: string
     Node:
       type: object
+      additionalProperties: true
       required: [id, tcp, http, ws, alive]
       properties:
         id:
@@ -6811,23 +7549,28 @@ components:
         freeDiskBytes:
           description: Where the data of the node is; null while it is not known.
           type: ["integer", "null"]
+          format: int64
         heapBytes:
           description: In use, garbage included. Like the next two only in `/v1/cluster`, while the node answers.
           type: integer
+          format: int64
         maxHeapBytes:
           type: integer
+          format: int64
         appendP99Ms:
           description: Of a write and force in its slowest log, over the last 30 to 60 s; null without a write.
           type: ["number", "null"]
+          format: double
     Shard:
       description: One replicated log; `control` is that of tenants and definitions.
       type: object
+      additionalProperties: true
       required: [name, leader, diskBytes, replicas]
       properties:
         role:
           description: Which new groups a data shard takes. Only in `/v1/cluster`.
           type: string
-          enum: [general, keep, dedicated, spare]
+          x-extensible-enum: [general, keep, dedicated, spare]
         tenant:
           description: The tenant of a dedicated shard, else empty.
           type: string
@@ -6841,14 +7584,17 @@ components:
             Share of the last seconds, 0 to 1, in which its leader could hand no further entry to the log. Only in
             `/v1/cluster`; null for `control`, and without a leader.
           type: ["number", "null"]
+          format: double
         diskBytes:
           type: integer
+          format: int64
         replicas:
           type: array
           items:
             $ref: "#/components/schemas/Replica"
     Replica:
       type: object
+      additionalProperties: true
       required: [node, role, appliedIndex, lagEntries]
       properties:
         node:
@@ -6856,14 +7602,17 @@ components:
         role:
           description: voter or learner; empty for a moment while it changes.
           type: string
-          enum: [voter, learner, ""]
+          x-extensible-enum: [voter, learner, ""]
         appliedIndex:
           type: integer
+          format: int64
         lagEntries:
           type: integer
+          format: int64
           description: Entries that the replica is behind.
     RebalanceProgress:
       type: object
+      additionalProperties: true
       required: [running, changing, groupsLeft, leadersLeft, stalled]
       properties:
         running:
@@ -6876,15 +7625,18 @@ components:
             type: string
         groupsLeft:
           type: integer
+          format: int64
         leadersLeft:
           description: Shards that their preferred node does not lead yet.
           type: integer
+          format: int64
         stalled:
           description: The moves that were given up, with the causes.
           type: array
           items:
             type: string
     RebalancePlan:
+      additionalProperties: true
       allOf:
         - type: object
           required: [dryRun, replicas, groups, notes]
@@ -6895,6 +7647,7 @@ components:
               type: array
               items:
                 type: object
+                additionalProperties: true
                 required: [log, from, to]
                 properties:
                   log:
@@ -6913,6 +7666,7 @@ components:
               type: array
               items:
                 type: object
+                additionalProperties: true
                 required: [tenant, group, from, to, storedBytes, reason]
                 properties:
                   tenant:
@@ -6921,13 +7675,16 @@ components:
                     type: string
                   from:
                     type: integer
+                    format: int64
                   to:
                     type: integer
+                    format: int64
                   storedBytes:
                     type: integer
+                    format: int64
                   reason:
                     type: string
-                    enum: [partitions, busy, full]
+                    x-extensible-enum: [partitions, busy, full]
             notes:
               description: What the plan leaves out, and why.
               type: array
@@ -6935,6 +7692,7 @@ components:
                 type: string
         - $ref: "#/components/schemas/Changes"
     NodesChanged:
+      additionalProperties: true
       allOf:
         - type: object
           required: [changing]
@@ -6947,11 +7705,13 @@ components:
         - $ref: "#/components/schemas/Changes"
     AuditRecord:
       type: object
+      additionalProperties: true
       required: [time, who, from, action, target, what, result]
       properties:
         tenant: {type: string, description: "In the operator's log, if the record is about a tenant that exists."}
         sequence:
           type: integer
+          format: int64
         time:
           $ref: "#/components/schemas/Time"
         who:
@@ -6969,6 +7729,7 @@ components:
           type: string
     AuditPage:
       type: object
+      additionalProperties: true
       required: [audit, next]
       properties:
         audit:
@@ -6978,3 +7739,4 @@ components:
         next:
           description: The last sequence of this page, for `before`; null on the last page.
           type: ["integer", "null"]
+          format: int64

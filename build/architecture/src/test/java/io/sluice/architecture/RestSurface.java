@@ -95,7 +95,9 @@ final class RestSurface {
         Object type = schema.getValue("type", new JsonArray());
         (type instanceof JsonArray several ? several : JsonArray.of(type))
                 .forEach(each -> surface.add(owner, label + each));
-        schema.getJsonArray("enum", new JsonArray()).forEach(value -> surface.add(owner, label + '"' + value + '"'));
+        for (String list : List.of("enum", "x-extensible-enum")) {
+            schema.getJsonArray(list, new JsonArray()).forEach(value -> surface.add(owner, label + '"' + value + '"'));
+        }
         if (schema.containsKey("const")) {
             surface.add(owner, label + '"' + schema.getValue("const") + '"');
         }

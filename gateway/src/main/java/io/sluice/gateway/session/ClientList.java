@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.StreamReader.Search;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.SecretAge;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -88,7 +89,7 @@ public final class ClientList implements NodeClients {
         Future.all(views).onSuccess(all -> {
             for (Future<@Nullable Client> view : views) {
                 Client client = view.result();
-                if (client != null && found.size() < search.most() && matches(client, search.text())) {
+                if (client != null && found.size() < search.most() && matches(client, search)) {
                     found.add(client);
                 }
             }
@@ -100,7 +101,11 @@ public final class ClientList implements NodeClients {
         });
     }
 
-    private static boolean matches(Client client, String text) {
+    private static boolean matches(Client client, Search search) {
+        return (!search.oldSecret() || client.secretAge() == SecretAge.OLD) && mentions(client, search.text());
+    }
+
+    private static boolean mentions(Client client, String text) {
         return text.isEmpty()
                 || Stream.concat(
                                 Stream.of(client.id(), client.tenant(), client.key(), client.name(), client.address()),

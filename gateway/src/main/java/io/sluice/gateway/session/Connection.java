@@ -230,6 +230,7 @@ final class Connection implements ClientConnection {
                         ClientList.sinceMs(login.welcome().session()),
                         login.principal().tenant(),
                         login.principal().label(),
+                        loop.directory().secretAge(login.granted()),
                         clientName,
                         link.peer().remoteHost(),
                         link.traits().protocol(),

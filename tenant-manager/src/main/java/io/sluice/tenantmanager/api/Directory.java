@@ -63,6 +63,11 @@ public interface Directory {
         return true;
     }
 
+    /** Which secret of its key that login has used, as the key is now. */
+    default SecretAge secretAge(AuthResult.Granted login) {
+        return SecretAge.ONLY;
+    }
+
     /** Whether the tenant has a key of this name now. */
     boolean hasKey(long tenantId, String keyName);
 

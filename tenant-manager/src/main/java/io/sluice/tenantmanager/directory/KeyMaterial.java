@@ -10,7 +10,7 @@ import java.util.HexFormat;
 
 /**
  * Keys: how they are made and what is kept of them. A key has 256 random bits, that of a device 144, so a plain hash
- * is enough: there is nothing to guess.
+ * is enough: there is nothing to guess. A supplied secret must pass {@link SecretStrength}.
  */
 public final class KeyMaterial {
     /** As a pattern: it needs 85 random bits, for no two may be the same. */
@@ -51,6 +51,11 @@ public final class KeyMaterial {
         byte[] bytes = new byte[randomBytes];
         random.nextBytes(bytes);
         String key = prefix + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return of(key);
+    }
+
+    /** Of a secret that exists already. */
+    public static Made of(String key) {
         return new Made(key, HexFormat.of().formatHex(hash(key)));
     }
 

@@ -12,11 +12,12 @@ import java.util.function.BiConsumer;
 final class RevokedKeys {
     private static final int MOST = 1_000;
 
-    private record Owner(String tenant, String key) {}
+    /** Tenants may have the same supplied secret. */
+    private record Shown(String tenant, String hash) {}
 
-    private final Map<String, Owner> byHash = new LinkedHashMap<>() {
+    private final Map<Shown, String> keyNames = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Owner> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Shown, String> eldest) {
             return size() > MOST;
         }
     };
@@ -28,17 +29,17 @@ final class RevokedKeys {
     }
 
     synchronized void add(String tenant, String key, String hash) {
-        byHash.put(hash, new Owner(tenant, key));
+        keyNames.put(new Shown(tenant, hash), key);
     }
 
     /** Somebody was refused with a secret that has this hash. */
     void refused(String tenant, byte[] hash) {
-        Owner owner;
+        String key;
         synchronized (this) {
-            owner = byHash.get(HexFormat.of().formatHex(hash));
+            key = keyNames.get(new Shown(tenant, HexFormat.of().formatHex(hash)));
         }
-        if (owner != null && owner.tenant().equals(tenant)) {
-            listener.accept(tenant, owner.key());
+        if (key != null) {
+            listener.accept(tenant, key);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.KnownKey;
+import io.sluice.tenantmanager.api.SecretAge;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
@@ -288,6 +289,19 @@ public final class TenantDirectory implements Directory {
     public @Nullable TenantView tenant(String name) {
         TenantEntry entry = byName.get(name);
         return entry == null ? null : entry.view();
+    }
+
+    @Override
+    public SecretAge secretAge(AuthResult.Granted login) {
+        TenantEntry entry = byId.get(login.principal().tenantId());
+        Key key = entry == null
+                ? null
+                : entry.tenant().keys().get(login.principal().keyName());
+        Key.Secret old = key == null ? null : key.old();
+        if (old == null) {
+            return SecretAge.ONLY;
+        }
+        return old.id() == login.secretId() ? SecretAge.OLD : SecretAge.NEW;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.lists;
 
+import io.sluice.tenantmanager.api.SecretAge;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -11,6 +12,7 @@ import java.util.List;
 public final class ConnectionList {
     private static final String FIND = "connections";
     private static final String CLOSE = "connections.close";
+    private static final String OLD_SECRET = "oldSecret";
     private static final double TENTHS = 10;
 
     private final NodeLists lists;
@@ -35,18 +37,21 @@ public final class ConnectionList {
 
     /** As answers show them: the newest of each node. */
     public Future<NodeLists.Answer> find(NodeClients.Search search) {
-        return lists.ask(
-                FIND,
-                new JsonObject()
-                        .put("tenant", search.tenantId())
-                        .put("text", search.text())
-                        .put("before", search.before())
-                        .put("most", search.most()));
+        JsonObject query = new JsonObject()
+                .put("tenant", search.tenantId())
+                .put("text", search.text())
+                .put("before", search.before())
+                .put("most", search.most());
+        return lists.ask(FIND, search.oldSecret() ? query.put(OLD_SECRET, true) : query);
     }
 
     private static NodeClients.Search search(JsonObject query) {
         return new NodeClients.Search(
-                query.getLong("tenant"), query.getString("text"), query.getString("before"), query.getInteger("most"));
+                query.getLong("tenant"),
+                query.getString("text"),
+                query.getString("before"),
+                query.getInteger("most"),
+                query.getBoolean(OLD_SECRET, false));
     }
 
     /** Completes with whether it was there. */
@@ -71,7 +76,7 @@ public final class ConnectionList {
                         .put("queue", consumer.queue())
                         .put("prefetch", consumer.prefetch())
                         .put("unacked", consumer.unacked())));
-        return new JsonObject()
+        JsonObject row = new JsonObject()
                 .put("id", client.id())
                 .put("node", self)
                 .put("tenant", client.tenant())
@@ -86,6 +91,7 @@ public final class ConnectionList {
                 .put("consumerCount", activity.consumerCount())
                 .put("consumers", consumers)
                 .put("heldBy", new JsonArray(activity.heldBy()));
+        return client.secretAge() == SecretAge.ONLY ? row : row.put(OLD_SECRET, client.secretAge() == SecretAge.OLD);
     }
 
     private static double rounded(double value) {

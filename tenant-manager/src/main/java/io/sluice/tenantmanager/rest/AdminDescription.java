@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.tenantmanager.rest.validation.RequestSchemas;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -46,28 +47,6 @@ public record AdminDescription(Buffer text, JsonObject json, OpenAPIContract con
         // By way of text, so that all keys are strings.
         JsonObject description = new JsonObject(JsonObject.of("all", loaded).toBuffer()).getJsonObject("all");
         description.remove("security");
-        JsonObject schemas = description.getJsonObject("components").getJsonObject("schemas");
-        for (String name : schemas.fieldNames()) {
-            if (schemas.getJsonObject(name).remove("unevaluatedProperties") != null) {
-                joinParts(schemas.getJsonObject(name), schemas);
-            }
-        }
-        return description;
-    }
-
-    /**
-     * Makes one list of fields from the parts of a closed schema, so that a refusal can name the field and suggest
-     * another. A later part repeats the type of a field that it narrows, and so replaces the earlier one.
-     */
-    private static void joinParts(JsonObject schema, JsonObject schemas) {
-        JsonObject fields = new JsonObject();
-        for (Object part : schema.getJsonArray("allOf")) {
-            String name = ((JsonObject) part).getString("$ref").replaceFirst(".*/", "");
-            fields.mergeIn(
-                    schemas.getJsonObject(name).getJsonObject("properties").copy());
-        }
-        schema.remove("allOf");
-        schema.put("properties", fields.mergeIn(schema.getJsonObject("properties")))
-                .put("additionalProperties", false);
+        return RequestSchemas.close(description);
     }
 }

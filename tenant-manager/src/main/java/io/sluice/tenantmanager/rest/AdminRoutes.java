@@ -51,6 +51,7 @@ import io.sluice.tenantmanager.rest.tenants.TenantHandlers;
 import io.sluice.tenantmanager.rest.tenants.TransferHandlers;
 import io.sluice.tenantmanager.rest.validation.Failures;
 import io.sluice.tenantmanager.rest.validation.QueryCheck;
+import io.sluice.tenantmanager.rest.validation.UnsetCollections;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.ControlService;
@@ -71,7 +72,6 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.openapi.router.OpenAPIRoute;
 import io.vertx.ext.web.openapi.router.RouterBuilder;
-import io.vertx.openapi.contract.OpenAPIContract;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -148,7 +148,7 @@ public final class AdminRoutes {
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));
         Failures failures = new Failures(settings.maxBodyBytes(), description.json());
-        Router routes = contractRouter(vertx, description.contract(), handlers);
+        Router routes = contractRouter(vertx, description, handlers);
         return router(vertx, description.text(), routes, failures, beforeBody, settings.maxBodyBytes());
     }
 
@@ -301,8 +301,8 @@ public final class AdminRoutes {
     }
 
     private static Router contractRouter(
-            Vertx vertx, OpenAPIContract contract, Map<String, Consumer<Request>> handlers) {
-        RouterBuilder builder = RouterBuilder.create(vertx, contract, LiteralParameters::extract);
+            Vertx vertx, AdminDescription description, Map<String, Consumer<Request>> handlers) {
+        RouterBuilder builder = RouterBuilder.create(vertx, description.contract(), LiteralParameters::extract);
         for (OpenAPIRoute route : builder.getRoutes()) {
             String operation = route.getOperation().getOperationId();
             Consumer<Request> handler = handlers.get(operation);
@@ -311,11 +311,13 @@ public final class AdminRoutes {
             }
             route.setDoValidation(!operation.equals(TransferHandlers.IMPORT));
             QueryCheck query = new QueryCheck(route.getOperation());
+            Consumer<Request> tidy = new UnsetCollections(description.json(), route.getOperation())::removeFrom;
+            Consumer<Request> whole = tidy.andThen(handler);
             OperationAccess access = OperationAccess.of(route.getOperation());
             RoleAccess role = RoleAccess.of(route.getOperation());
             route.addHandler(ctx -> refuseOr(ctx, role.check(new Request(ctx)), ctx::next))
                     .addHandler(ctx -> refuseOr(ctx, access.check(ctx), ctx::next))
-                    .addHandler(ctx -> refuseOr(ctx, query.check(ctx), () -> new Request(ctx).handle(handler)));
+                    .addHandler(ctx -> refuseOr(ctx, query.check(ctx), () -> new Request(ctx).handle(whole)));
         }
         return builder.createRouter();
     }

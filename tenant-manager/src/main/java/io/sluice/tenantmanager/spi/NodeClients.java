@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.spi;
 
+import io.sluice.tenantmanager.api.SecretAge;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -36,8 +37,13 @@ public interface NodeClients {
      * @param text in one of the names or in the address, in lower case; empty for all
      * @param before id of the last one that was seen; empty to begin
      * @param most how many
+     * @param oldSecret whether only those that use the old secret of their key
      */
-    record Search(long tenantId, String text, String before, int most) {}
+    record Search(long tenantId, String text, String before, int most, boolean oldSecret) {
+        public Search(long tenantId, String text, String before, int most) {
+            this(tenantId, text, before, most, false);
+        }
+    }
 
     /**
      * A connection that is logged in.
@@ -51,6 +57,7 @@ public interface NodeClients {
             long sinceMs,
             String tenant,
             String key,
+            SecretAge secretAge,
             String name,
             String address,
             String protocol,

@@ -7,6 +7,8 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,10 @@ public final class DescribedAnswers {
             "required",
             "properties",
             "items",
-            "enum",
+            "x-extensible-enum",
+            "title",
+            "readOnly",
+            "writeOnly",
             "const",
             "pattern",
             "format",
@@ -47,7 +52,8 @@ public final class DescribedAnswers {
 
     private final Set<String> answered = new ConcurrentSkipListSet<>();
 
-    private static JsonObject readDescription() {
+    /** The published file. */
+    public static JsonObject readDescription() {
         try (InputStream file = Objects.requireNonNull(
                 DescribedAnswers.class.getResourceAsStream("/io/sluice/tenantmanager/openapi.yaml"))) {
             Object loaded = new Load(LoadSettings.builder().build()).loadFromInputStream(file);
@@ -127,8 +133,8 @@ public final class DescribedAnswers {
 
     private void compare(JsonObject reference, @Nullable Object value, String place, List<String> problems) {
         JsonObject schema = flat(resolved(reference));
-        if (schema.containsKey("anyOf")) {
-            compareAny(schema.getJsonArray("anyOf"), value, place, problems);
+        if (schema.containsKey("oneOf")) {
+            compareAny(schema.getJsonArray("oneOf"), value, place, problems);
             return;
         }
         for (String word : schema.fieldNames()) {
@@ -149,7 +155,8 @@ public final class DescribedAnswers {
                         || text.length() >= schema.getInteger("minLength", 0)
                                 && text.length() <= schema.getInteger("maxLength", Integer.MAX_VALUE))
                 && (!schema.containsKey("const") || schema.getValue("const").equals(value))
-                && (!schema.containsKey("enum") || schema.getJsonArray("enum").contains(value))
+                && (!(schema.getValue("x-extensible-enum") instanceof JsonArray words) || words.contains(value))
+                && hasFormat(schema.getString("format", ""), value)
                 && (!schema.containsKey("pattern")
                         || Pattern.matches(schema.getString("pattern"), String.valueOf(value)));
         if (!fits) {
@@ -209,6 +216,18 @@ public final class DescribedAnswers {
         fields.mergeIn(schema.getJsonObject("properties", new JsonObject()));
         schema.getJsonArray("required", new JsonArray()).forEach(required::add);
         return joined.put("properties", fields).put("required", required);
+    }
+
+    /** As a generated client parses it. */
+    private static boolean hasFormat(String format, @Nullable Object value) {
+        if (format.equals("date-time") && value instanceof String text) {
+            try {
+                return OffsetDateTime.parse(text).getYear() >= 1970;
+            } catch (DateTimeParseException e) {
+                return false;
+            }
+        }
+        return !format.equals("password") && !(format.equals("int32") && value instanceof Long);
     }
 
     private static boolean hasType(@Nullable Object type, @Nullable Object value) {

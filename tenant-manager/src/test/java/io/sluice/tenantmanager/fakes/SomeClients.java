@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.fakes;
 
+import io.sluice.tenantmanager.api.SecretAge;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
 import java.util.Collections;
@@ -23,7 +24,11 @@ public final class SomeClients implements NodeClients {
     public synchronized void connect(String tenant, long tenantId) {
         String id = id(byId.size() + 1);
         Activity activity = new Activity(1.5, 0, 1, 1, List.of(new Consumer("orders/created", 10, 10)), List.of(ACKS));
-        byId.put(id, new Entry(tenantId, new Client(id, 1_000, tenant, "app", "shop", "10.0.0.7", "tcp", activity)));
+        byId.put(
+                id,
+                new Entry(
+                        tenantId,
+                        new Client(id, 1_000, tenant, "app", SecretAge.ONLY, "shop", "10.0.0.7", "tcp", activity)));
     }
 
     /** Id of the one that connected last. */

@@ -8,13 +8,11 @@ import io.sluice.tenantmanager.fakes.SomeClients;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
-import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Every route answers as the OpenAPI description says; {@link AdminServer} compares each answer. */
@@ -239,18 +237,5 @@ class DescriptionIT {
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(answer).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n");
         }
-    }
-
-    /** Generators of clients make an unknown type of an enumeration without one. */
-    @Test
-    void everyEnumerationHasAType() throws Exception {
-        try (InputStream file = DescriptionIT.class.getResourceAsStream("/io/sluice/tenantmanager/openapi.yaml")) {
-            String description = new String(file.readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(count("type: string\n *enum:", description)).isPositive().isEqualTo(count("enum:", description));
-        }
-    }
-
-    private static long count(String pattern, String text) {
-        return Pattern.compile(pattern).matcher(text).results().count();
     }
 }

@@ -63,7 +63,11 @@ class OwnDefinitionIT {
         }
         String newKey = "'keys':[{'name':'new','permissions':['manage:g/*']}]";
         assertThat(define(key("queues", "'manage:g/*'"), newKey)).isEqualTo(403);
+        String rule = "{'scope':'key:team','limit':'publish.bytesPerSecond','value':9}";
+        assertThat(define(team, "'limitRules':[" + rule + "]")).isEqualTo(400);
+        server.patch(ACME + "/limit-rules", "{'limitRules':[" + rule + "]}");
         assertThat(define(team, "'limitRules':[]")).isEqualTo(400);
+        assertThat(define(team, "'limitRules':[" + rule + "]")).isEqualTo(200);
         assertThat(define(team, "'limits':{'queues':9},'groups':[{'name':'g'}]," + newKey))
                 .isEqualTo(200);
         assertThat(server.get(ACME + "/definition").json().encode())

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,9 +63,13 @@ public interface ControlCommand {
 
         @Override
         public int since() {
-            return Math.max(
-                    Math.max(limits.since(), namesOwnership() ? FormatFeature.TENANT_OWNERS.since() : 1),
-                    groups.stream().mapToInt(GroupSpec::since).max().orElse(1));
+            return IntStream.of(
+                            limits.since(),
+                            namesOwnership() ? FormatFeature.TENANT_OWNERS.since() : 1,
+                            groups.stream().mapToInt(GroupSpec::since).max().orElse(1),
+                            keys.stream().mapToInt(KeySpec::since).max().orElse(1))
+                    .max()
+                    .orElseThrow();
         }
 
         @Override
@@ -102,8 +107,17 @@ public interface ControlCommand {
         }
     }
 
-    /** Adds a key; refused where the name is taken. @param signing null for a key that clients only show */
+    /**
+     * Adds a key. It is refused where the name is taken, unless it repeats that key with its supplied secret.
+     *
+     * @param signing null for a key that clients only show
+     */
     record AddKey(String tenant, KeySpec key, @Nullable SigningSpec signing) implements ControlCommand {
+        @Override
+        public int since() {
+            return key.since();
+        }
+
         @Override
         public String action() {
             return "make key";
@@ -115,17 +129,34 @@ public interface ControlCommand {
         }
     }
 
-    /** Adds all of these keys, or none where a name is taken. @param hashes of their secrets, by their names */
-    record AddDeviceKeys(String tenant, List<String> permissions, Map<String, String> hashes)
-            implements ControlCommand {
+    /**
+     * Adds all of these keys, or none where one would be refused as by {@link AddKey}.
+     *
+     * @param hashes of their secrets, by their names
+     * @param seeds as {@link KeySpec#seed}, for the keys whose secrets were supplied; null if there are none
+     */
+    record AddDeviceKeys(
+            String tenant,
+            List<String> permissions,
+            Map<String, String> hashes,
+            @Nullable Map<String, String> seeds) implements ControlCommand {
         public AddDeviceKeys {
             permissions = List.copyOf(permissions);
             hashes = Collections.unmodifiableSortedMap(new TreeMap<>(hashes));
+            seeds = seeds == null || seeds.isEmpty() ? null : Collections.unmodifiableSortedMap(new TreeMap<>(seeds));
+        }
+
+        public AddDeviceKeys(String tenant, List<String> permissions, Map<String, String> hashes) {
+            this(tenant, permissions, hashes, null);
+        }
+
+        public KeySpec spec(String name, String hash) {
+            return new KeySpec(name, hash, permissions, null, seeds == null ? null : seeds.get(name));
         }
 
         @Override
         public int since() {
-            return FormatFeature.DEVICE_KEYS.since();
+            return (seeds == null ? FormatFeature.DEVICE_KEYS : FormatFeature.SUPPLIED_SECRETS).since();
         }
 
         @Override
@@ -171,13 +202,25 @@ public interface ControlCommand {
      * @param hash of the new secret
      * @param oldValidMs 0: the old one ends at once
      * @param sealed the new secret of a signing key, encrypted; else null
+     * @param supplied true if the caller chose the secret; else null, which is not logged
      */
     record RotateKey(
             String tenant,
             String key,
             String hash,
             long oldValidMs,
-            @Nullable String sealed) implements ControlCommand {
+            @Nullable String sealed,
+            @Nullable Boolean supplied)
+            implements ControlCommand {
+        public RotateKey(String tenant, String key, String hash, long oldValidMs, @Nullable String sealed) {
+            this(tenant, key, hash, oldValidMs, sealed, null);
+        }
+
+        @Override
+        public int since() {
+            return supplied == null ? 1 : FormatFeature.SUPPLIED_SECRETS.since();
+        }
+
         @Override
         public String action() {
             return "rotate key";
@@ -443,10 +486,31 @@ public interface ControlCommand {
         }
     }
 
-    /** @param hash of a key that was made for it before the command was proposed; used only if the name is new */
-    record KeySpec(String name, String hash, List<String> permissions, Key.@Nullable Expiry expiry) {
+    /**
+     * @param hash of its secret. A generated one is used only if the name is new; a supplied one must be the key's
+     * @param seed set if the caller supplied the secret. Its hash cannot be the {@link Key#seed} then, since an
+     *     earlier key may have had the same
+     */
+    record KeySpec(
+            String name,
+            String hash,
+            List<String> permissions,
+            Key.@Nullable Expiry expiry,
+            @Nullable String seed) {
+        public KeySpec(String name, String hash, List<String> permissions, Key.@Nullable Expiry expiry) {
+            this(name, hash, permissions, expiry, null);
+        }
+
         public KeySpec(String name, String hash, List<String> permissions) {
             this(name, hash, permissions, null);
+        }
+
+        public boolean isSupplied() {
+            return seed != null;
+        }
+
+        int since() {
+            return isSupplied() ? FormatFeature.SUPPLIED_SECRETS.since() : 1;
         }
     }
 

@@ -75,6 +75,10 @@ public record Key(
         return old == null ? Stream.of(secret) : Stream.of(secret, old);
     }
 
+    public boolean hasSecret(String hash) {
+        return secret.hash().equals(hash) || old != null && old.hash().equals(hash);
+    }
+
     public Key withPermissions(List<String> replaced) {
         return new Key(name, List.copyOf(replaced), createdMs, seed, secret, old, signing, expiry, device);
     }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.rules;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.LimitScopes;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -11,7 +12,9 @@ import io.sluice.tenantmanager.control.tenants.KeptKey;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +83,11 @@ public final class KeptKeyRules {
         Key.Secret old = key.old();
         // A login does not check the end of an old secret, so it must not return even for a moment.
         Key back = old != null && old.endsMs() <= pending.timeMs() ? key.withSecrets(key.secret(), null) : key;
+        if (refused == null && pending.state().has(FormatFeature.SUPPLIED_SECRETS)) {
+            Map<String, String> namesByHash = new HashMap<>();
+            back.secrets().forEach(secret -> namesByHash.put(secret.hash(), key.name()));
+            refused = SuppliedSecretRules.refuseTaken(without, namesByHash, "");
+        }
         refused = refused != null ? refused : KeyRules.store(pending, without, List.of(back));
         pending.offboarding.add(state -> state.keys().remove(kept));
         pending.changes.add(Change.create("key " + key.name() + " from deletion " + kept.id()));

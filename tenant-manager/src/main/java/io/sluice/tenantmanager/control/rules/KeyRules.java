@@ -25,8 +25,12 @@ public final class KeyRules {
     private KeyRules() {}
 
     /** Makes the keys whose names are new; gives the others the permissions that are asked for. */
-    static @Nullable Refused put(ChangeSet pending, List<KeySpec> specs) {
+    static @Nullable Refused put(ChangeSet pending, List<KeySpec> specs, String secretField) {
         TenantRecord tenant = Objects.requireNonNull(pending.tenant);
+        Refused refused = SuppliedSecretRules.check(tenant, specs, secretField);
+        if (refused != null) {
+            return refused;
+        }
         TreeMap<String, Key> keys = new TreeMap<>();
         for (KeySpec spec : specs) {
             Key before = keys.containsKey(spec.name())
@@ -81,13 +85,23 @@ public final class KeyRules {
         if (tenant == null) {
             return TenantRules.noTenant(add.tenant());
         }
-        List<Key> keys = new ArrayList<>();
+        List<KeySpec> missing = new ArrayList<>();
         for (Map.Entry<String, String> each : add.hashes().entrySet()) {
-            if (tenant.keys().containsKey(each.getKey())) {
-                return taken("names", tenant, each.getKey());
+            KeySpec spec = add.spec(each.getKey(), each.getValue());
+            Key known = tenant.keys().get(spec.name());
+            if (known == null) {
+                missing.add(spec);
+            } else if (!known.isOfDevice() || !SuppliedSecretRules.repeats(known, spec)) {
+                return taken("names", tenant, spec.name());
             }
-            keys.add(made(pending, new KeySpec(each.getKey(), each.getValue(), add.permissions()), true));
         }
+        pending.tenant = tenant;
+        Refused refused = SuppliedSecretRules.check(tenant, missing, "secrets");
+        if (refused != null || missing.isEmpty()) {
+            return refused;
+        }
+        List<Key> keys = new ArrayList<>();
+        missing.forEach(spec -> keys.add(made(pending, spec, true)));
         pending.created = true;
         pending.changes.add(Change.create(keys.size() + " device keys, from "
                 + keys.get(0).name() + " to " + keys.get(keys.size() - 1).name()));
@@ -108,14 +122,14 @@ public final class KeyRules {
                         + " are allowed: revoke one first");
     }
 
-    /** The seed has to be secret, and the hash of the first secret is: nodes alone know it. */
+    /** The seed has to be secret, and the hash of a generated secret is: nodes alone know it. */
     private static Key made(ChangeSet pending, KeySpec spec, boolean device) {
         Key.Secret secret = new Key.Secret(pending.nextId(), spec.hash(), pending.timeMs(), 0, pending.key(), null);
         return new Key(
                 spec.name(),
                 List.copyOf(spec.permissions()),
                 pending.timeMs(),
-                spec.hash(),
+                Objects.requireNonNullElse(spec.seed(), spec.hash()),
                 secret,
                 null,
                 null,
@@ -138,6 +152,10 @@ public final class KeyRules {
         if (tenant == null || key == null) {
             return missing(tenant, rotate.tenant(), rotate.key());
         }
+        if (rotate.supplied() != null && key.secret().hash().equals(rotate.hash())) {
+            pending.tenant = tenant;
+            return null;
+        }
         if (key.old() != null) {
             return Refused.conflict(
                     "",
@@ -148,6 +166,12 @@ public final class KeyRules {
         }
         if ((key.signing() == null) != (rotate.sealed() == null)) {
             return Refused.conflict("", "key '" + key.name() + "' was replaced meanwhile: send the request again");
+        }
+        Refused shared = rotate.supplied() == null
+                ? null
+                : SuppliedSecretRules.refuseTaken(tenant, Map.of(rotate.hash(), key.name()), "secret");
+        if (shared != null) {
+            return shared;
         }
         Key.Secret fresh =
                 new Key.Secret(pending.nextId(), rotate.hash(), pending.timeMs(), 0, pending.key(), rotate.sealed());
@@ -195,14 +219,23 @@ public final class KeyRules {
         if (tenant == null) {
             return TenantRules.noTenant(add.tenant());
         }
-        if (tenant.keys().containsKey(add.key().name())) {
-            return taken("name", tenant, add.key().name());
-        }
         pending.tenant = tenant;
+        Key known = tenant.keys().get(add.key().name());
+        if (known != null) {
+            return repeats(known, add) ? null : taken("name", tenant, known.name());
+        }
         pending.created = true;
-        Refused refused = put(pending, List.of(add.key()));
+        Refused refused = put(pending, List.of(add.key()), "secret");
         SigningSpec signing = add.signing();
         return refused == null && signing != null ? sign(pending, add.key().name(), signing) : refused;
+    }
+
+    private static boolean repeats(Key key, ControlCommand.AddKey add) {
+        Key.Signing has = key.signing();
+        SigningSpec wanted = add.signing();
+        return !key.isOfDevice()
+                && SuppliedSecretRules.repeats(key, add.key())
+                && Objects.equals(has == null ? null : has.group(), wanted == null ? null : wanted.group());
     }
 
     /** Makes a key that was just added a signing key. */

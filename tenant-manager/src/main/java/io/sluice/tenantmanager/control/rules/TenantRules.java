@@ -36,7 +36,7 @@ public final class TenantRules {
         if (refused == null) {
             refused = groups(pending, put);
         }
-        return refused != null ? refused : KeyRules.put(pending, put.keys());
+        return refused != null ? refused : KeyRules.put(pending, put.keys(), "keys");
     }
 
     private static TenantRecord blank(ChangeSet pending, ControlCommand.PutTenant put) {

@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.rules.RoleRules;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -16,6 +17,8 @@ import java.util.Locale;
 
 /** The placement of tenants and the roles of shards. */
 public final class PlacementHandlers {
+
+    private static final String PINNED = "pinned";
 
     private final ControlState state;
     private final ChangeResponder changes;
@@ -34,12 +37,42 @@ public final class PlacementHandlers {
 
     public void put(Request request) {
         JsonObject body = request.body();
-        PlacementCommand.PlaceTenant command = new PlacementCommand.PlaceTenant(
-                request.path("tenant"),
-                role(body) == ShardRole.DEDICATED,
-                body.getJsonArray("nodes", new JsonArray()).stream()
-                        .map(String::valueOf)
-                        .toList());
+        boolean dedicated = role(body) == ShardRole.DEDICATED;
+        List<String> named = nodesOf(body);
+        if (body.containsKey(PINNED)) {
+            JsonObject now = view(request.tenant(state).name());
+            named = pinnedNodes(body, now);
+            boolean same = body.getString("role").equals(now.getString("role"))
+                    && named.equals(now.getBoolean(PINNED) ? nodesOf(now) : List.of());
+            // The command would gather the groups, and so undo the operator's moves of single ones.
+            if (same && !now.getBoolean("stalled", false)) {
+                changes.unchanged(request, now);
+                return;
+            }
+        }
+        place(request, new PlacementCommand.PlaceTenant(request.path("tenant"), dedicated, named));
+    }
+
+    /** A response lists the nodes of a dedicated shard also if the operator has not named them. */
+    private static List<String> pinnedNodes(JsonObject body, JsonObject now) {
+        List<String> listed = nodesOf(body);
+        boolean pins = body.getBoolean(PINNED) && role(body) == ShardRole.DEDICATED;
+        if (pins && listed.isEmpty()) {
+            throw Declined.invalid("nodes", "a pinned shard needs its nodes: name them, or set 'pinned' to false");
+        } else if (!pins && !listed.isEmpty() && !listed.equals(nodesOf(now))) {
+            throw Declined.invalid(
+                    "nodes", "only a dedicated shard with 'pinned' true has named nodes: set that, or leave them out");
+        }
+        return pins ? listed : List.of();
+    }
+
+    private static List<String> nodesOf(JsonObject placement) {
+        return placement.getJsonArray("nodes", new JsonArray()).stream()
+                .map(String::valueOf)
+                .toList();
+    }
+
+    private void place(Request request, PlacementCommand.PlaceTenant command) {
         List<String> holders = RoleRules.holdersOfNewShard(state, command);
         String obstacle = holders.isEmpty() ? "" : nodes.obstacleToShard(state.cluster(), holders);
         if (obstacle.isEmpty()) {
@@ -66,11 +99,11 @@ public final class PlacementHandlers {
         JsonObject view = new JsonObject()
                 .put("tenant", tenant)
                 .put("role", (shard < 0 ? ShardRole.GENERAL : ShardRole.DEDICATED).label())
-                .put("status", task == null ? "ready" : "pending");
+                .put("status", task == null ? "ready" : "pending")
+                .put(PINNED, shard >= 0 && placements.of(shard).pinned());
         if (shard >= 0) {
             view.put("shard", shard)
-                    .put("nodes", new JsonArray(state.cluster().replicas().get(shard)))
-                    .put("pinned", placements.of(shard).pinned());
+                    .put("nodes", new JsonArray(state.cluster().replicas().get(shard)));
         }
         return task == null ? view : view.put("next", task.describe()).put("stalled", task.isStalled());
     }

@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -60,11 +59,17 @@ public final class KeyHandlers {
         RequestReader reader = new RequestReader(material);
         KeySpec spec = reader.key(request.body(), "");
 
-        String secret = Objects.requireNonNull(reader.keys().get(spec.name()));
+        String generated = reader.keys().get(spec.name());
+        String secret = generated == null ? request.body().getString("secret") : generated;
         changes.run(
                 request,
                 new ControlCommand.AddKey(request.path("tenant"), spec, signing(request, secret)),
-                done -> key(done, spec.name()).put("key", secret));
+                done -> shown(key(done, spec.name()), generated));
+    }
+
+    /** @param generated null for a supplied secret, which no response repeats */
+    private static JsonObject shown(JsonObject key, @Nullable String generated) {
+        return generated == null ? key : key.put("key", generated);
     }
 
     public void listDevices(Request request) {
@@ -84,16 +89,29 @@ public final class KeyHandlers {
 
         Set<String> names = new LinkedHashSet<>();
         request.body().getJsonArray("names").forEach(name -> RequestReader.unique(names, (String) name, "names"));
+        JsonObject supplied = request.body().getJsonObject("secrets", new JsonObject());
+        if (!names.containsAll(supplied.fieldNames())) {
+            throw Declined.invalid("secrets", "it has a name that 'names' lacks: list each device in 'names'");
+        }
         Map<String, String> hashes = new HashMap<>();
+        Map<String, String> seeds = new HashMap<>();
         JsonArray keys = new JsonArray();
         for (String name : names) {
             KeyMaterial.Made made = material.makeForDevice();
-            hashes.put(name, made.hash());
-            keys.add(JsonObject.of("name", name, "key", made.key()));
+            String secret = supplied.getString(name);
+            if (secret == null) {
+                hashes.put(name, made.hash());
+            } else {
+                hashes.put(
+                        name,
+                        RequestReader.supplied(secret, true, "secrets." + name).hash());
+                seeds.put(name, made.hash());
+            }
+            keys.add(shown(JsonObject.of("name", name), secret == null ? made.key() : null));
         }
         changes.run(
                 request,
-                new ControlCommand.AddDeviceKeys(request.path("tenant"), permissions, hashes),
+                new ControlCommand.AddDeviceKeys(request.path("tenant"), permissions, hashes, seeds),
                 done -> new JsonObject().put("keys", keys));
     }
 
@@ -115,14 +133,19 @@ public final class KeyHandlers {
         long oldValidMs = body == null ? DEFAULT_OLD_VALID_MS : body.getLong("oldValidMs", DEFAULT_OLD_VALID_MS);
         TenantRecord tenant = state.tenant(request.path("tenant"));
         Key key = tenant == null ? null : tenant.keys().get(name);
-        KeyMaterial.Made made = key != null && key.isOfDevice() ? material.makeForDevice() : material.make();
+        boolean ofDevice = key != null && key.isOfDevice();
+        String secret = body == null ? null : body.getString("secret");
+        KeyMaterial.Made made = secret != null
+                ? RequestReader.supplied(secret, ofDevice, "secret")
+                : ofDevice ? material.makeForDevice() : material.make();
+        Boolean supplied = secret == null ? null : Boolean.TRUE;
         Key.Signing signing = key == null ? null : key.signing();
         String sealed =
                 tenant == null || signing == null ? null : secrets.seal(tenant.id(), signing.accessKeyId(), made.key());
         changes.run(
                 request,
-                new ControlCommand.RotateKey(request.path("tenant"), name, made.hash(), oldValidMs, sealed),
-                done -> key(done, name).put("key", made.key()));
+                new ControlCommand.RotateKey(request.path("tenant"), name, made.hash(), oldValidMs, sealed, supplied),
+                done -> shown(key(done, name), secret == null ? made.key() : null));
     }
 
     public void endSecret(Request request) {

@@ -1,10 +1,13 @@
 package io.sluice.tenantmanager.rest.monitoring;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.NodeLists;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ConnectionChanges;
@@ -40,12 +43,20 @@ public final class ConnectionHandlers {
 
     private void list(Request request, long tenantId) {
         int limit = request.intParameter("limit", DEFAULT_LIMIT);
+        boolean oldSecret = request.isTrue("oldSecret");
+        if (oldSecret && !state.has(FormatFeature.OLD_SECRET_SEARCH)) {
+            // A node of an earlier release would list all its clients.
+            throw Declined.invalid(
+                    "oldSecret",
+                    "needs format version " + FormatFeature.OLD_SECRET_SEARCH.since() + ": " + FormatVersion.REMEDY);
+        }
         connections
                 .find(new NodeClients.Search(
                         tenantId,
                         request.parameter("find", "").toLowerCase(Locale.ROOT),
                         request.parameter("before", ""),
-                        limit + 1))
+                        limit + 1,
+                        oldSecret))
                 .onSuccess(found -> request.answer(200, () -> page(found, limit)));
     }
 

@@ -73,6 +73,12 @@ public final class ChangeResponder {
         });
     }
 
+    /** Answers a request that repeats what is in force, and so needs no command. */
+    public void unchanged(Request request, JsonObject view) {
+        Done nothing = new Done(false, null, List.of(), List.of(), List.of(), 0);
+        request.answer(200, request.dryRun() ? preview(nothing, List.of()) : view.put("changes", new JsonArray()));
+    }
+
     /** For a change whose success must mean that it is in force. It always waits, and answers 503 in place of 202. */
     public void runToTheEnd(Request request, ControlCommand command, Function<Done, JsonObject> view) {
         then(request, ChangeOrder.of(command), ChangeRequests.CONFIRM_WAIT_MS, outcome -> {

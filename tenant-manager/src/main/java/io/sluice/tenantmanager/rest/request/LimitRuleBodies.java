@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Limit rules as JSON. Reading checks what the schema cannot say. */
@@ -56,6 +57,16 @@ public final class LimitRuleBodies {
                 && before != null
                 && before.limits().rules() != null;
         return rules.isEmpty() && !removes ? null : rules;
+    }
+
+    /** Whether the body lists the rules that the tenant has. Those that have ended do not count. */
+    public static boolean repeats(JsonObject body, TenantRecord tenant, long nowMs) {
+        return running(patch("", body, false).set(), nowMs)
+                .equals(running(tenant.limits().allRules(), nowMs));
+    }
+
+    private static Set<LimitRule> running(List<LimitRule> rules, long nowMs) {
+        return rules.stream().filter(rule -> !rule.hasEnded(nowMs)).collect(Collectors.toSet());
     }
 
     public static LimitCommand.PatchRules patch(String tenant, JsonObject body, boolean byTenant) {

@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.control.limits.LimitPatch;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.directory.CompiledPermissions;
 import io.sluice.tenantmanager.directory.KeyMaterial;
+import io.sluice.tenantmanager.directory.SecretStrength;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class RequestReader {
         this.material = material;
     }
 
-    /** The keys that were made while reading, by name; to be shown for the names that turn out to be new. */
+    /** The secrets that were generated while reading, by name; to be shown for the names that turn out to be new. */
     public Map<String, String> keys() {
         return keys;
     }
@@ -163,8 +164,23 @@ public final class RequestReader {
         List<String> permissions = permissions(body, field);
         KeyMaterial.Made made = material.make();
         String name = body.getString("name");
+        Key.Expiry expiry = expiry(body.getJsonObject("expiry"));
+        String secret = body.getString("secret");
+        if (secret != null) {
+            return new KeySpec(
+                    name, supplied(secret, false, field + "secret").hash(), permissions, expiry, made.hash());
+        }
         keys.put(name, made.key());
-        return new KeySpec(name, made.hash(), permissions, expiry(body.getJsonObject("expiry")));
+        return new KeySpec(name, made.hash(), permissions, expiry);
+    }
+
+    /** @throws Declined if the secret is weak */
+    public static KeyMaterial.Made supplied(String secret, boolean ofDevice, String field) {
+        String problem = SecretStrength.problem(secret, ofDevice);
+        if (problem != null) {
+            throw Declined.invalid(field, problem);
+        }
+        return KeyMaterial.of(secret);
     }
 
     private static Key.@Nullable Expiry expiry(@Nullable JsonObject json) {

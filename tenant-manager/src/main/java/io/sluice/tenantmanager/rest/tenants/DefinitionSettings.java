@@ -12,14 +12,16 @@ final class DefinitionSettings {
     private DefinitionSettings() {}
 
     /** Why the definition is refused, or null. */
-    static @Nullable Problem check(TenantRecord tenant, JsonObject body, LimitPatch limits) {
+    static @Nullable Problem check(TenantRecord tenant, JsonObject body, LimitPatch limits, long nowMs) {
         String setting = changed(tenant, body, limits);
         if (setting != null) {
             return Problem.forbidden(
                     "only the operator changes '" + setting + "' of a tenant: leave it out, or repeat its value");
         }
-        return body.containsKey(LimitRuleBodies.FIELD)
-                ? Problem.invalid(LimitRuleBodies.FIELD, "leave them out, and set them with PATCH …/limit-rules")
+        return body.containsKey(LimitRuleBodies.FIELD) && !LimitRuleBodies.repeats(body, tenant, nowMs)
+                ? Problem.invalid(
+                        LimitRuleBodies.FIELD,
+                        "leave them out or repeat them, and change them with PATCH …/limit-rules")
                 : null;
     }
 

@@ -84,6 +84,11 @@ final class TenantDeclarations {
                         .toList();
     }
 
+    /** Whether the entry is that of a key that expires, as a GET returns it. */
+    static boolean isExpiring(JsonObject key) {
+        return key.getValue("expires") != null;
+    }
+
     /** A signing key is sealed for a tenant that exists, so this request can only name one that was made before. */
     static void checkSigning(@Nullable TenantRecord before, JsonObject body) {
         JsonArray keys = body.getJsonArray("keys", new JsonArray());
@@ -91,7 +96,9 @@ final class TenantDeclarations {
             JsonObject wanted = keys.getJsonObject(i);
             Key known = before == null ? null : before.keys().get(wanted.getString("name"));
             JsonObject signing = wanted.getJsonObject("signing");
-            if (signing != null && (known == null || !signing.equals(key(known).getJsonObject("signing")))) {
+            Key.Signing present = known == null ? null : known.signing();
+            boolean same = signing == null || present != null && present.group().equals(signing.getString("group"));
+            if (!same && (known != null || !isExpiring(wanted))) {
                 throw Declined.invalid(
                         "keys[" + i + "].signing",
                         known == null

@@ -28,12 +28,19 @@ import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Tenants and what they use. */
 public final class TenantHandlers {
+    private static final List<Map.Entry<String, String>> OWN_ROUTES = List.of(
+            Map.entry("suspended", "POST …/suspend or …/resume"),
+            Map.entry("protected", "PUT …/protection"),
+            Map.entry("logins", "PUT …/logins"),
+            Map.entry("placement", "PUT …/placement"));
+
     private final ControlState state;
     private final ChangeResponder changes;
     private final ExpiryHandlers expiry;
@@ -99,6 +106,7 @@ public final class TenantHandlers {
         JsonObject body = exact ? TenantDeclarations.complete(request.body()) : request.body();
         TenantRecord before = state.tenant(request.path("tenant"));
         TenantDeclarations.checkSigning(before, body);
+        warnOfIgnoredEdits(request, before);
         List<ControlCommand.GroupSpec> groups =
                 reader.groups(body, state.cluster().version());
         ControlCommand command = new ControlCommand.PutTenant(
@@ -109,7 +117,7 @@ public final class TenantHandlers {
                         .withRules(LimitRuleBodies.declared(body, before, exact)),
                 body.getInteger("weight"),
                 exact ? TenantDeclarations.complete(before, groups) : groups,
-                reader.keys(body),
+                keys(request, reader, before),
                 false,
                 shards.count(),
                 material.account(),
@@ -124,12 +132,14 @@ public final class TenantHandlers {
         RequestReader reader = new RequestReader(material);
         JsonObject body = request.body();
         TenantDeclarations.checkSigning(tenant, body);
+        warnOfIgnoredEdits(request, tenant);
 
         List<ControlCommand.GroupSpec> groups =
                 reader.groups(body, state.cluster().version());
-        List<ControlCommand.KeySpec> keys =
-                reader.keys(body).stream().filter(spec -> changes(tenant, spec)).toList();
-        Problem problem = DefinitionSettings.check(tenant, body, reader.limits(body, false));
+        List<ControlCommand.KeySpec> keys = keys(request, reader, tenant).stream()
+                .filter(spec -> changes(tenant, spec))
+                .toList();
+        Problem problem = DefinitionSettings.check(tenant, body, reader.limits(body, false), state.timeMs());
         if (problem != null) {
             request.refuse(problem);
             return;
@@ -150,6 +160,44 @@ public final class TenantHandlers {
         changes.run(request, command, done -> onboarded(done, reader.keys()));
     }
 
+    /** The entry of a key that has expired since it was read must not make one that stays. */
+    private static List<ControlCommand.KeySpec> keys(
+            Request request, RequestReader reader, @Nullable TenantRecord tenant) {
+        List<ControlCommand.KeySpec> specs = reader.keys(request.body());
+        List<ControlCommand.KeySpec> wanted = new ArrayList<>();
+        for (int i = 0; i < specs.size(); i++) {
+            ControlCommand.KeySpec spec = specs.get(i);
+            if (!TenantDeclarations.isExpiring(
+                    request.body().getJsonArray("keys").getJsonObject(i))) {
+                wanted.add(spec);
+            } else if (tenant == null || !tenant.keys().containsKey(spec.name())) {
+                request.warn("key " + spec.name() + " is not made, since it has 'expires': use POST …/keys");
+            } else if (changes(tenant, spec)) {
+                wanted.add(spec);
+            }
+        }
+        return wanted;
+    }
+
+    /** These read-only fields look like settings, so whoever edits one expects an effect. */
+    private void warnOfIgnoredEdits(Request request, @Nullable TenantRecord tenant) {
+        JsonObject now = JsonObject.of("suspended", tenant != null && tenant.suspended(), "protected", false);
+        if (tenant != null) {
+            // A tenant's key must not learn its placement by trying.
+            boolean full = request.caller().isOperator();
+            now.mergeIn(
+                    full
+                            ? parts(tenant)
+                            : JsonObject.of("protected", state.offboarding().isProtected(tenant)));
+        }
+        for (Map.Entry<String, String> route : OWN_ROUTES) {
+            Object sent = request.body().getValue(route.getKey());
+            if (sent != null && !sent.equals(now.getValue(route.getKey()))) {
+                request.warn("'" + route.getKey() + "' is read-only here, and was ignored: use " + route.getValue());
+            }
+        }
+    }
+
     /** An empty text changes nothing in an older format, so it need not be refused there. */
     private @Nullable String ownership(JsonObject body, String field) {
         return FormatFeature.TENANT_OWNERS.isIn(state.cluster().version())
@@ -161,10 +209,12 @@ public final class TenantHandlers {
         return present.equals(body.getString(field)) ? null : body.getString(field);
     }
 
-    /** Whether the key is new, or gets other permissions. */
+    /** Whether the key is new, gets other permissions, or does not have the supplied secret. */
     private static boolean changes(TenantRecord tenant, ControlCommand.KeySpec spec) {
         Key known = tenant.keys().get(spec.name());
-        return known == null || !known.permissions().equals(spec.permissions());
+        return known == null
+                || !known.permissions().equals(spec.permissions())
+                || spec.isSupplied() && !known.hasSecret(spec.hash());
     }
 
     public void patch(Request request) {
@@ -263,7 +313,9 @@ public final class TenantHandlers {
     private JsonObject onboarded(Done done, Map<String, String> made) {
         JsonObject view = withEndpoints(now(done));
         for (Object item : view.getJsonArray("keys", new JsonArray())) {
-            if (item instanceof JsonObject key && done.createdKeys().contains(key.getString("name"))) {
+            if (item instanceof JsonObject key
+                    && done.createdKeys().contains(key.getString("name"))
+                    && made.containsKey(key.getString("name"))) {
                 key.put("key", made.get(key.getString("name")));
             }
         }

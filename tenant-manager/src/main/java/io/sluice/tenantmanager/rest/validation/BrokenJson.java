@@ -28,6 +28,8 @@ final class BrokenJson {
         JsonLocation place = mistake.getLocation();
         // It would go on with the name of a Java class.
         String reason = mistake.getOriginalMessage().replaceAll(" \\(start marker at .*", "");
+        // A long word without quotes may be a secret.
+        reason = reason.replaceAll("token '[^']{12,}'", "token");
         return place == null
                 ? reason
                 : reason + " (line " + place.getLineNr() + ", column " + place.getColumnNr() + ")";

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * a field that nothing else is said about is unknown.
  */
 final class SchemaProblems {
-    private static final Set<String> AROUND = Set.of("properties", "$ref", "items", "anyOf");
+    private static final Set<String> AROUND = Set.of("properties", "$ref", "items", "oneOf");
     private static final Pattern PARAMETER = Pattern.compile("of (?:path|query|header) parameter (\\S+) ");
     private static final Pattern EXPECTED = Pattern.compile("Expected (.+)");
     private static final Pattern QUOTED = Pattern.compile("\"(.*)\"");
@@ -45,10 +45,18 @@ final class SchemaProblems {
             "scope", "must be tenant, group:GROUP, queue:GROUP/QUEUE or key:KEY",
             "reason", "must not have control characters");
 
+    private static final String RATE_RULE =
+            "must be a whole number, {\"rate\": …, \"burst\": …}, \"unlimited\" or null";
     /** What stands in the place of a choice of schemas, by the schema that offers the choice. */
     private static final Map<String, String> CHOICES = Map.of(
-            "/Rate/anyOf", "must be a whole number, {\"rate\": …, \"burst\": …}, \"unlimited\" or null",
-            "/Quota/anyOf", "must be a whole number, \"unlimited\" or null");
+            "/Rate/oneOf",
+            RATE_RULE,
+            "/LimitValue/oneOf",
+            RATE_RULE,
+            "/Quota/oneOf",
+            "must be a whole number, \"unlimited\" or null",
+            "/PolicyValue/oneOf",
+            "must be a text or a whole number");
 
     private final BodyFields fields;
 
@@ -103,7 +111,7 @@ final class SchemaProblems {
 
     /** Within a choice "not an integer" says nothing: it may be any of the others. */
     private static boolean saysMore(OutputUnit error) {
-        return !keyword(error).equals("type") && !keyword(error).equals("const");
+        return !keyword(error).equals("type") && !keyword(error).equals("enum");
     }
 
     private static String choice(OutputUnit error) {

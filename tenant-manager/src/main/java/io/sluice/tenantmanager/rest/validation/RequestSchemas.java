@@ -1,0 +1,83 @@
+package io.sluice.tenantmanager.rest.validation;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.pointer.JsonPointer;
+import java.util.Set;
+
+/**
+ * Turns the published schemas into those that check requests. The published ones leave room for later releases, since a
+ * generated client fails on a response that its schema does not allow. A request gets no such room.
+ */
+public final class RequestSchemas {
+    private static final String PROPERTIES = "properties";
+    private static final String OTHER_FIELDS = "additionalProperties";
+    /** They choose a generator's types. The library would refuse 5.0 as an int64, which requests may send. */
+    private static final Set<String> TYPE_HINTS = Set.of("int32", "int64", "double", "password");
+
+    private RequestSchemas() {}
+
+    /** Changes the whole description in place, and returns it. */
+    public static JsonObject close(JsonObject description) {
+        JsonObject schemas = description.getJsonObject("components").getJsonObject("schemas");
+        for (String name : schemas.fieldNames()) {
+            JsonObject schema = schemas.getJsonObject(name);
+            if (schema.containsKey("allOf")) {
+                joinParts(schema, description);
+            }
+        }
+        closeAll(description);
+        return description;
+    }
+
+    /** Follows references. */
+    static JsonObject resolved(JsonObject schema, JsonObject description) {
+        String reference = schema.getString("$ref");
+        return reference == null
+                ? schema
+                : resolved((JsonObject) JsonPointer.from(reference.substring(1)).queryJson(description), description);
+    }
+
+    /**
+     * Makes one list of fields from the parts of a schema, so that a refusal can name the field and suggest another. A
+     * later part repeats the type of a field that it narrows, and so replaces the earlier one.
+     */
+    private static void joinParts(JsonObject schema, JsonObject description) {
+        schema.put(PROPERTIES, fields(schema, description)).put(OTHER_FIELDS, false);
+        schema.remove("allOf");
+        schema.remove("unevaluatedProperties");
+    }
+
+    private static JsonObject fields(JsonObject schema, JsonObject description) {
+        JsonObject fields = new JsonObject();
+        for (Object part : schema.getJsonArray("allOf", new JsonArray())) {
+            fields.mergeIn(fields(resolved((JsonObject) part, description), description));
+        }
+        return fields.mergeIn(schema.getJsonObject(PROPERTIES, new JsonObject()).copy());
+    }
+
+    private static void closeAll(Object node) {
+        if (node instanceof JsonArray list) {
+            list.forEach(RequestSchemas::closeAll);
+        } else if (node instanceof JsonObject schema) {
+            closeOne(schema);
+            schema.forEach(field -> closeAll(field.getValue()));
+        }
+    }
+
+    private static void closeOne(JsonObject schema) {
+        if (Boolean.TRUE.equals(schema.getValue("readOnly"))) {
+            // Any value will do, also one that only a later release returns.
+            schema.clear();
+        }
+        if (schema.getValue("x-extensible-enum") instanceof JsonArray values) {
+            schema.put("enum", values);
+        }
+        if (schema.containsKey(PROPERTIES) && Boolean.TRUE.equals(schema.getValue(OTHER_FIELDS))) {
+            schema.put(OTHER_FIELDS, false);
+        }
+        if (schema.getValue("format") instanceof String format && TYPE_HINTS.contains(format)) {
+            schema.remove("format");
+        }
+    }
+}
