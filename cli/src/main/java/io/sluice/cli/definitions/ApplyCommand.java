@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "apply",
         description = {
             "Make plans and tenants equal to YAML or JSON files.",
-            "Checks all files first. Prints each change, and the secret of each new key."
+            "Checks all files first. Prints each change, and each secret that is generated for a new key."
         })
 public final class ApplyCommand implements Runnable {
     @Mixin
@@ -73,7 +73,7 @@ public final class ApplyCommand implements Runnable {
     @Override
     public void run() {
         SafeRun guard = SafeRun.of(safe, allowed);
-        DefinitionFiles files = new DefinitionFiles(paths, System.in);
+        DefinitionFiles files = new DefinitionFiles(paths, System.in, admin.environment());
         if (prune && !confine && files.tenants.isEmpty()) {
             throw new CliException("--prune would delete every tenant, since the files declare none: check --file");
         }

@@ -56,12 +56,13 @@ public final class DefinitionFiles {
     }
 
     /** @param paths files, folders, or {@code -} for standard input */
-    DefinitionFiles(List<Path> paths, InputStream standardInput) {
+    DefinitionFiles(List<Path> paths, InputStream standardInput, Map<String, String> environment) {
         for (Path path : DefinitionPaths.files(paths)) {
             boolean piped = path.equals(DefinitionPaths.STANDARD_INPUT);
             String file = piped ? "standard input" : path.toString();
+            DeclaredSecrets secrets = new DeclaredSecrets(path.toAbsolutePath().resolveSibling(""), environment);
             try {
-                read(file, piped ? TextFiles.read(standardInput, file) : TextFiles.read(path));
+                read(file, piped ? TextFiles.read(standardInput, file) : TextFiles.read(path), secrets);
             } catch (BoundedYaml.BeyondLimit e) {
                 throw new CliException(file + ":" + e.line() + ": the file " + e.getMessage());
             } catch (JsonProcessingException e) {
@@ -81,12 +82,12 @@ public final class DefinitionFiles {
         }
     }
 
-    private void read(String file, String text) throws IOException {
+    private void read(String file, String text, DeclaredSecrets secrets) throws IOException {
         int before = plans.size() + tenants.size();
         if (isJson(file, text)) {
-            add(file, StrictJson.document(text, EXACT_JSON));
+            add(file, StrictJson.document(text, EXACT_JSON), secrets);
         } else {
-            new YamlDocuments(file, text).forEach(document -> add(file, document));
+            new YamlDocuments(file, text).forEach(document -> add(file, document, secrets));
         }
         if (plans.size() + tenants.size() == before) {
             throw new CliException(file + " declares nothing: fill it, or remove it");
@@ -105,12 +106,12 @@ public final class DefinitionFiles {
         }
     }
 
-    private void add(String file, JsonNode node) {
+    private void add(String file, JsonNode node, DeclaredSecrets secrets) {
         if (++documentCount > MOST_DOCUMENTS) {
             throw new CliException(
                     file + ": the files have more than " + MOST_DOCUMENTS + " documents: apply them in parts");
         } else if (node.isArray() || node.isNull() || node.isMissingNode()) {
-            node.forEach(element -> add(file, element));
+            node.forEach(element -> add(file, element, secrets));
             return;
         }
         String kind = node.has("tenant") ? "tenant" : "plan";
@@ -124,8 +125,8 @@ public final class DefinitionFiles {
             throw new CliException(file + ": " + problem);
         }
         String place = file + ": " + kind + " " + name;
-        String json =
-                withoutFigures(new FieldTypes(place).typed(node).without(kind)).toString();
+        ObjectNode body = withoutFigures(new FieldTypes(place).typed(node).without(kind));
+        String json = secrets.resolve(body, place).toString();
         totalChars += json.length();
         if (totalChars > DefinitionPaths.MOST_TOTAL_MB << 20) {
             throw new CliException(file + ": the files stand for more than " + DefinitionPaths.MOST_TOTAL_MB

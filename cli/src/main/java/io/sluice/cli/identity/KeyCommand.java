@@ -30,7 +30,7 @@ public final class KeyCommand extends CommandGroup {
     private static final String KEY = "[TENANT] KEY";
     private static final long MAX_OLD_VALID_MS = TimeUnit.DAYS.toMillis(30);
 
-    @Command(description = "Make a key; it is shown once.")
+    @Command(description = "Make a key. Its secret is shown once, unless you supply it.")
     void create(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = KEY, hideParamSyntax = true) List<String> words,
@@ -47,11 +47,8 @@ public final class KeyCommand extends CommandGroup {
                                     + " id; a queue that they name alone is one of GROUP")
                     @Nullable
                     String signing,
-            @Option(names = "--valid", paramLabel = "TIME", description = "revoke it after so long, such as 1h or 7d")
-                    @Nullable
-                    String valid,
-            @Option(names = "--reason", description = "with --valid: why it is made; the tenant can read it") @Nullable
-                    String reason) {
+            @Mixin KeyExpiryOptions expiry,
+            @Mixin SecretOptions secret) {
         TenantItem key = admin.item(words);
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("name", key.name());
         ArrayNode array = body.putArray("permissions");
@@ -59,14 +56,28 @@ public final class KeyCommand extends CommandGroup {
         if (signing != null) {
             body.putObject("signing").put("group", signing);
         }
-        if (valid != null) {
-            body.putObject("expiry")
-                    .put("afterMs", Durations.toMs("--valid", valid))
-                    .put("reason", reason == null ? "" : reason);
-        } else if (reason != null) {
-            throw CliException.usage("--reason is for a key that expires: add --valid");
-        }
+        expiry.addTo(body);
+        secret.addTo(body, admin.environment());
         admin.key(key, admin.api().post(AdminApi.path("tenants", key.tenant(), "keys"), body));
+    }
+
+    /** When a new key is revoked by itself. */
+    static final class KeyExpiryOptions {
+        @Option(names = "--valid", paramLabel = "TIME", description = "revoke it after so long, such as 1h or 7d")
+        private @Nullable String valid;
+
+        @Option(names = "--reason", description = "with --valid: why it is made; the tenant can read it")
+        private @Nullable String reason;
+
+        void addTo(ObjectNode body) {
+            if (valid != null) {
+                body.putObject("expiry")
+                        .put("afterMs", Durations.toMs("--valid", valid))
+                        .put("reason", reason == null ? "" : reason);
+            } else if (reason != null) {
+                throw CliException.usage("--reason is for a key that expires: add --valid");
+            }
+        }
     }
 
     @Command(
@@ -80,7 +91,7 @@ public final class KeyCommand extends CommandGroup {
                             names = "--names",
                             required = true,
                             paramLabel = "FILE",
-                            description = "one name a line; names that have a device key are skipped")
+                            description = "one NAME or NAME,SECRET a line; names that have a device key are skipped")
                     Path file,
             @Option(
                             names = {"-p", "--permission"},
@@ -130,12 +141,14 @@ public final class KeyCommand extends CommandGroup {
                             description = "how long the old secret stays valid, for example 10m, 2h or 7d, at most"
                                     + " 30d; 0 ends it at once"
                                     + " (default: ${DEFAULT-VALUE})")
-                    String oldValid) {
+                    String oldValid,
+            @Mixin SecretOptions secret) {
         long oldValidMs = Durations.toMs("--old-valid", oldValid);
         if (oldValidMs > MAX_OLD_VALID_MS) {
             throw CliException.usage("--old-valid: must be at most 30d, is " + oldValid);
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("oldValidMs", oldValidMs);
+        secret.addTo(body, admin.environment());
         TenantItem key = admin.item(words);
         admin.key(key, admin.api().post(path(key) + "/rotate", body));
     }

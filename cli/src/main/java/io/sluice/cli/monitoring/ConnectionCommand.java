@@ -7,6 +7,7 @@ import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.terminal.Printer;
 import io.sluice.cli.terminal.TableColumn;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,7 @@ public final class ConnectionCommand extends CommandGroup {
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.of("ID", "id"),
             TableColumn.of("TENANT", "tenant"),
-            TableColumn.of("KEY", "key"),
+            new TableColumn("KEY", ConnectionCommand::key),
             TableColumn.of("CLIENT", "client"),
             TableColumn.of("ADDRESS", "address"),
             TableColumn.of("PROTOCOL", "protocol"),
@@ -49,18 +50,25 @@ public final class ConnectionCommand extends CommandGroup {
             @Option(names = "--find", defaultValue = "", description = "part of a name, an address or a queue")
                     String find,
             @Option(names = "--limit", defaultValue = "50", description = "most clients, up to 200; 50 unless said")
-                    int limit) {
+                    int limit,
+            @Option(names = "--old-secret", description = "only clients that use the old secret of a rotated key")
+                    boolean oldSecret) {
         if (limit < 1 || limit > MOST) {
             throw CliException.usage("--limit: must be 1 to " + MOST + ", is " + limit);
         }
         String path = admin.listPath(tenant, "connections");
-        JsonNode page =
-                admin.api().get(path + "?limit=" + limit + "&find=" + URLEncoder.encode(find, StandardCharsets.UTF_8));
+        String query = "?limit=" + limit + "&find=" + URLEncoder.encode(find, StandardCharsets.UTF_8);
+        JsonNode page = admin.api().get(path + query + (oldSecret ? "&oldSecret=true" : ""));
         admin.printer().rows(page, (ArrayNode) page.path("connections"), COLUMNS);
         if (page.path("next").isTextual()) {
             admin.say("there are more: --limit or --find shows others");
         }
         page.path("silent").forEach(node -> admin.say("node " + node.asText() + " did not answer"));
+    }
+
+    private static String key(JsonNode connection) {
+        String name = Printer.text(connection.path("key"));
+        return connection.path("oldSecret").asBoolean() ? name + " (old secret)" : name;
     }
 
     private static String consumed(JsonNode connection) {

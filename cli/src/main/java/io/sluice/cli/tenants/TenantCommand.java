@@ -15,6 +15,7 @@ import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.GraceOptions;
 import io.sluice.cli.options.HoldExpiry;
 import io.sluice.cli.options.KeyValues;
+import io.sluice.cli.options.SecretSources;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.queues.GroupCommand;
 import io.sluice.cli.terminal.CliException;
@@ -50,7 +51,7 @@ public final class TenantCommand extends CommandGroup {
             @Option(names = "--replace", description = REPLACE) boolean replace,
             @Mixin ChangeOptions change) {
         String path = AdminApi.path("tenants", tenant) + "?replace=" + replace + "&" + change.parameters();
-        admin.onboarded(tenant, admin.api().put(path, definition.toJson()));
+        admin.onboarded(tenant, admin.api().put(path, definition.toJson(admin.environment())));
     }
 
     @Command(description = "List tenants.")
@@ -229,7 +230,19 @@ public final class TenantCommand extends CommandGroup {
                 description = "a key, for example app=publish:orders/*,consume:orders/*")
         private List<String> keys = List.of();
 
-        JsonNode toJson() {
+        @Option(
+                names = "--secret-file",
+                paramLabel = "KEY=FILE",
+                description = "take the secret of that key from a file, or - for standard input")
+        private Map<String, Path> secretFiles = new LinkedHashMap<>();
+
+        @Option(
+                names = "--secret-env",
+                paramLabel = "KEY=VARIABLE",
+                description = "take the secret of that key from a variable")
+        private Map<String, String> secretVariables = new LinkedHashMap<>();
+
+        JsonNode toJson(Map<String, String> environment) {
             ObjectNode body = file == null ? JsonNodeFactory.instance.objectNode() : StrictJson.file("--file", file);
             DefinitionFiles.withoutFigures(body);
             if (displayName != null) {
@@ -254,7 +267,23 @@ public final class TenantCommand extends CommandGroup {
             for (String key : keys) {
                 addKey(body.withArray("keys"), key);
             }
+            secretFiles.forEach((key, path) -> addSecret(body, key, SecretSources.file("--secret-file " + key, path)));
+            secretVariables.forEach((key, name) ->
+                    addSecret(body, key, SecretSources.variable("--secret-env " + key, name, environment)));
             return body;
+        }
+
+        private static void addSecret(ObjectNode body, String name, String secret) {
+            for (JsonNode key : body.path("keys")) {
+                if (key instanceof ObjectNode named && key.path("name").asText().equals(name)) {
+                    if (named.replace("secret", named.textNode(secret)) != null) {
+                        throw CliException.usage("key " + name + " gets two secrets: give it one");
+                    }
+                    return;
+                }
+            }
+            throw CliException.usage(
+                    "a secret is given for key " + name + ", which is not named: add --key " + name + "=PERMISSION");
         }
 
         private void addQueues(ObjectNode body) {

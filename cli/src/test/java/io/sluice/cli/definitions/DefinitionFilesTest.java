@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,7 @@ class DefinitionFilesTest {
 
     private DefinitionFiles read(String name, String text) throws IOException {
         Files.writeString(folder.resolve(name), text);
-        return new DefinitionFiles(List.of(folder), InputStream.nullInputStream());
+        return new DefinitionFiles(List.of(folder), InputStream.nullInputStream(), Map.of("APP", "007\n"));
     }
 
     @ParameterizedTest
@@ -70,10 +71,28 @@ class DefinitionFilesTest {
     }
 
     @Test
+    void secretsComeFromVariablesAndFromFilesBesideTheDefinition() throws IOException {
+        Files.writeString(folder.resolve("b.secret"), "of-file\r\n");
+        String keys = "tenant: t\nkeys: [{name: a, secretEnv: APP}, {name: b, secretFile: b.secret}, {secret: 12}]";
+        assertThat(read("t.yaml", keys).tenants.get("t").body().get("keys"))
+                .hasToString("[{\"name\":\"a\",\"secret\":\"007\"},{\"name\":\"b\",\"secret\":\"of-file\"},"
+                        + "{\"secret\":\"12\"}]");
+        assertThatThrownBy(() -> read("t.yaml", keys.replace("APP", "mistaken")))
+                .hasMessageContaining("keys[a].secretEnv: the variable is not set")
+                .hasMessageNotContaining("mistaken");
+        assertThatThrownBy(() -> read("t.yaml", keys.replace("b.secret", "mistaken")))
+                .hasMessageContaining("keys[b].secretFile: the file is missing")
+                .hasMessageNotContaining("mistaken");
+        assertThatThrownBy(() -> read("t.yaml", keys.replace("APP", "APP, secret: x")))
+                .hasMessageContaining("keep one");
+    }
+
+    @Test
     void anEmptyFolderIsRefusedBesideOtherFiles() throws IOException {
         Path file = Files.writeString(folder.resolve("a.yaml"), "tenant: a");
         Path empty = Files.createDirectory(folder.resolve("unmounted"));
-        assertThatThrownBy(() -> new DefinitionFiles(List.of(file, empty), InputStream.nullInputStream()))
+        assertThatThrownBy(() -> new DefinitionFiles(
+                        List.of(file, empty), InputStream.nullInputStream(), Map.of("APP", "007\n")))
                 .isInstanceOf(CliException.class)
                 .hasMessageContaining("unmounted has no .yaml");
     }
@@ -101,7 +120,9 @@ class DefinitionFilesTest {
 
     private static JsonNode piped(String text) {
         return new DefinitionFiles(
-                        List.of(Path.of("-")), new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))
+                        List.of(Path.of("-")),
+                        new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
+                        Map.of())
                 .tenants
                 .get("007")
                 .body();

@@ -38,11 +38,12 @@ export const ownConnections = ({ tenant }, query) =>
 function list(page, path, query, whose) {
   const find = query.get("find") ?? "";
   const before = query.get("before");
-  const wanted = new URLSearchParams({ find, ...(before ? { before } : {}) });
+  const chosen = query.get("oldSecret") === "true" ? { find, oldSecret: "true" } : { find };
+  const wanted = new URLSearchParams({ ...chosen, ...(before ? { before } : {}) });
   const columns = [
     ["Client", client],
     ...whose,
-    ["Key", ({ key }) => key, "wide"],
+    ["Key", usedKey, "wide"],
     ["Connected", ({ since }) => html`<time datetime=${since} title=${since}>${time(since)}</time>`, "wide"],
     ["Published/s", ({ published }) => count(published), "number wide"],
     ["Delivered/s", ({ delivered }) => count(delivered), "number wide"],
@@ -50,16 +51,30 @@ function list(page, path, query, whose) {
     ["Held back", heldBack],
     ...(may("manage:keys") ? [["", (row) => html`<button class="quiet" @click=${close(row)}>Close…</button>`]] : []),
   ];
+  const none = chosen.oldSecret ? "No client uses an old secret." : null;
   const empty = find
     ? `No client matches “${find}”.`
-    : html`No client is connected. A client needs the tenant's name and a key:
+    : none ?? html`No client is connected. A client needs the tenant's name and a key:
         <code>./sluice consume GROUP/QUEUE --tenant NAME --key KEY</code> is one to try.`;
   return html`${ui.filter(page, query, "Find a name, key, address or queue")}
     ${ui.trouble("connection")}
     ${ui.loaded(use(`${path}?${wanted}`, 3_000), (data) => html`
       ${data.silent.map((node) => html`<p class="warn">${node} did not answer: its clients are missing here.</p>`)}
+      ${rotation(page, chosen, data.connections)}
       ${ui.table(columns, data.connections, empty)}
-      ${ui.pages(page, { find }, before, data.next)}`)}`;
+      ${ui.pages(page, chosen, before, data.next)}`)}`;
+}
+
+function usedKey({ key, oldSecret }) {
+  if (oldSecret === undefined) return key;
+  return html`${key}<br><span class=${oldSecret ? "warn" : "faint"}>${oldSecret ? "old" : "new"} secret</span>`;
+}
+
+function rotation(page, chosen, rows) {
+  if (chosen.oldSecret) return html`<p>Only clients that use an old secret. <a href="#${page}">Show all</a></p>`;
+  return rows.some((row) => "oldSecret" in row)
+    ? html`<p>A key is being rotated. <a href="#${page}?oldSecret=true">Show the clients with an old secret</a></p>`
+    : nothing;
 }
 
 function client({ client: name, address, protocol, node }) {

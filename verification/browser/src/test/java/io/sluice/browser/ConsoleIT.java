@@ -279,7 +279,10 @@ class ConsoleIT {
             assertThat(taken.await(30, TimeUnit.SECONDS)).isTrue();
             assertThat(consumer).isNotNull();
             signInAsOperator(cluster.node(0));
+            cluster.node(0).admin("POST", "/v1/tenants/" + shop.name() + "/keys/test/rotate", "{}");
             browser.go("connections");
+            browser.click("Show the clients with an old secret");
+            browser.sees("Only clients that use an old secret");
             browser.type("find", shop.name());
             browser.sees("orders/created");
             browser.click("Close…");

@@ -1,0 +1,31 @@
+package io.sluice.cli.identity;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sluice.cli.options.SecretSources;
+import io.sluice.cli.terminal.CliException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Where a command finds the secret of one key, if the server is not to generate it. */
+final class SecretOptions {
+    @Option(
+            names = "--secret-file",
+            paramLabel = "FILE",
+            description = "take the secret from this file, or - for standard input; the command can then be repeated")
+    private @Nullable Path file;
+
+    @Option(names = "--secret-env", paramLabel = "VARIABLE", description = "take the secret from this variable")
+    private @Nullable String variable;
+
+    void addTo(ObjectNode body, Map<String, String> environment) {
+        if (file != null && variable != null) {
+            throw CliException.usage("--secret-file and --secret-env exclude each other: give one of them");
+        } else if (file != null) {
+            body.put("secret", SecretSources.file("--secret-file", file));
+        } else if (variable != null) {
+            body.put("secret", SecretSources.variable("--secret-env", variable, environment));
+        }
+    }
+}
