@@ -49,6 +49,15 @@ class AdminTokenSourceTest {
     }
 
     @Test
+    void aPodThatRestartsWhileAShortTokenIsReplacedAcceptsBoth() throws Exception {
+        String secret = "# rotation\nshort\n" + NEW + "\n";
+        try (AdminTokenSource source = open(secret, write(secret))) {
+            assertThat(List.of("short", NEW)).allMatch(source.tokens()::contains);
+            assertThat(source.tokens().contains("# rotation")).isFalse();
+        }
+    }
+
+    @Test
     void makesATokenOnceThatOnlyTheOwnerCanRead() throws Exception {
         Path file = dir.resolve("admin.token");
         try (AdminTokenSource made = open("", "");
