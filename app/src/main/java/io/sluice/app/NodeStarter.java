@@ -1,6 +1,5 @@
 package io.sluice.app;
 
-import java.nio.file.Path;
 import io.sluice.app.cluster.ClusterEntry;
 import io.sluice.app.cluster.ClusterOverview;
 import io.sluice.app.cluster.ClusterSecurity;
@@ -65,6 +64,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

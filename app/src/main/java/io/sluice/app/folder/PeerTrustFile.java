@@ -55,7 +55,8 @@ public record PeerTrustFile(Set<String> revoked, GridPort grid) {
     }
 
     public void write(Path folder) throws IOException {
-        String lines = revoked.stream().sorted().map(each -> REVOKED + each + "\n").collect(Collectors.joining());
+        String lines =
+                revoked.stream().sorted().map(each -> REVOKED + each + "\n").collect(Collectors.joining());
         DurableFile.write(folder.resolve(NAME), GRID + grid + "\n" + lines);
     }
 }

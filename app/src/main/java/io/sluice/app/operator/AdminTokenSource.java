@@ -65,7 +65,11 @@ public final class AdminTokenSource implements AutoCloseable {
     /** In the Helm chart, {@code admin.token} is the whole file. During a rotation it has several lines. */
     private static List<String> tokensIn(String configured) {
         List<String> lines = configured.lines().map(String::strip).toList();
-        return lines.size() == 1 ? lines : lines.stream().filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
+        return lines.size() == 1
+                ? lines
+                : lines.stream()
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .toList();
     }
 
     private static String stored(Path data) throws IOException {

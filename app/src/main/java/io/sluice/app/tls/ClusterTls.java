@@ -1,7 +1,7 @@
 package io.sluice.app.tls;
 
-import io.sluice.app.folder.PeerTrustFile.GridPort;
 import io.sluice.app.folder.PeerTrustFile;
+import io.sluice.app.folder.PeerTrustFile.GridPort;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
 import io.sluice.log.api.HandshakeFailure;
@@ -160,7 +160,8 @@ public final class ClusterTls {
     /** Completes when a bus that was started with {@link #secure(EventBusOptions)} accepts the other nodes. */
     public Future<?> takeOverBus(Vertx vertx) {
         watch(() -> VertxTls.busConnections(vertx));
-        VertxTls.limitHandshakes(VertxTls.busServer(vertx), caller -> busRefusals.refused(caller, HandshakeFailure.CROWDED));
+        VertxTls.limitHandshakes(
+                VertxTls.busServer(vertx), caller -> busRefusals.refused(caller, HandshakeFailure.CROWDED));
         return VertxTls.secureBus(vertx, server(), client(), failure -> {
             if (HandshakeFailure.isOne(failure)) {
                 busRefusals.refused("a caller", HandshakeFailure.describe(failure));

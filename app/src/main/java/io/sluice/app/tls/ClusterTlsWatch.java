@@ -61,7 +61,8 @@ public final class ClusterTlsWatch implements AutoCloseable {
             throws StartRefused, IOException {
         PeerTrustFile stored = PeerTrustFile.read(data.path());
         int nodeCount = config.cluster().members().size();
-        PeerTrustFile first = new PeerTrustFile(stored.revoked(), GridPortRule.atStart(stored.grid(), data.formerFormat(), nodeCount));
+        PeerTrustFile first = new PeerTrustFile(
+                stored.revoked(), GridPortRule.atStart(stored.grid(), data.formerFormat(), nodeCount));
         if (!first.equals(stored)) {
             first.write(data.path());
         }
@@ -111,7 +112,8 @@ public final class ClusterTlsWatch implements AutoCloseable {
             PeerTrustFile before = tls.decided();
             Set<String> all = new HashSet<>(before.revoked());
             all.addAll(revoked.get());
-            PeerTrustFile now = new PeerTrustFile(all, GridPortRule.next(before.grid(), map.get(), tls.nodeId(), upToDate));
+            PeerTrustFile now =
+                    new PeerTrustFile(all, GridPortRule.next(before.grid(), map.get(), tls.nodeId(), upToDate));
             tls.follow(now);
             logChange(before, now);
             tls.sweep();

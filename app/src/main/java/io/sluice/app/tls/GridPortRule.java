@@ -32,6 +32,8 @@ final class GridPortRule {
     /** Such a node needs the grid in order to enter, and the version cannot rise before it has entered. */
     private static boolean isBeingAdded(ClusterMap map, String self) {
         return map.members().stream()
-                .anyMatch(member -> member.id().equals(self) && member.version() == 0 && !member.host().isEmpty());
+                .anyMatch(member -> member.id().equals(self)
+                        && member.version() == 0
+                        && !member.host().isEmpty());
     }
 }

@@ -1,15 +1,15 @@
 package io.sluice.app.tls;
 
-import java.security.GeneralSecurityException;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.Arrays;
 import io.sluice.config.KeyFingerprint;
 import io.sluice.log.api.NodeCertificate;
 import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -61,15 +61,18 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     private void refuseRevoked(X509Certificate[] chain) throws CertificateException {
         Stream<X509Certificate> signers = Arrays.stream(authorities.getAcceptedIssuers())
                 .filter(anchor -> isRevoked(anchor) && Arrays.stream(chain).anyMatch(link -> hasSigned(anchor, link)));
-        Optional<X509Certificate> found = Stream.concat(Arrays.stream(chain).filter(this::isRevoked), signers).findFirst();
+        Optional<X509Certificate> found = Stream.concat(Arrays.stream(chain).filter(this::isRevoked), signers)
+                .findFirst();
         if (found.isPresent()) {
-            throw new CertificateException("its certificate is revoked (fingerprint " + KeyFingerprint.of(found.get()) + ")");
+            throw new CertificateException(
+                    "its certificate is revoked (fingerprint " + KeyFingerprint.of(found.get()) + ")");
         }
     }
 
     /** Only the keys of nodes count. The fingerprint of a CA would cut all nodes off, for good. */
     private boolean isRevoked(X509Certificate certificate) {
-        return revoked.contains(KeyFingerprint.of(certificate)) && !NodeCertificate.nodeId(certificate).isEmpty();
+        return revoked.contains(KeyFingerprint.of(certificate))
+                && !NodeCertificate.nodeId(certificate).isEmpty();
     }
 
     private static boolean hasSigned(X509Certificate signer, X509Certificate certificate) {

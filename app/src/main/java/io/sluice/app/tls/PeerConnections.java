@@ -1,12 +1,12 @@
 package io.sluice.app.tls;
 
-import java.security.cert.CertificateNotYetValidException;
 import io.sluice.log.api.HandshakeFailure;
 import io.sluice.log.api.NodeCertificate;
 import io.sluice.vertxaccess.TlsConnection;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -14,7 +14,8 @@ class GridPortRuleTest {
     /** With the versions of n1, n2 and so on. The fourth node was added later. */
     private static ClusterMap cluster(int... versions) {
         List<ClusterMap.Member> members = IntStream.range(0, versions.length)
-                .mapToObj(i -> new ClusterMap.Member("n" + (i + 1), i + 1, i == 3 ? "h" : "", 0, versions[i], List.of()))
+                .mapToObj(
+                        i -> new ClusterMap.Member("n" + (i + 1), i + 1, i == 3 ? "h" : "", 0, versions[i], List.of()))
                 .toList();
         return new ClusterMap(0, versions.length, members, List.of(), List.of(), "", List.of(), false, null);
     }

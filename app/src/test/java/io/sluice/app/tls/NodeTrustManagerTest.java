@@ -19,7 +19,11 @@ class NodeTrustManagerTest {
     }
 
     private static X509Bundle authority() throws Exception {
-        return new CertificateBuilder().ecp256().subject("CN=CA").setIsCertificateAuthority(true).buildSelfSigned();
+        return new CertificateBuilder()
+                .ecp256()
+                .subject("CN=CA")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
     }
 
     private static NodeTrustManager trust(X509Bundle anchor, X509Bundle revoked) {
@@ -45,7 +49,8 @@ class NodeTrustManagerTest {
     @Test
     void theFingerprintOfACaRevokesNoNode() throws Exception {
         X509Bundle ca = authority();
-        assertThat(PeerConnections.distrust(trust(ca, ca), node("n1").buildIssuedBy(ca).getCertificatePath()))
+        assertThat(PeerConnections.distrust(
+                        trust(ca, ca), node("n1").buildIssuedBy(ca).getCertificatePath()))
                 .isEmpty();
     }
 
@@ -54,9 +59,12 @@ class NodeTrustManagerTest {
         X509Bundle ca = authority();
         for (int days : new int[] {-5, 5}) {
             Instant from = Instant.now().plus(Duration.ofDays(days));
-            X509Bundle node = node("n1").notBefore(from).notAfter(from.plusSeconds(60)).buildIssuedBy(ca);
-            assertThat(PeerConnections.distrust(trust(ca, ca), node.getCertificatePath())).isEmpty();
-            assertThat(PeerConnections.distrust(trust(ca, node), node.getCertificatePath())).contains("revoked");
+            X509Bundle node =
+                    node("n1").notBefore(from).notAfter(from.plusSeconds(60)).buildIssuedBy(ca);
+            assertThat(PeerConnections.distrust(trust(ca, ca), node.getCertificatePath()))
+                    .isEmpty();
+            assertThat(PeerConnections.distrust(trust(ca, node), node.getCertificatePath()))
+                    .contains("revoked");
         }
     }
 }

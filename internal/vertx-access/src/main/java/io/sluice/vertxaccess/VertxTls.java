@@ -1,7 +1,5 @@
 package io.sluice.vertxaccess;
 
-import java.util.function.Consumer;
-import java.net.SocketAddress;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.ssl.SslHandler;
@@ -17,9 +15,11 @@ import io.vertx.core.net.impl.tcp.CleanableNetClient;
 import io.vertx.core.net.impl.tcp.NetClientImpl;
 import io.vertx.core.net.impl.tcp.NetServerImpl;
 import java.lang.reflect.Field;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reaches the TLS connections of Vert.x's servers and clients, also those of the event bus. Safe for any thread. */

@@ -94,7 +94,11 @@ public final class VertxRpcServer implements RpcServer {
                     .toCompletableFuture()
                     .get(START_TIMEOUT_S, TimeUnit.SECONDS);
             if (hasTls) {
-                VertxTls.limitHandshakes(server, caller -> transport.refusals().refuse(RpcRefusals.Reason.CROWD, caller, HandshakeFailure.CROWDED));
+                VertxTls.limitHandshakes(
+                        server,
+                        caller -> transport
+                                .refusals()
+                                .refuse(RpcRefusals.Reason.CROWD, caller, HandshakeFailure.CROWDED));
             }
             started = true;
             return true;

@@ -122,7 +122,9 @@ class ClusterCredentialsIT {
         load.passes(MESSAGES);
         assertThat(view(0).getJsonArray("revokedCertificates")).containsExactly(stolen);
         assertThat(Answers.get(cluster.node(0), "/v1/audit").encode()).contains("revoke certificate", stolen);
-        assertThat(cluster.node(1).data().resolve("peer-trust")).content().isEqualTo("grid TLS_FOR_GOOD\nrevoked " + stolen + "\n");
+        assertThat(cluster.node(1).data().resolve("peer-trust"))
+                .content()
+                .isEqualTo("grid TLS_FOR_GOOD\nrevoked " + stolen + "\n");
 
         second.issue(2);
         files.take(2, second);

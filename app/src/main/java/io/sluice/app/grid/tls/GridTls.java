@@ -1,7 +1,5 @@
 package io.sluice.app.grid.tls;
 
-import io.sluice.log.api.HandshakeFailure;
-import io.sluice.vertxaccess.VertxTls;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
@@ -15,7 +13,9 @@ import com.hazelcast.internal.networking.Channel;
 import com.hazelcast.internal.networking.ChannelInitializer;
 import com.hazelcast.internal.server.ServerContext;
 import io.sluice.app.tls.ClusterTls;
+import io.sluice.log.api.HandshakeFailure;
 import io.sluice.vertxaccess.TlsConnection;
+import io.sluice.vertxaccess.VertxTls;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
