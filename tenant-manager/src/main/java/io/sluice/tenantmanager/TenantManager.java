@@ -26,6 +26,7 @@ import io.sluice.tenantmanager.identity.IdentityProviders;
 import io.sluice.tenantmanager.identity.ProviderTrust;
 import io.sluice.tenantmanager.lag.ConsumerLags;
 import io.sluice.tenantmanager.lag.LagWatch;
+import io.sluice.tenantmanager.lease.DemandExchange;
 import io.sluice.tenantmanager.lease.LeasedTokenSource;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
@@ -282,7 +283,11 @@ public final class TenantManager implements AutoCloseable {
     public AutoCloseable shareUsage(String node, Supplier<List<String>> nodes) {
         UsageExchange quotas = new UsageExchange(parts.vertx(), node, nodes, admission, System::nanoTime);
         HeapExchange heap = new HeapExchange(parts.vertx(), node, nodes, parts.heap());
+        AutoCloseable demand = parts.tokens() instanceof LeasedTokenSource leased
+                ? new DemandExchange(parts.vertx(), node, nodes, leased)
+                : () -> {};
         return () -> {
+            demand.close();
             quotas.close();
             heap.close();
         };

@@ -17,6 +17,7 @@ import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -123,6 +124,43 @@ class GridBucketsIT {
 
         // Never more than burst and rate allow; some publishes are under way.
         assertThat(run.let).isLessThan((long) ((500 + 5_000 * run.seconds) * 1.05) + 300);
+    }
+
+    /** As above, the first run counts in which the grid answered each call in time. */
+    @Test
+    void eachNodeHasTheWholeBurstAndTheOthersThenFindItSpent() throws Exception {
+        for (int node = 0; node < 3; node++) {
+            Optional<List<Boolean>> admitted = Optional.empty();
+            for (int run = 0; run < 10 && admitted.isEmpty(); run++) {
+                admitted = askInTurn(10L * node + run, node);
+            }
+            assertThat(admitted).contains(List.of(true, false, false));
+        }
+    }
+
+    /** The first node is asked for the whole burst, and then the others for a tenth of it. */
+    private Optional<List<Boolean>> askInTurn(long tenantId, int first) throws Exception {
+        List<Boolean> admitted = new ArrayList<>();
+        try (MicrometerMeters meters = new MicrometerMeters(10, 10)) {
+            for (int turn = 0; turn < 3; turn++) {
+                GridBuckets grid = new GridBuckets(members.get((first + turn) % 3), () -> 3, System::currentTimeMillis);
+                try (TokenSource source = TenantManager.leasedTokens(grid, meters)) {
+                    TokenBucket bucket = source.open(tenantId, "publish.bytesPerSecond", new Rate(100, HOUR_TOKENS));
+                    admitted.add(admits(bucket, turn == 0 ? HOUR_TOKENS : HOUR_TOKENS / 10));
+                }
+            }
+            boolean inTime = meters.scrape().contains("sluice_limits_grid_failures_total 0.0\n");
+            return inTime ? Optional.of(admitted) : Optional.empty();
+        }
+    }
+
+    private static boolean admits(TokenBucket bucket, long tokens) throws Exception {
+        for (var answer = bucket.inquire(tokens, 0); answer != null; answer = bucket.inquire(tokens, 0)) {
+            await(answer);
+        }
+        boolean admitted = bucket.shortfallNs(tokens) == 0;
+        bucket.take(admitted ? tokens : 0);
+        return admitted;
     }
 
     private record Run(long let, double seconds, boolean gridAnswered) {}

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The tokens that a publish needs of each rule. */
@@ -84,6 +85,21 @@ public final class RuleDemand {
     public boolean fitsOneStep() {
         return tokens.entrySet().stream()
                 .allMatch(each -> each.getValue() <= each.getKey().stepTokens());
+    }
+
+    /**
+     * Asks the cluster's buckets before {@link #refusal}. Returns an answer to wait for, or null.
+     *
+     * @param moreCount with {@code moreBytes}, the messages that wait behind this publish
+     */
+    public @Nullable CompletionStage<Void> inquire(long moreCount, long moreBytes) {
+        CompletionStage<Void> awaited = null;
+        for (Map.Entry<RuleGate, Long> each : tokens.entrySet()) {
+            RuleGate gate = each.getKey();
+            CompletionStage<Void> answer = gate.inquire(each.getValue(), gate.countsBytes() ? moreBytes : moreCount);
+            awaited = answer == null ? awaited : answer;
+        }
+        return awaited;
     }
 
     /** Why a publish that does not wait is refused, or null. */

@@ -11,12 +11,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The publishes of one producer that wait for the rate of a group, queue or key. Credit cannot pace those, since it is
- * given before the queue is known. It bounds what waits here.
+ * given before the queue is known. It bounds what waits here. A publish that is refused over a rate waits here too, but
+ * only for the answer of the cluster's buckets.
  *
  * <p><em>Invariants:</em> publishes leave in order, in pieces unless they are atomic.
  * <em>Confined to:</em> one event loop.
@@ -37,11 +39,19 @@ final class PacedPublishes {
      */
     private final boolean ofPartition;
 
-    private final Predicate<Batch> mayWait;
+    private final Predicate<Batch> isValid;
+    private final Predicate<Batch> rejects;
     private final Outlet outlet;
     private final Runnable drain = this::drain;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+    private @Nullable GridWait gridWait;
     private long waitedNs;
+
+    /** Of the messages of all waiting publishes, as they arrived. */
+    private long waitingCount;
+
+    private long waitingBytes;
+    private boolean ending;
 
     /** Takes a publish, or a piece of one, when its turn has come. */
     interface Outlet {
@@ -50,22 +60,37 @@ final class PacedPublishes {
 
     private static final class Waiting {
         private final boolean withinCredit;
+        private final long sinceNs;
+        private final int count;
+        private final int bytes;
         private Batch rest;
-        private boolean valid;
+
+        /** Whether it is known to be valid, and to wait for the rates. */
+        private boolean paced;
+
+        private boolean released;
         private long chargedBytes;
 
-        Waiting(Batch publish, boolean withinCredit) {
+        Waiting(Batch publish, boolean withinCredit, long sinceNs) {
             this.rest = publish;
             this.withinCredit = withinCredit;
+            this.sinceNs = sinceNs;
+            this.count = publish.count();
+            this.bytes = publish.messages().remaining();
         }
     }
 
-    /** @param mayWait whether a publish is valid, is the next in sequence, and does not ask to be rejected */
-    PacedPublishes(SessionScope scope, String group, Predicate<Batch> mayWait, Outlet outlet) {
+    /**
+     * @param isValid whether a publish is valid, and the next in sequence
+     * @param rejects whether it is to be refused over a rate
+     */
+    PacedPublishes(
+            SessionScope scope, String group, Predicate<Batch> isValid, Predicate<Batch> rejects, Outlet outlet) {
         this.scope = scope;
         this.group = group;
         this.ofPartition = Partitions.numberIn(group) != Partitions.ALL;
-        this.mayWait = mayWait;
+        this.isValid = isValid;
+        this.rejects = rejects;
         this.outlet = outlet;
         this.waitedNs = scope.loop.timers().nowNs() - RECENT_NS;
     }
@@ -84,18 +109,26 @@ final class PacedPublishes {
     void add(Batch publish, boolean withinCredit) {
         if (waiting.isEmpty()
                 && !scope.rules.applyToPublishes()
+                && !isRefusable(publish)
                 && !(ofPartition && scope.flow.gate.nearsPublishRefusal())) {
             outlet.pass(publish, withinCredit);
             return;
         }
-        Waiting added = new Waiting(publish, withinCredit);
+        Waiting added = new Waiting(publish, withinCredit, scope.loop.timers().nowNs());
+        waitingCount += added.count;
+        waitingBytes += added.bytes;
         waiting.addLast(added);
         if (waiting.size() == 1) {
             drain();
         }
-        if (!waiting.isEmpty()) {
+        if (!added.released) {
             keep(added);
         }
+    }
+
+    /** A batch with a stamp is never refused for a rate, and neither is a transaction that only acks. */
+    private boolean isRefusable(Batch publish) {
+        return publish.stamp() == null && publish.messages().hasRemaining() && rejects.test(publish);
     }
 
     /** The batch's buffer belongs to its reader. */
@@ -129,9 +162,9 @@ final class PacedPublishes {
     private void drain() {
         while (!waiting.isEmpty()) {
             Waiting first = waiting.element();
-            first.valid = first.valid || first.withinCredit && mayWait.test(first.rest);
-            Batch piece = first.valid ? nextPiece(first) : first.rest;
-            if (piece == null) {
+            first.paced = first.paced || first.withinCredit && !rejects.test(first.rest) && isValid.test(first.rest);
+            Batch piece = first.paced ? nextPiece(first) : first.rest;
+            if (piece == null || !first.paced && awaitsGrid(first)) {
                 return;
             }
             if (piece.count() == first.rest.count()) {
@@ -140,6 +173,32 @@ final class PacedPublishes {
                 first.rest = part(first.rest, piece.count(), first.rest.count());
             }
             outlet.pass(piece, first.withinCredit);
+        }
+    }
+
+    private boolean awaitsGrid(Waiting first) {
+        if (ending || !first.withinCredit || !isRefusable(first.rest)) {
+            return false;
+        }
+        gridWait = gridWait == null ? new GridWait(scope.loop, () -> scope.connection.run(open -> drain())) : gridWait;
+        return gridWait.holds(first.sinceNs, () -> inquire(first));
+    }
+
+    private @Nullable CompletionStage<Void> inquire(Waiting first) {
+        long moreCount = waitingCount - first.count;
+        long moreBytes = waitingBytes - first.bytes;
+        CompletionStage<Void> ofTenant = scope.flow.gate.inquirePublish(first.count, first.bytes, moreCount, moreBytes);
+        CompletionStage<Void> ofRules = scope.rules.applyToPublishes() && isValid.test(first.rest)
+                ? scope.rules.demand(group, first.rest).inquire(moreCount, moreBytes)
+                : null;
+        return ofTenant == null ? ofRules : ofTenant;
+    }
+
+    /** The session ends. What waits only for the grid is judged now, since a node alone would have taken it. */
+    void judgeNow() {
+        ending = true;
+        if (gridWait != null && gridWait.cancel()) {
+            drain();
         }
     }
 
@@ -188,8 +247,11 @@ final class PacedPublishes {
     }
 
     private void release(Waiting one) {
+        one.released = true;
+        waitingCount -= one.count;
+        waitingBytes -= one.bytes;
         if (one.chargedBytes > 0) {
-            waitedNs = scope.loop.timers().nowNs();
+            waitedNs = one.paced ? scope.loop.timers().nowNs() : waitedNs;
             scope.peer.inflow().hold(-one.chargedBytes);
             if (!one.rest.receipts().isEmpty()) {
                 scope.leases().remove(one.rest.receipts());

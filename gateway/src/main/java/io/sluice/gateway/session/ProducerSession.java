@@ -122,7 +122,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         this.sender = scope.shards.senders().add(this::on);
         this.name = request.name().isEmpty() ? scope.shards.anonymousProducer(sender) : request.name();
         this.admission = new PublishAdmission(scope.flow, scope.loop.timers(), request.rejectOverRate());
-        this.paced = new PacedPublishes(scope, request.group(), this::mayWait, this::pass);
+        this.paced = new PacedPublishes(scope, request.group(), this::isValid, this::rejectsOverRate, this::pass);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
         this.log = log(0, 0);
         open();
@@ -209,6 +209,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
 
     @Override
     public void append(Batch publish) {
+        scope.inquiring.judgeNow();
         long cost = publish.cost();
         boolean whole = publish.atomic() || publish.sequenceCount() == 1;
         // The client of a stamped batch cannot fit it to the credit.
@@ -230,12 +231,11 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         paced.add(publish, withinCredit);
     }
 
-    private boolean mayWait(Batch publish) {
+    private boolean isValid(Batch publish) {
         // Each check of a receipt traces its ack.
         Batch withoutReceipts =
                 new Batch(publish.flags(), publish.firstSequence(), publish.sections(), publish.messages());
-        return !rejectsOverRate(publish)
-                && log.takes(publish.firstSequence())
+        return log.takes(publish.firstSequence())
                 && target.check(withoutReceipts).refusal() == null;
     }
 
@@ -550,6 +550,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
     /** The session is over. */
     void end() {
         if (state != State.CLOSED) {
+            paced.judgeNow();
             leave();
             finish();
         }

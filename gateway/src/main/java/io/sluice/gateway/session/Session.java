@@ -2,7 +2,6 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.OverdraftPurpose;
 import io.sluice.gateway.flow.BatchCredit;
-import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.read.ReadSession;
@@ -32,6 +31,7 @@ import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Nack;
@@ -54,7 +54,6 @@ import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -142,8 +141,10 @@ final class Session implements Operations {
             openInTurn(wish, listener, opened);
             return opened.future();
         }
-        scope.takeOperations(OPERATIONS_EACH);
-        return open(wish, listener);
+        return scope.inquiring.operation(TextHeap.bytes(wish.group()) + TextHeap.bytes(wish.name()), () -> {
+            scope.takeOperations(OPERATIONS_EACH);
+            return open(wish, listener);
+        });
     }
 
     /** It waits while the tenant owes operations, as its credit would. */
@@ -200,6 +201,12 @@ final class Session implements Operations {
 
     @Override
     public Future<Grant> subscribe(String address, SubscriptionSpec wanted, int prefetchCount, int prefetchBytes) {
+        return scope.inquiring.operation(
+                scope.heap.consumerBytes(address, wanted, 1),
+                () -> subscribeNow(address, wanted, prefetchCount, prefetchBytes));
+    }
+
+    private Future<Grant> subscribeNow(String address, SubscriptionSpec wanted, int prefetchCount, int prefetchBytes) {
         scope.takeOperations(OPERATIONS_EACH);
         QueueRef queue = consumable(address);
         if (wanted.hasOptions()) {
@@ -234,6 +241,7 @@ final class Session implements Operations {
 
     @Override
     public Future<Grant> resume(String address, int prefetchCount, int prefetchBytes, Resumption from) {
+        scope.inquiring.judgeNow();
         if (earlierOrigin == null || resumeMissed || !scope.flow.operations.chargeResume(OPERATIONS_EACH)) {
             scope.takeOperations(OPERATIONS_EACH);
         }
@@ -373,6 +381,7 @@ final class Session implements Operations {
 
     @Override
     public void unsubscribe(int handle, boolean delete) {
+        scope.inquiring.judgeNow();
         ClientConsumer consumer = find(consumers::get, handle, "UNSUBSCRIBE");
         if (consumer != null) {
             if (delete) {
@@ -384,16 +393,20 @@ final class Session implements Operations {
 
     @Override
     public Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
+        scope.inquiring.judgeNow();
         return new SubscriptionSearch(scope, name).start(likelyQueue);
     }
 
     @Override
     public Future<Page> browse(String address, long after, int maxMessages, String where) {
-        return browsing.browse(consumable(address), after, maxMessages, where);
+        return scope.inquiring.operation(
+                TextHeap.bytes(address) + TextHeap.bytes(where),
+                () -> browsing.browse(consumable(address), after, maxMessages, where));
     }
 
     @Override
     public Future<Pulled> receive(Object name, Pull pull) {
+        scope.inquiring.judgeNow();
         QueueRef queue = consumable(pull.queue());
         long presence = LocalQueueIds.isLocal(queue.queueId()) ? scope.presences.senderIn(queue.group()) : 0;
         return pulls.receive(name, pull, queue, presence);
@@ -412,22 +425,26 @@ final class Session implements Operations {
 
     @Override
     public Future<QueueFacts> declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {
+        scope.inquiring.judgeNow();
         return declarations.declare(new DeclareSession.Declare(action, queue, conditions, spec));
     }
 
     @Override
     public Future<Void> changeRouting(String group, RoutingChange change) {
+        scope.inquiring.judgeNow();
         return routing.change(group, change, homeGroup(group));
     }
 
     @Override
     public Future<Presence> claim(
             String group, String clientId, ClaimMode mode, long expiryMs, Claim.@Nullable Will will) {
+        scope.inquiring.judgeNow();
         return scope.presences.claim(new PresenceSession.Wish(group, clientId, mode, expiryMs, will), homeGroup(group));
     }
 
     @Override
     public Future<Void> changePresence(String group, PresenceChange change) {
+        scope.inquiring.judgeNow();
         return scope.presences.change(group, change);
     }
 
@@ -444,8 +461,10 @@ final class Session implements Operations {
 
     @Override
     public Future<Void> reply(String address, ByteBuffer message, boolean confirmed) {
-        Future<Void> outcome = replies.send(address, message);
-        return confirmed ? outcome : Future.succeededFuture();
+        return scope.inquiring.reply(message, TextHeap.bytes(address), kept -> {
+            Future<Void> outcome = replies.send(address, kept);
+            return confirmed ? outcome : Future.succeededFuture();
+        });
     }
 
     private <T> @Nullable T find(IntFunction<@Nullable T> byHandle, int handle, String use) {
@@ -521,34 +540,7 @@ final class Session implements Operations {
                         .limit(MOST_SHOWN)
                         .map(ClientConsumer::view)
                         .toList(),
-                heldBy());
-    }
-
-    private List<String> heldBy() {
-        List<String> reasons = new ArrayList<>();
-        if (!scope.peer.writable()) {
-            reasons.add(NodeClients.READING);
-        }
-        if (!scope.peer.isRead()) {
-            reasons.add(NodeClients.MEMORY);
-        }
-        if (consumers.open().stream().map(ClientConsumer::view).anyMatch(NodeClients.Consumer::isFull)) {
-            reasons.add(NodeClients.ACKS);
-        }
-        heldBy(scope.flow.publishPace, producers.size() > 0, reasons);
-        if (scope.batches != null && scope.batches.heldBy() != null) {
-            reasons.add(scope.batches.heldBy());
-        }
-        heldBy(scope.flow.deliverPace, consumers.size() > 0, reasons);
-        scope.rules.paces().forEach(pace -> heldBy(pace, true, reasons));
-        return reasons.stream().distinct().toList();
-    }
-
-    private static void heldBy(Pace pace, boolean concerns, List<String> reasons) {
-        Verdict.Paced reason = pace.reason();
-        if (concerns && pace.paused() && reason != null) {
-            reasons.add(reason.limit());
-        }
+                holds.heldBy());
     }
 
     /** The client takes data again: held deliveries, then held credit. */
@@ -564,6 +556,7 @@ final class Session implements Operations {
      * @param crashed whether the client may have died of a message
      */
     void end(long graceMs, boolean crashed) {
+        scope.inquiring.end();
         ended = true;
         producers.open().forEach(ProducerSession::end);
         producers.opening().forEach(ProducerSession::end);

@@ -5,6 +5,9 @@ import io.sluice.gateway.spi.Hold;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Held;
 import io.sluice.tenantmanager.api.Verdict;
+import io.sluice.tenantmanager.spi.NodeClients;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +82,34 @@ final class SessionHolds {
         awaitsSinceNs = awaitsShard ? awaitsSinceNs : nowNs;
         awaitsShard = true;
         return nowNs - awaitsSinceNs < MAX_ELECTION_NS ? Hold.ofTenant(Held.ELECTION) : null;
+    }
+
+    /** For people. */
+    List<String> heldBy() {
+        List<String> reasons = new ArrayList<>();
+        if (!scope.peer.writable()) {
+            reasons.add(NodeClients.READING);
+        }
+        if (!scope.peer.isRead()) {
+            reasons.add(NodeClients.MEMORY);
+        }
+        if (consumers.open().stream().map(ClientConsumer::view).anyMatch(NodeClients.Consumer::isFull)) {
+            reasons.add(NodeClients.ACKS);
+        }
+        heldBy(scope.flow.publishPace, producers.size() > 0, reasons);
+        if (scope.batches != null && scope.batches.heldBy() != null) {
+            reasons.add(scope.batches.heldBy());
+        }
+        heldBy(scope.flow.deliverPace, consumers.size() > 0, reasons);
+        scope.rules.paces().forEach(pace -> heldBy(pace, true, reasons));
+        return reasons.stream().distinct().toList();
+    }
+
+    private static void heldBy(Pace pace, boolean concerns, List<String> reasons) {
+        Verdict.Paced reason = pace.reason();
+        if (concerns && pace.paused() && reason != null) {
+            reasons.add(reason.limit());
+        }
     }
 
     /** A shard has opened a producer or a consumer. */

@@ -52,6 +52,7 @@ final class SessionScope {
     final Rate published;
     final Rate delivered;
     final PresenceSession presences = new PresenceSession(this);
+    final InquiringRequests inquiring = new InquiringRequests(this);
 
     /** Whether the node has asked the client to go, or ends the connection for a reason of its own. */
     boolean sentAway;

@@ -2,7 +2,10 @@ package io.sluice.gateway.testkit;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
+import io.sluice.tenantmanager.api.RuleGates;
 import io.sluice.tenantmanager.api.Verdict;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** A tenant's limits as a test sets them. Safe for any thread. */
 public final class FakeGate implements TenantGate {
@@ -23,6 +26,14 @@ public final class FakeGate implements TenantGate {
 
     /** Wait after each operation that was charged; 0: there are enough. */
     public volatile long operationWaitNs;
+
+    /** The answer of the grid that publishes and operations are told to wait for. */
+    public volatile @Nullable CompletionStage<Void> inquiry;
+
+    /** In the last inquiry, with those that wait behind. */
+    public volatile long inquiredMessages;
+
+    public volatile RuleGates publishRules = RuleGates.NONE;
 
     private int charged;
     public volatile int maxUnacked = Integer.MAX_VALUE;
@@ -99,6 +110,22 @@ public final class FakeGate implements TenantGate {
         return reject || rejecting
                 ? new Verdict.Refused(ErrorCode.THROTTLED, "publish.messagesPerSecond", "over the rate", 70)
                 : new Verdict.Paced("publish.messagesPerSecond", waitNs, -7, 1_000);
+    }
+
+    @Override
+    public @Nullable CompletionStage<Void> inquirePublish(int messages, long bytes, long moreMessages, long moreBytes) {
+        inquiredMessages = messages + moreMessages;
+        return inquiry;
+    }
+
+    @Override
+    public @Nullable CompletionStage<Void> inquireOperations(int count, long moreCount) {
+        return inquiry;
+    }
+
+    @Override
+    public RuleGates publishRules() {
+        return publishRules;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.spi.TokenSource;
 import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -201,6 +202,23 @@ final class Gate implements TenantGate {
         return takePublish(messages, bytes, reject, true);
     }
 
+    @Override
+    public @Nullable CompletionStage<Void> inquirePublish(int messages, long bytes, long moreMessages, long moreBytes) {
+        Buckets b = buckets;
+        CompletionStage<Void> ofMessages = inquire(b.publishMessages(), messages, moreMessages);
+        CompletionStage<Void> ofBytes = inquire(b.publishBytes(), bytes, moreBytes);
+        return ofMessages == null ? ofBytes : ofMessages;
+    }
+
+    @Override
+    public @Nullable CompletionStage<Void> inquireOperations(int count, long moreCount) {
+        return inquire(buckets.operations(), count, moreCount);
+    }
+
+    private static @Nullable CompletionStage<Void> inquire(@Nullable TokenBucket bucket, long tokens, long moreTokens) {
+        return bucket == null ? null : bucket.inquire(tokens, moreTokens);
+    }
+
     private Verdict takePublish(int messages, long bytes, boolean reject, boolean atomic) {
         Buckets b = buckets;
         TokenBucket perMessage = b.publishMessages();
@@ -256,8 +274,8 @@ final class Gate implements TenantGate {
     private @Nullable Verdict tooEarly(Buckets b, int messages, long bytes) {
         TokenBucket perMessage = b.publishMessages();
         TokenBucket perByte = b.publishBytes();
-        long messageWaitNs = perMessage == null ? 0 : perMessage.waitNs(messages);
-        long byteWaitNs = perByte == null ? 0 : perByte.waitNs(bytes);
+        long messageWaitNs = perMessage == null ? 0 : perMessage.shortfallNs(messages);
+        long byteWaitNs = perByte == null ? 0 : perByte.shortfallNs(bytes);
         if (messageWaitNs <= 0 && byteWaitNs <= 0) {
             return null;
         }

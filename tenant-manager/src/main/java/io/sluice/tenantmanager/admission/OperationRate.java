@@ -35,7 +35,7 @@ final class OperationRate {
     Verdict take(Buckets buckets, int count) {
         TokenBucket bucket = buckets.operations();
         Limits.Rate rate = buckets.limits().operations();
-        long waitNs = bucket == null ? 0 : bucket.waitNs(count);
+        long waitNs = bucket == null ? 0 : bucket.shortfallNs(count);
         if (bucket == null || rate == null) {
             return Verdict.ADMITTED;
         }

@@ -5,6 +5,7 @@ import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.ScopedLimit;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link RuleGate} over a bucket of the same source as the tenant's own rates. Safe for any thread. */
@@ -49,13 +50,14 @@ final class RuleBucket implements RuleGate {
 
     @Override
     public Verdict.@Nullable Paced pause() {
-        long waitNs = waitNs(1);
+        long waitNs = rule.observe() ? 0 : reported(bucket.waitNs(1), 1);
         return waitNs <= 0 ? null : new Verdict.Paced(rule.limit(), waitNs, bucket.available(), rule.value());
     }
 
     @Override
     public Verdict.@Nullable Refused refusal(long tokens) {
-        long waitMs = (waitNs(tokens) + 999_999) / 1_000_000;
+        long waitNs = rule.observe() ? 0 : reported(bucket.shortfallNs(tokens), tokens);
+        long waitMs = (waitNs + 999_999) / 1_000_000;
         if (waitMs <= 0) {
             return null;
         }
@@ -64,8 +66,12 @@ final class RuleBucket implements RuleGate {
         return new Verdict.Refused(ErrorCode.THROTTLED, rule.limit(), message, waitMs);
     }
 
-    private long waitNs(long tokens) {
-        long waitNs = rule.observe() ? 0 : bucket.waitNs(tokens);
+    @Override
+    public @Nullable CompletionStage<Void> inquire(long tokens, long moreTokens) {
+        return rule.observe() ? null : bucket.inquire(tokens, moreTokens);
+    }
+
+    private long reported(long waitNs, long tokens) {
         // A short wait for a lease does not mean that the limit is reached.
         if (waitNs > 0 && bucket.available() < tokens) {
             report.exceeded(1, bucket.waitedForGrid());

@@ -3,6 +3,8 @@ package io.sluice.tenantmanager.api;
 import io.sluice.config.HeapAccount;
 import io.sluice.queuegroups.api.TenantCounts;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Decides on this node, from local memory, what a tenant may do now. Never blocks; safe for any thread. */
 public interface Admission {
@@ -92,6 +94,23 @@ public interface Admission {
         /** The same for messages that cannot be split. If they can never fit, they pass as a single message does. */
         default Verdict takeAtomicPublish(int messages, long bytes, boolean reject) {
             return takePublish(messages, bytes, reject);
+        }
+
+        /**
+         * Asks the cluster's buckets before a publish that is refused if tokens are short. A caller that cannot wait
+         * is judged by what this node has last heard, which may let too much pass until the answer has come.
+         *
+         * @param moreMessages with {@code moreBytes}, what waits behind this publish
+         * @return null if it can be judged now. Else it completes, on any thread, when to call this again
+         */
+        default @Nullable CompletionStage<Void> inquirePublish(
+                int messages, long bytes, long moreMessages, long moreBytes) {
+            return null;
+        }
+
+        /** The same before {@link #takeOperations}. */
+        default @Nullable CompletionStage<Void> inquireOperations(int count, long moreCount) {
+            return null;
         }
 
         /**

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.api;
 
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one {@link ScopedLimit} that is a rate. Never blocks; safe for any thread. */
@@ -17,6 +18,10 @@ public interface RuleGate {
 
     /** Null if the tokens are there or the bucket is full, else the refusal. Takes nothing. */
     Verdict.@Nullable Refused refusal(long tokens);
+
+    /** What to wait for before {@link #refusal}, or null: see {@link Admission.TenantGate#inquirePublish}. */
+    @Nullable
+    CompletionStage<Void> inquire(long tokens, long moreTokens);
 
     /** Takes the tokens, into debt if need be. An observed rate reports the missing ones instead. */
     void take(long tokens);

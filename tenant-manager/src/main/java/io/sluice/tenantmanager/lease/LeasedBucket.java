@@ -7,34 +7,35 @@ import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One node's part of a token bucket that all nodes share.
  *
- * <p><i>Held</i>: tokens that are leased and not spent; below 0, tokens that are spent and not paid for yet. Taking
- * tokens only lowers this number. When it runs low the bucket <i>settles</i> in the background: it pays what it owes,
- * leases what a tenth of a second may need, and learns the level of the cluster's bucket. Everything spent is paid for
- * in the end. So the rate holds over all nodes, whatever the load on each.
+ * <p>Tokens must be in two places. The {@link NodeShare} counts only what this node grants, as the bucket of a node
+ * alone would. The cluster's bucket counts what all nodes grant, and this node knows it from its last answer
+ * ({@link ClusterEstimate}).
  *
- * <p>Until an answer is there, a node spends at most half of its share of the level that it expects. What it knows is
- * some milliseconds old, and the others draw on the same bucket.
+ * <p><i>Held</i>: tokens that are leased and not spent; below 0, tokens that are spent and not paid for yet. When this
+ * number runs low the bucket <i>settles</i> in the background: it pays what it owes, leases what a tenth of a second
+ * may need, and learns the level of the cluster's bucket. Everything spent is paid for in the end. So the rate holds
+ * over all nodes, whatever the load on each. A small debt is paid only after {@link #SMALL_DEBT_NS}, and brings no
+ * lease. Otherwise each single message of a quiet tenant would cost several calls of the grid.
  *
- * <p>A small debt is paid only after {@link #SMALL_DEBT_NS}, and brings no lease. Otherwise each single message of a
- * quiet tenant would cost several calls of the grid.
+ * <p>A caller that may refuse first {@linkplain #inquire inquires}. That leases the tokens at once, unless the outcome
+ * is certain without the grid.
  *
  * <p><i>Cut off</i>: the grid fails, answers late, does not answer most nodes, or this node is on the smaller side of a
- * split. Then the node grants its share of the rate and of the tokens that were left. When the grid is back it pays for
- * what it granted meanwhile, at most what its share lacks to be full: older tokens would have been refilled.
+ * split. Then the share alone decides, and is sized by the {@link DemandBoard}. The node still pays for what it grants
+ * meanwhile, at most what its share lacks to be full: older tokens would have been refilled.
  *
- * <p>Safe for any thread: {@code held} is atomic, the rest is guarded by this object. No thread waits while it holds
- * the lock.
+ * <p>Safe for any thread. Neither the grid nor a waiting caller is called under this object's lock.
  */
 final class LeasedBucket implements TokenBucket {
     /** A lease is worth so much of the limit, over all nodes together. */
     private static final double LEASE_S = 0.1;
 
+    private static final double NS_PER_S = 1e9;
     private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long ASK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -44,43 +45,77 @@ final class LeasedBucket implements TokenBucket {
     private static final long ABANDON_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long SMALL_DEBT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CHECK_LEASE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LeasedTokenSource source;
+    private final String key;
     private final ClusterBucket grid;
     private final Outage outage;
-    private final AtomicLong held = new AtomicLong();
-    private volatile long lowWater;
-    private volatile long burst;
+    private final NodeShare share;
+    private final ClusterEstimate cluster;
+    private final RecentDemand demand = new RecentDemand();
     private Limits.Rate rate;
-    private final TokenLevel cluster;
-    /** While it is cut off. */
-    private @Nullable NodeShare share;
+    private long held;
 
-    private @Nullable NodeShare formerShare;
-    private long largestAsk;
+    /** Only grows, but for tokens that are given back. */
+    private long spent;
+
+    private long spentAtCheck;
+    private long usedNs;
+
+    /** What waiting callers need of the next settlement. */
+    private long wanted;
+
+    /** Whether a caller was paced since the last call, although the cluster should have had its tokens. */
+    private boolean leaseRanOut;
+
+    /** For the callers that inquire. */
+    private @Nullable CompletableFuture<Void> answer;
+
+    /** The settlement that is under way. */
+    private @Nullable Call call;
+
+    private long sentNs;
+    private long answeredNs;
+    private long roundTripNs;
+    private long waitedForGridNs;
+
+    /** Whether the last settlement got less than it asked for. */
+    private boolean emptied;
+
+    private boolean cutOff;
     private boolean configured;
     private boolean closed;
     private boolean planned;
-    private boolean settling;
-    private long callId;
-    private long sentNs;
-    private long waitedForGridNs;
     private boolean retryPlanned;
     private boolean smallDebtPlanned;
-    private boolean idleCheck;
-    private long heldAtCheck;
+    private boolean checkPlanned;
 
-    LeasedBucket(LeasedTokenSource source, ClusterBucket grid, Limits.Rate rate) {
+    /**
+     * @param probes whether it only finds out if the grid answers: the other nodes want to know
+     * @param levelBefore the estimate of the cluster's bucket when it was sent
+     */
+    private record Call(
+            Limits.Rate rate,
+            boolean configures,
+            boolean probes,
+            long owed,
+            long ahead,
+            double levelBefore,
+            long sentNs) {}
+
+    LeasedBucket(LeasedTokenSource source, String key, ClusterBucket grid, Limits.Rate rate) {
         this.source = source;
+        this.key = key;
         this.grid = grid;
         this.outage = new Outage(source);
         this.rate = rate;
-        this.burst = rate.burst();
         long nowNs = source.nowNs();
-        this.sentNs = nowNs - LONGEST_PAUSE_NS;
+        this.sentNs = nowNs - IDLE_NS;
+        this.usedNs = nowNs - IDLE_NS;
         this.waitedForGridNs = nowNs - REMEMBER_SLOW_NS;
-        this.cluster = new TokenLevel((double) rate.perSecond(), (double) rate.burst(), (double) rate.burst(), nowNs);
-        this.lowWater = leaseSize() / 2;
+        this.share = new NodeShare(rate, nowNs);
+        this.cluster = new ClusterEstimate(rate, nowNs);
     }
 
     /** Otherwise the first use settles, as after an idle time. */
@@ -88,77 +123,130 @@ final class LeasedBucket implements TokenBucket {
         plan(source.nowNs());
     }
 
+    /** Returns the time, and sizes the share for it. */
+    private long now() {
+        share.resize(source.demands().shareOf(key, cutOff, source.sharers()));
+        return source.nowNs();
+    }
+
     @Override
-    public long take(long tokens) {
+    public synchronized long take(long tokens) {
         if (tokens <= 0) {
             return 0;
         }
-        long left = held.addAndGet(-tokens);
-        return left >= 0 && left >= lowWater ? 0 : ranLow();
-    }
-
-    private synchronized long ranLow() {
-        long nowNs = source.nowNs();
-        if (share == null) {
-            planFor(-held.get(), nowNs);
-        } else {
-            payFrom(share, nowNs);
+        long nowNs = now();
+        share.add(-tokens, nowNs);
+        held -= tokens;
+        spent += tokens;
+        usedNs = nowNs;
+        reportDemand();
+        if (held < 0) {
+            planFor(-held, nowNs);
+        } else if (held > 0 && held < leaseSize() / 2) {
+            plan(nowNs);
         }
-        return waitFor(-held.get(), nowNs);
+        return pauseFor(0, nowNs);
     }
 
     /** What is more than a lease goes on to the cluster's bucket: another node may want it. */
     @Override
     public synchronized void giveBack(long tokens) {
-        long spare = Math.min(tokens, held.addAndGet(tokens) - leaseSize());
-        if (spare > 0 && share == null && !closed) {
-            held.addAndGet(-spare);
-            returnToGrid(spare);
+        share.add(tokens, now());
+        held += tokens;
+        spent -= tokens;
+        if (!cutOff && !closed) {
+            returnToGrid(Math.min(tokens, held - leaseSize()));
         }
-        watchIdle();
+        watchLease();
     }
 
     @Override
-    public long waitNs(long tokens) {
-        long wanted = Math.min(tokens, burst);
-        return wanted <= held.get() ? 0 : ask(wanted);
-    }
-
-    private synchronized long ask(long tokens) {
-        long nowNs = source.nowNs();
-        largestAsk = Math.max(largestAsk, tokens);
-        if (share == null) {
-            planFor(tokens - held.get(), nowNs);
-        } else {
-            payFrom(share, nowNs);
+    public synchronized long waitNs(long tokens) {
+        long nowNs = now();
+        long most = Math.min(tokens, rate.burst());
+        if (most > held) {
+            wanted = Math.max(wanted, most);
+            planFor(most - held, nowNs);
         }
-        return waitFor(tokens - held.get(), nowNs);
+        return pauseFor(most, nowNs);
     }
 
-    /** ns until that many tokens more than those held may be taken. */
-    private long waitFor(long missing, long nowNs) {
-        long waitNs = share == null ? waitForLease(missing, nowNs) : share.waitNs(missing, nowNs);
-        if (waitNs > 0 && (share != null || isLeaseSlow(missing, nowNs))) {
-            waitedForGridNs = nowNs;
+    /** ns until a caller that is paced may take that many. */
+    private long pauseFor(long tokens, long nowNs) {
+        long missing = tokens - held;
+        long waitNs = share.waitNs(tokens, source.sharers(), nowNs);
+        if (!cutOff && missing > 0 && missing > trusted(nowNs)) {
+            boolean leaseIsShort = waitNs == 0 && missing <= cluster.level(nowNs);
+            leaseRanOut |= leaseIsShort;
+            if (leaseIsShort && call != null && nowNs - sentNs > SLOW_NS) {
+                waitedForGridNs = nowNs;
+            }
+            waitNs = Math.max(waitNs, Math.max(ASK_AGAIN_NS, cluster.waitNs(missing, nowNs)));
+        }
+        return heldBack(waitNs, nowNs);
+    }
+
+    /** What this node may owe for paced callers before the grid answers. */
+    private double trusted(long nowNs) {
+        double level = Math.min(cluster.level(nowNs), (double) rate.burst());
+        return Math.max(Math.min(level, 1), level / (2.0 * source.sharers()));
+    }
+
+    @Override
+    public synchronized @Nullable CompletionStage<Void> inquire(long tokens, long moreTokens) {
+        long nowNs = now();
+        long most = Math.min(tokens, rate.burst());
+        long mayOwe = Math.min(leaseSize(), Math.min(ClusterEstimate.headroom(rate), (long) trusted(nowNs)));
+        if (cutOff
+                || closed
+                || most - held <= Math.max(0, mayOwe)
+                || share.waitNs(most, source.sharers(), nowNs) > 0
+                || emptied && nowNs - answeredNs < pauseNs(nowNs)) {
+            return null;
+        }
+        if (answer == null) {
+            answer = new CompletableFuture<>();
+            wanted = 0;
+            source.run(() -> settle(true), 0);
+        }
+        wanted += Math.min(most + Math.max(0, moreTokens), rate.burst() - wanted);
+        return answer;
+    }
+
+    @Override
+    public synchronized long shortfallNs(long tokens) {
+        long nowNs = now();
+        long most = Math.min(tokens, rate.burst());
+        long clusterNs = cutOff || most <= held ? 0 : cluster.waitNs(most - held, nowNs);
+        if (clusterNs > 0) {
+            // Another node may have returned a lease.
+            wanted = Math.max(wanted, most);
+            plan(nowNs);
+        }
+        return heldBack(Math.max(clusterNs, share.waitNs(most, source.sharers(), nowNs)), nowNs);
+    }
+
+    private long heldBack(long waitNs, long nowNs) {
+        if (waitNs > 0) {
+            demand.heldBack();
+            reportDemand();
+            if (cutOff || !share.isWhole()) {
+                waitedForGridNs = nowNs;
+            }
         }
         return waitNs;
     }
 
-    private long waitForLease(long missing, long nowNs) {
-        return missing <= 0 || missing <= trusted(nowNs)
-                ? 0
-                : Math.max(ASK_AGAIN_NS, cluster.waitNs((double) missing, nowNs));
+    private void reportDemand() {
+        if (demand.begin()) {
+            source.demands().follow(this);
+        }
     }
 
-    /** What this node may owe before the grid answers. */
-    private double trusted(long nowNs) {
-        double level = cluster.level(nowNs);
-        return Math.max(Math.min(level, 1), level / (2.0 * source.sharers()));
-    }
-
-    /** Whether the cluster should have the tokens, and only the answer is missing. */
-    private boolean isLeaseSlow(long missing, long nowNs) {
-        return settling && nowNs - sentNs > SLOW_NS && missing <= cluster.level(nowNs);
+    /** Ends a round of the {@link DemandBoard}. Returns null if the bucket is quiet: then the board forgets it. */
+    synchronized DemandReport.@Nullable Want want(double seconds) {
+        double part = demand.endRound(spent, rate.perSecond() * seconds);
+        return closed || !demand.isHigh() ? null : new DemandReport.Want(key, part, cutOff);
     }
 
     @Override
@@ -168,69 +256,78 @@ final class LeasedBucket implements TokenBucket {
 
     @Override
     public synchronized long spare() {
-        return share == null ? Math.min(burst, held.get() + (long) trusted(source.nowNs())) : available();
-    }
-
-    @Override
-    public synchronized void configure(Limits.Rate changed) {
-        long nowNs = source.nowNs();
-        rate = changed;
-        burst = changed.burst();
-        configured = false;
-        largestAsk = 0;
-        cluster.grow((double) changed.perSecond(), (double) changed.burst(), nowNs);
-        if (share == null) {
-            lowWater = leaseSize() / 2;
-        } else {
-            share.adjust(changed, nowNs);
-        }
-        // A lease of a higher rate would be a burst of the lower one.
-        held.updateAndGet(h -> Math.min(h, leaseSize()));
-        plan(nowNs);
+        long nowNs = now();
+        return cutOff ? share.tokens(nowNs) : Math.min(share.tokens(nowNs), held + (long) trusted(nowNs));
     }
 
     @Override
     public synchronized long available() {
-        long nowNs = source.nowNs();
-        double level = share == null ? cluster.level(nowNs) : share.level(nowNs);
-        return Math.min(burst, held.get() + (long) Math.floor(level));
+        long nowNs = now();
+        long own = share.tokens(nowNs);
+        return cutOff ? own : Math.min(own, held + (long) Math.floor(cluster.level(nowNs)));
     }
 
     @Override
-    public synchronized void close() {
-        if (!closed) {
-            closed = true;
-            if (share != null) {
-                source.reconnected();
+    public synchronized void configure(Limits.Rate changed) {
+        long nowNs = now();
+        rate = changed;
+        configured = false;
+        wanted = 0;
+        cluster.configure(changed, nowNs);
+        share.configure(changed, nowNs);
+        // A lease of a higher rate would be a burst of the lower one.
+        held = Math.min(held, leaseSize());
+        plan(nowNs);
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (!closed) {
+                closed = true;
+                if (cutOff) {
+                    source.reconnected();
+                }
+                outage.answered();
+                returnToGrid(held);
             }
-            outage.answered();
-            returnToGrid(Math.max(0, held.getAndSet(0)));
         }
+        wake();
     }
 
     /** Settles soon, unless only a few tokens are missing of a bucket that should have plenty. */
     private void planFor(long missing, long nowNs) {
-        if (missing <= 0 || missing > Math.min(trusted(nowNs) / 2, rate.perSecond() * LEASE_S)) {
+        if (missing > Math.min(trusted(nowNs) / 2, rate.perSecond() * LEASE_S)) {
             plan(nowNs);
-        } else if (!smallDebtPlanned) {
+        } else if (!smallDebtPlanned && !cutOff) {
             smallDebtPlanned = true;
             source.run(this::paySmallDebt, SMALL_DEBT_NS);
         }
     }
 
-    private synchronized void paySmallDebt() {
-        smallDebtPlanned = false;
-        if (share == null && held.get() < 0 && !planned) {
-            settle(0);
+    private void paySmallDebt() {
+        synchronized (this) {
+            smallDebtPlanned = false;
+            if (cutOff || held >= 0 || planned) {
+                return;
+            }
+        }
+        settle(false);
+    }
+
+    /** Settles soon, in the background. A bucket that is cut off has its retries instead. */
+    private void plan(long nowNs) {
+        if (!planned && call == null && !closed && !cutOff) {
+            planned = true;
+            source.run(this::settleAsPlanned, Math.max(0, sentNs + pauseNs(nowNs) - nowNs));
         }
     }
 
-    /** Settles soon, in the background. */
-    private void plan(long nowNs) {
-        if (!planned && !settling && !closed) {
-            planned = true;
-            source.run(this::settle, Math.max(0, sentNs + pauseNs(nowNs) - nowNs));
+    private void settleAsPlanned() {
+        synchronized (this) {
+            planned = false;
         }
+        settle(true);
     }
 
     /**
@@ -238,124 +335,152 @@ final class LeasedBucket implements TokenBucket {
      * last one, so they may be rarer; not so rare that the bucket fills up meanwhile.
      */
     private long pauseNs(long nowNs) {
-        if (cluster.waitNs(rate.perSecond() * LEASE_S, nowNs) == 0) {
+        if (cluster.level(nowNs) >= rate.perSecond() * LEASE_S) {
             return SHORTEST_PAUSE_NS;
         }
-        long quarterNs = (long) (TimeUnit.SECONDS.toNanos(1) / 4.0 * rate.burst() / rate.perSecond());
+        long quarterNs = (long) (NS_PER_S / 4 * rate.burst() / rate.perSecond());
         return Math.max(SHORTEST_PAUSE_NS, Math.min(quarterNs, LONGEST_PAUSE_NS));
     }
 
-    private synchronized void settle() {
-        planned = false;
-        settle(leaseTarget());
+    /** Only in the background. */
+    private void settle(boolean leases) {
+        Call begun = begin(leases);
+        if (begun != null) {
+            send(begun).whenComplete((balance, failure) -> {
+                answered(begun, balance);
+                wake();
+            });
+        }
+        wake();
     }
 
-    /** @param leaseTokens what the node wants to hold afterwards */
-    private void settle(long leaseTokens) {
-        long nowNs = source.nowNs();
-        if (settling || closed) {
-            return;
+    /** Null if there is nothing to ask. */
+    private synchronized @Nullable Call begin(boolean leases) {
+        if (call != null || closed) {
+            return null;
         }
-        if (!source.inMajority()) {
+        long nowNs = now();
+        boolean probes = !source.inMajority();
+        if (probes) {
             cutOff(nowNs);
-            probe(nowNs);
-            return;
         }
-        long owed = share == null ? Math.max(0, -held.get()) : share.owed(nowNs);
-        long ahead = share == null ? Math.max(0, leaseTokens - Math.max(0, held.get())) : 0;
-        if (owed > 0 || ahead > 0 || !configured || share != null) {
-            send(owed, ahead, nowNs);
+        if (cutOff) {
+            held = Math.max(held, -share.missing(nowNs));
         }
-    }
-
-    private void send(long owed, long ahead, long nowNs) {
-        long id = begin(nowNs);
-        Limits.Rate sent = rate;
-        call(sent, owed, ahead).whenComplete((balance, failure) -> answered(id, sent, owed, balance));
-    }
-
-    /** Asks for nothing but an answer: the others want to know whether there is one. */
-    private void probe(long nowNs) {
-        long id = begin(nowNs);
-        call(rate, 0, 0).whenComplete((balance, failure) -> probed(id, balance));
-    }
-
-    private long begin(long nowNs) {
-        settling = true;
-        long id = ++callId;
+        long owed = probes ? 0 : Math.max(0, -held);
+        long ahead = cutOff || !leases && answer == null ? 0 : Math.max(0, leaseTarget(nowNs) - Math.max(0, held));
+        wanted = 0;
+        if (owed == 0 && ahead == 0 && configured && !cutOff) {
+            return null;
+        }
+        Call begun = new Call(rate, !configured, probes, owed, ahead, cluster.level(nowNs), nowNs);
+        call = begun;
         sentNs = nowNs;
-        source.run(() -> late(id), LATE_NS);
-        return id;
+        leaseRanOut = false;
+        source.run(() -> late(begun), LATE_NS);
+        return begun;
     }
 
-    private synchronized void probed(long id, @Nullable Balance balance) {
-        if (id != callId || closed) {
-            return;
+    /** What the node wants to hold after a settlement. */
+    private long leaseTarget(long nowNs) {
+        // A lease must last until the next answer, however long the grid takes.
+        long perRoundTrip = (long) (roundTripNs / NS_PER_S * rate.perSecond());
+        if (answer != null) {
+            // The callers have told what they need. A lease beyond that costs a quiet tenant two further calls.
+            long needed = Math.min(wanted, share.tokens(nowNs) + perRoundTrip);
+            return needed + (nowNs - sentNs >= IDLE_NS ? 0 : leaseSize());
         }
-        settling = false;
-        if (balance == null) {
-            outage.unanswered();
-        } else {
-            outage.answered();
+        if (wanted == 0 && nowNs - usedNs >= IDLE_NS) {
+            return 0;
         }
+        return Math.max(wanted, leaseSize() + (leaseRanOut ? perRoundTrip : 0));
     }
 
-    private CompletionStage<Balance> call(Limits.Rate sent, long owed, long ahead) {
+    /** Small against the burst too: what one node holds, another can't spend. */
+    private long leaseSize() {
+        return (long) (Math.min(rate.perSecond() * LEASE_S, rate.burst() / 2.0) / source.sharers());
+    }
+
+    private CompletionStage<Balance> send(Call it) {
         try {
-            return configured
-                    ? grid.settle(owed, ahead)
-                    : grid.configure(sent).thenCompose(done -> grid.settle(owed, ahead));
+            return it.configures
+                    ? grid.configure(ClusterEstimate.inGrid(it.rate))
+                            .thenCompose(done -> grid.settle(it.owed, it.ahead))
+                    : grid.settle(it.owed, it.ahead);
         } catch (RuntimeException e) {
             // A grid that is shutting down throws at once what it else would answer.
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private synchronized void answered(long id, Limits.Rate sent, long owed, @Nullable Balance balance) {
-        if (id != callId || closed) {
+    private synchronized void answered(Call it, @Nullable Balance balance) {
+        if (!it.equals(call) || closed) {
             return;
         }
-        settling = false;
-        long nowNs = source.nowNs();
+        call = null;
+        long nowNs = now();
         if (balance == null) {
             outage.unanswered();
             cutOff(nowNs);
             return;
         }
         outage.answered();
+        if (it.probes) {
+            return;
+        }
         source.settled();
-        configured = sent.equals(rate);
-        cluster.set((double) balance.left(), nowNs);
-        if (share == null) {
-            held.addAndGet(owed + balance.granted());
-        } else {
-            held.addAndGet(balance.granted() - Math.max(0, share.owed(nowNs) - owed));
-            reconnect();
+        boolean timely = nowNs - it.sentNs < LATE_NS;
+        configured = it.rate.equals(rate);
+        answeredNs = nowNs;
+        roundTripNs = Math.min(LATE_NS, nowNs - it.sentNs);
+        emptied = balance.granted() < it.ahead;
+        held += it.owed + balance.granted();
+        cluster.learn(balance.left(), it.levelBefore - it.owed - balance.granted(), timely ? it.sentNs : nowNs, nowNs);
+        if (cutOff && (timely || share.missing(nowNs) == 0)) {
+            cutOff = false;
+            held = Math.max(held, Math.min(0, it.owed - share.missing(nowNs)));
+            source.reconnected();
+        } else if (cutOff) {
+            // The next answer would be late too, and a busy tenant would get a fresh share with each of them.
+            outage.begins();
         }
         if (!configured) {
             plan(nowNs);
-        } else if (held.get() < 0) {
-            planFor(-held.get(), nowNs);
+        } else if (held < 0) {
+            planFor(-held, nowNs);
         }
-        watchIdle();
+        watchLease();
     }
 
-    private synchronized void late(long id) {
-        if (id == callId && settling && !closed) {
+    /** Tells the callers that have inquired, unless an answer is still to come. */
+    private void wake() {
+        CompletableFuture<Void> due;
+        synchronized (this) {
+            due = answer;
+            if (due == null || call != null && !cutOff && !closed) {
+                return;
+            }
+            answer = null;
+            wanted = 0;
+        }
+        due.complete(null);
+    }
+
+    private void late(Call it) {
+        synchronized (this) {
+            if (!it.equals(call) || closed) {
+                return;
+            }
             outage.unanswered();
             cutOff(source.nowNs());
         }
+        wake();
     }
 
     private void cutOff(long nowNs) {
-        if (share == null) {
-            share = new NodeShare(source, rate, (long) cluster.level(nowNs), nowNs);
-            if (formerShare != null) {
-                share.follow(formerShare, nowNs);
-            }
-            // A debt that stayed in held would be paid again after each late answer.
-            payFrom(share, nowNs);
-            lowWater = 0;
+        if (!cutOff) {
+            cutOff = true;
+            share.begin(source.demands().shareOf(key, true, source.sharers()), cluster.level(nowNs), held, nowNs);
             outage.begins();
             source.cutOff();
         }
@@ -369,80 +494,52 @@ final class LeasedBucket implements TokenBucket {
         }
     }
 
-    private synchronized void retry() {
-        retryPlanned = false;
-        if (closed || share == null) {
-            return;
-        }
-        outage.retries();
-        long nowNs = source.nowNs();
-        share.adjust(rate, nowNs);
-        if (settling && nowNs - sentNs < ABANDON_NS) {
-            planRetry(Outage.FIRST_RETRY_NS);
-        } else {
-            settling = false;
-            settle();
-        }
-    }
-
-    private void reconnect() {
-        formerShare = share;
-        share = null;
-        lowWater = leaseSize() / 2;
-        source.reconnected();
-    }
-
-    private void payFrom(NodeShare from, long nowNs) {
-        from.adjust(rate, nowNs);
-        long owed = -held.get();
-        if (owed > 0) {
-            held.addAndGet(owed);
-            from.grant(owed, nowNs);
-        }
-    }
-
-    /** Small against the burst too: what one node holds, another can't spend. */
-    private long leaseSize() {
-        double byRate = rate.perSecond() * LEASE_S / source.sharers();
-        return (long) Math.min(byRate, rate.burst() / (2.0 * source.sharers()));
-    }
-
-    /** Publishes that are refused rather than paced must find a whole batch. */
-    private long leaseTarget() {
-        return Math.max(leaseSize(), largestAsk);
-    }
-
-    private void watchIdle() {
-        if (!idleCheck && held.get() > 0) {
-            idleCheck = true;
-            heldAtCheck = Long.MIN_VALUE;
-            source.run(this::checkIdle, IDLE_NS);
-        }
-    }
-
-    /** Tokens that were not used for a while are returned. */
-    private synchronized void checkIdle() {
-        idleCheck = false;
-        long now = held.get();
-        if (closed || now <= 0) {
-            return;
-        }
-        if (now == heldAtCheck && share == null) {
-            largestAsk = 0;
-            if (held.compareAndSet(now, 0)) {
-                returnToGrid(now);
+    private void retry() {
+        synchronized (this) {
+            retryPlanned = false;
+            if (closed || !cutOff) {
                 return;
             }
+            outage.retries();
+            boolean awaited = call != null && source.nowNs() - sentNs < ABANDON_NS;
+            planRetry(awaited ? Outage.FIRST_RETRY_NS : outage.retryNs());
+            if (awaited) {
+                return;
+            }
+            call = null;
         }
-        idleCheck = true;
-        heldAtCheck = now;
-        largestAsk /= 2;
-        source.run(this::checkIdle, IDLE_NS);
+        settle(false);
+    }
+
+    private void watchLease() {
+        if (!checkPlanned && held > 0) {
+            checkPlanned = true;
+            spentAtCheck = spent;
+            source.run(this::checkLease, CHECK_LEASE_NS);
+        }
+    }
+
+    /** Returns a lease that is idle, and the part of a large one that the node does not use. */
+    private synchronized void checkLease() {
+        checkPlanned = false;
+        if (closed) {
+            return;
+        }
+        long nowNs = source.nowNs();
+        // A caller that has inquired may not have run yet.
+        if (!cutOff && nowNs - answeredNs >= CHECK_LEASE_NS / 2) {
+            boolean idle = nowNs - usedNs >= IDLE_NS && nowNs - answeredNs >= IDLE_NS;
+            returnToGrid(held - (idle ? 0 : Math.max(leaseSize(), spent - spentAtCheck)));
+        }
+        if (!cutOff) {
+            watchLease();
+        }
     }
 
     private void returnToGrid(long tokens) {
         if (tokens > 0) {
-            cluster.add((double) tokens, source.nowNs());
+            held -= tokens;
+            cluster.add(tokens, source.nowNs());
             // If it fails the tokens are lost: at most a lease.
             source.giveBack(grid, tokens);
         }

@@ -33,6 +33,7 @@ public final class LeasedTokenSource implements TokenSource {
     private final ClusterBuckets grid;
     private final Background background;
     private final LongSupplier clockNs;
+    private final DemandBoard demands;
     private final AtomicInteger cutOff = new AtomicInteger();
     private final AtomicLong openedCount = new AtomicLong();
     /** Guarded by this object. */
@@ -52,6 +53,7 @@ public final class LeasedTokenSource implements TokenSource {
         this.grid = grid;
         this.background = background;
         this.clockNs = clockNs;
+        this.demands = new DemandBoard(clockNs.getAsLong());
         this.settled = meters.counter("sluice_limits_settled_total", "Settlements of leased tokens with the grid");
         this.failed = meters.counter("sluice_limits_grid_failures_total", "Settlements that failed or came too late");
         meters.gauge(
@@ -67,7 +69,8 @@ public final class LeasedTokenSource implements TokenSource {
 
     @Override
     public TokenBucket open(long tenantId, String limit, Limits.Rate rate) {
-        LeasedBucket bucket = new LeasedBucket(this, grid.open(tenantId + "/" + limit, rate), rate);
+        String key = tenantId + "/" + limit;
+        LeasedBucket bucket = new LeasedBucket(this, key, grid.open(key, ClusterEstimate.inGrid(rate)), rate);
         if (openedCount.incrementAndGet() <= WARM_UP_BUCKET_COUNT) {
             bucket.settleInAdvance();
         }
@@ -82,6 +85,10 @@ public final class LeasedTokenSource implements TokenSource {
     @Override
     public void close() {
         background.close();
+    }
+
+    DemandBoard demands() {
+        return demands;
     }
 
     boolean isGridAvailable() {

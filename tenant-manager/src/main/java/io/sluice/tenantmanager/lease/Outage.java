@@ -33,7 +33,7 @@ final class Outage {
         }
     }
 
-    /** The bucket was cut off just now. */
+    /** The bucket was cut off just now, or stays so after a late answer. */
     void begins() {
         retryNs = FIRST_RETRY_NS;
     }

@@ -2,6 +2,9 @@ package io.sluice.tenantmanager.lease;
 
 /** Tokens that grow with time up to a most; below 0 is a debt. Not safe for threads: its bucket guards it. */
 final class TokenLevel {
+    /** Sums of refills may fall short of a whole token by so much. */
+    static final double ROUNDING = 1e-6;
+
     private static final double NS_PER_S = 1e9;
 
     private double perSecond;
@@ -19,6 +22,11 @@ final class TokenLevel {
     /** Changes how it grows from now on; what it holds is kept, up to the new most. */
     void grow(double newPerSecond, double newMost, long nowNs) {
         level(nowNs);
+        resize(newPerSecond, newMost);
+    }
+
+    /** The same from the last time that it was looked at. */
+    void resize(double newPerSecond, double newMost) {
         perSecond = newPerSecond;
         most = newMost;
         tokens = Math.min(tokens, newMost);
@@ -44,7 +52,7 @@ final class TokenLevel {
     /** ns until it holds that many; 0 if it does. */
     long waitNs(double wanted, long nowNs) {
         double missing = wanted - level(nowNs);
-        return missing <= 0 ? 0 : (long) Math.ceil(missing * NS_PER_S / perSecond);
+        return missing <= ROUNDING ? 0 : (long) Math.ceil(missing * NS_PER_S / perSecond);
     }
 
     /** What is missing to the most it can hold. */

@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.spi;
 
 import io.sluice.tenantmanager.api.Limits;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the token buckets of tenants come from: of this node alone, or leased from buckets of the whole cluster.
@@ -39,6 +41,25 @@ public interface TokenSource extends AutoCloseable {
          * now. More than the burst never fit: then it tells when the bucket will be full.
          */
         long waitNs(long tokens);
+
+        /**
+         * As {@link #waitNs}, for a caller that refuses instead of waiting: it is 0 if the tokens should be there, even
+         * if this node has not leased them yet.
+         */
+        default long shortfallNs(long tokens) {
+            return waitNs(tokens);
+        }
+
+        /**
+         * Asks the cluster's bucket for tokens, so that {@link #shortfallNs} counts what other nodes have taken.
+         *
+         * @param moreTokens what the caller's next requests will need
+         * @return null if nothing has to be asked. Else it completes, on any thread, when the grid has answered or is
+         *     late; then call this again
+         */
+        default @Nullable CompletionStage<Void> inquire(long tokens, long moreTokens) {
+            return null;
+        }
 
         /**
          * Changes rate and burst at once; what is left is kept, up to the new burst, and what is owed, up to a second

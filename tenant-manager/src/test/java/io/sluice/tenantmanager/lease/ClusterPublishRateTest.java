@@ -67,7 +67,7 @@ final class ClusterPublishRateTest {
         for (int node = 0; node < NODES; node++) {
             CountingMeters meters = new CountingMeters();
             LeasedTokenSource source =
-                    new LeasedTokenSource(grid.new Side(), new ByHand(), grid::currentTimeNanos, meters);
+                    new LeasedTokenSource(grid.new Side(), grid.background(), grid::currentTimeNanos, meters);
             admissions.add(new AdmissionControl(new OneTenant(limits), source, meters));
             gates.add(admissions.get(node).gate(1));
         }
@@ -91,16 +91,6 @@ final class ClusterPublishRateTest {
                 }
             }
         }
-    }
-
-    private final class ByHand implements LeasedTokenSource.Background {
-        @Override
-        public void run(Runnable task, long delayNs) {
-            grid.plan(task, delayNs);
-        }
-
-        @Override
-        public void close() {}
     }
 
     @ParameterizedTest

@@ -15,9 +15,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Several nodes, one simulated grid, time driven by hand in steps of 1 ms: what all of them let through together. */
+/**
+ * Several nodes, one simulated grid, time driven by hand in steps of 1 ms: what all of them let through together.
+ * They exchange no reports of demand, so their shares are even.
+ */
 class LeasedLimitsTest {
     private static final long NS_PER_S = 1_000 * NS_PER_MS;
+
+    /** Of the cluster's bucket for a rate and a burst of 1,000. */
+    private static final long CAPACITY = 1_050;
 
     private final SimulatedGrid grid = new SimulatedGrid();
     private final List<CountingMeters> meters = new ArrayList<>();
@@ -37,19 +43,9 @@ class LeasedLimitsTest {
             meters.add(own);
             SimulatedGrid.Side side = grid.new Side();
             sides.add(side);
-            LeasedTokenSource source = new LeasedTokenSource(side, new ByHand(), grid::currentTimeNanos, own);
+            LeasedTokenSource source = new LeasedTokenSource(side, grid.background(), grid::currentTimeNanos, own);
             nodes.add(source.open(1, "publish.messagesPerSecond", rate));
         }
-    }
-
-    private final class ByHand implements LeasedTokenSource.Background {
-        @Override
-        public void run(Runnable task, long delayNs) {
-            grid.plan(task, delayNs);
-        }
-
-        @Override
-        public void close() {}
     }
 
     /** A client that publishes as fast as its node's pace allows, so many messages at once. */
@@ -74,8 +70,8 @@ class LeasedLimitsTest {
         }
     }
 
-    /** A client that has what is over the rate rejected, and tries every ms. */
-    private void rejectedClient(int node, int batch, int tries) {
+    /** A client that publishes only while it need not wait, and tries every ms. */
+    private void pollingClient(int node, int batch, int tries) {
         for (int i = 0; i < tries && nodes.get(node).waitNs(batch) <= 0; i++) {
             nodes.get(node).take(batch);
             let += batch;
@@ -137,8 +133,8 @@ class LeasedLimitsTest {
             long paced = letIn(30 * NS_PER_S, node -> pacedClient(node, batch), split(split));
             assertThat(deviation(paced, rate, 30)).as("%s, paced", split).isBetween(-5.0, 5.0);
             open(rate);
-            long rejected = letIn(30 * NS_PER_S, node -> rejectedClient(node, batch, 50), split(split));
-            assertThat(deviation(rejected, rate, 30)).as("%s, rejected", split).isBetween(-5.0, 5.0);
+            long polled = letIn(30 * NS_PER_S, node -> pollingClient(node, batch, 50), split(split));
+            assertThat(deviation(polled, rate, 30)).as("%s, polling", split).isBetween(-5.0, 5.0);
         }
     }
 
@@ -160,7 +156,7 @@ class LeasedLimitsTest {
         open(new Rate(1_000, 2_000));
         grid.advance(3 * NS_PER_S);
         for (int ms = 1; ms <= 300; ms++) {
-            letIn(NS_PER_MS, node -> rejectedClient(node, 1, 10_000), ALL);
+            letIn(NS_PER_MS, node -> pollingClient(node, 1, 10_000), ALL);
             assertThat(let).isLessThan(2_200L + ms);
         }
         assertThat(let).isGreaterThan(2_200L);
@@ -170,7 +166,7 @@ class LeasedLimitsTest {
     void oneNodeAloneHasTheWholeBurst() {
         open(new Rate(1_000, 2_000));
         grid.advance(3 * NS_PER_S);
-        assertThat(letIn(300 * NS_PER_MS, node -> rejectedClient(node, 1, 10_000), FIRST))
+        assertThat(letIn(300 * NS_PER_MS, node -> pollingClient(node, 1, 10_000), FIRST))
                 .isBetween(2_200L, 2_340L);
     }
 
@@ -183,7 +179,7 @@ class LeasedLimitsTest {
         letIn(NS_PER_S, node -> pacedClient(node, 5), ALL);
         assertThat(meters.get(0).gauge("sluice_limits_grid_available")).isZero();
         assertThat(letIn(30 * NS_PER_S, node -> pacedClient(node, 5), ALL)).isBetween(28_500L, 31_500L);
-        assertThat(letIn(30 * NS_PER_S, node -> rejectedClient(node, 5, 50), FIRST))
+        assertThat(letIn(30 * NS_PER_S, node -> pollingClient(node, 5, 50), FIRST))
                 .isBetween(9_500L, 10_500L);
     }
 
@@ -206,7 +202,7 @@ class LeasedLimitsTest {
         grid.advance(260 * NS_PER_MS);
 
         assertThat(meters.get(0).gauge("sluice_limits_grid_available")).isZero();
-        assertThat(letIn(NS_PER_MS, node -> rejectedClient(node, 1, 10_000), FIRST))
+        assertThat(letIn(NS_PER_MS, node -> pollingClient(node, 1, 10_000), FIRST))
                 .isBetween(195L, 210L);
     }
 
@@ -316,8 +312,8 @@ class LeasedLimitsTest {
     void bucketsOfManyTenantsReachTheGridWithTheirFirstUse() {
         Rate rate = new Rate(1_000, 2_000);
         for (int node = 0; node < 3; node++) {
-            LeasedTokenSource source =
-                    new LeasedTokenSource(grid.new Side(), new ByHand(), grid::currentTimeNanos, new CountingMeters());
+            LeasedTokenSource source = new LeasedTokenSource(
+                    grid.new Side(), grid.background(), grid::currentTimeNanos, new CountingMeters());
             for (int tenant = 1; tenant < 1_000; tenant++) {
                 source.open(tenant, "publish.messagesPerSecond", rate);
             }
@@ -326,7 +322,7 @@ class LeasedLimitsTest {
         grid.advance(3 * NS_PER_S);
         assertThat(grid.buckets).hasSize(LeasedTokenSource.WARM_UP_BUCKET_COUNT);
 
-        assertThat(letIn(300 * NS_PER_MS, node -> rejectedClient(node, 1, 10_000), ALL))
+        assertThat(letIn(300 * NS_PER_MS, node -> pollingClient(node, 1, 10_000), ALL))
                 .isBetween(2_200L, 2_500L);
         assertThat(grid.buckets).hasSize(LeasedTokenSource.WARM_UP_BUCKET_COUNT + 1);
     }
@@ -336,9 +332,9 @@ class LeasedLimitsTest {
         open(new Rate(1_000, 1_000));
         nodes.forEach(node -> node.take(10));
         grid.advance(100 * NS_PER_MS);
-        assertThat(grid.buckets.values().iterator().next().getAvailableTokens()).isLessThan(1_000);
+        assertThat(grid.buckets.values().iterator().next().getAvailableTokens()).isLessThan(CAPACITY);
         grid.advance(3 * NS_PER_S);
-        assertThat(grid.buckets.values().iterator().next().getAvailableTokens()).isEqualTo(1_000);
+        assertThat(grid.buckets.values().iterator().next().getAvailableTokens()).isEqualTo(CAPACITY);
         int calls = grid.calls;
         grid.advance(60 * NS_PER_S);
         assertThat(grid.calls).isEqualTo(calls);
@@ -349,10 +345,10 @@ class LeasedLimitsTest {
         open(new Rate(1_000, 1_000));
         grid.advance(3 * NS_PER_S);
         int calls = grid.calls;
-        letIn(9 * NS_PER_S, node -> rejectedClient(node, 1, 1), ms -> ms % 1_000 == 0 ? 1 : 0);
+        letIn(9 * NS_PER_S, node -> pollingClient(node, 1, 1), ms -> ms % 1_000 == 0 ? 1 : 0);
         assertThat(let).isEqualTo(9);
         assertThat(grid.calls).isEqualTo(calls);
-        assertThat(nodes.get(0).available()).isEqualTo(991);
+        assertThat(nodes.get(0).available()).as("as on a node alone").isEqualTo(1_000);
 
         grid.advance(60 * NS_PER_S);
         assertThat(grid.calls).isEqualTo(calls + 1);
@@ -378,9 +374,9 @@ class LeasedLimitsTest {
     @Test
     void aTenantAtItsLimitAsksTheGridTwentyTimesASecond() {
         open(new Rate(1_000, 1_000));
-        letIn(5 * NS_PER_S, node -> rejectedClient(node, 5, 50), ALL);
+        letIn(5 * NS_PER_S, node -> pollingClient(node, 5, 50), ALL);
         int before = grid.calls;
-        letIn(10 * NS_PER_S, node -> rejectedClient(node, 5, 50), ALL);
+        letIn(10 * NS_PER_S, node -> pollingClient(node, 5, 50), ALL);
         assertThat(grid.calls - before).isLessThan(3 * 10 * 25);
     }
 
@@ -391,6 +387,6 @@ class LeasedLimitsTest {
         grid.advance(50 * NS_PER_MS);
         nodes.forEach(TokenBucket::close);
         grid.advance(10 * NS_PER_MS);
-        assertThat(grid.buckets.values().iterator().next().getAvailableTokens()).isEqualTo(1_000);
+        assertThat(grid.buckets.values().iterator().next().getAvailableTokens()).isEqualTo(CAPACITY);
     }
 }

@@ -57,6 +57,19 @@ final class SimulatedGrid implements TimeMeter {
         tasks.add(new Task(nowNs + delayNs, taskId++, run));
     }
 
+    /** Runs the settlements of a node on this clock. */
+    LeasedTokenSource.Background background() {
+        return new LeasedTokenSource.Background() {
+            @Override
+            public void run(Runnable task, long delayNs) {
+                plan(task, delayNs);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
     void advanceTo(long untilNs) {
         for (Task next = tasks.peek(); next != null && next.atNs() <= untilNs; next = tasks.peek()) {
             tasks.remove();

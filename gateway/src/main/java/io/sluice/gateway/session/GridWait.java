@@ -1,0 +1,62 @@
+package io.sluice.gateway.session;
+
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The wait of a request for the answer of the cluster's token buckets, before it is admitted or refused
+ * (docs/adr/0252).
+ *
+ * <p><em>Confined to:</em> one event loop.
+ */
+final class GridWait {
+    /** A bucket gives up on the grid in half of this time. This limit is for a request that has to ask repeatedly. */
+    static final int MAX_WAIT_MS = 500;
+
+    private final Loop loop;
+    private final Runnable retry;
+    private boolean waiting;
+    private int round;
+
+    /** @param retry called when a wait is over */
+    GridWait(Loop loop, Runnable retry) {
+        this.loop = loop;
+        this.retry = retry;
+    }
+
+    /**
+     * Returns whether the request must wait.
+     *
+     * @param sinceNs when it arrived
+     * @param inquiry asks the buckets, and returns null if no answer is needed
+     */
+    boolean holds(long sinceNs, Supplier<@Nullable CompletionStage<Void>> inquiry) {
+        if (waiting) {
+            return true;
+        }
+        long leftMs = MAX_WAIT_MS - TimeUnit.NANOSECONDS.toMillis(loop.timers().nowNs() - sinceNs);
+        CompletionStage<Void> answer = leftMs > 0 ? inquiry.get() : null;
+        if (answer == null) {
+            return false;
+        }
+        waiting = true;
+        int mine = ++round;
+        Runnable end = () -> {
+            if (mine == round && cancel()) {
+                retry.run();
+            }
+        };
+        loop.timers().after(leftMs, end);
+        answer.thenRun(() -> loop.execute(end));
+        return true;
+    }
+
+    /** Ends the wait without a retry. Returns whether there was one. */
+    boolean cancel() {
+        boolean was = waiting;
+        waiting = false;
+        return was;
+    }
+}

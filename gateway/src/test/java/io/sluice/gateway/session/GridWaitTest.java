@@ -1,0 +1,242 @@
+package io.sluice.gateway.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.session.Harness.Client;
+import io.sluice.gateway.testkit.FakeGate;
+import io.sluice.gateway.testkit.TestClient;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.frame.Close;
+import io.sluice.protocol.frame.CloseProducer;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.OpenProducer;
+import io.sluice.protocol.frame.ProducerOpened;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.Reject;
+import io.sluice.protocol.frame.SendReply;
+import io.sluice.protocol.frame.Subscribe;
+import io.sluice.protocol.frame.Subscribed;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.tenantmanager.api.RuleGate;
+import io.sluice.tenantmanager.api.RuleGates;
+import io.sluice.tenantmanager.api.ScopedLimit;
+import io.sluice.tenantmanager.api.Verdict;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Requests that a rate may refuse wait for the answer of the cluster's buckets. */
+final class GridWaitTest {
+    private final Harness harness = new Harness();
+    private final FakeGate gate = harness.tenants.gate(Harness.ACME);
+    private final Client client = harness.connected("acme");
+    private final int handle = client.openProducer("p", true);
+    private final CompletableFuture<Void> answer = new CompletableFuture<>();
+
+    private void publish(long sequence, String... bodies) {
+        client.send(TestClient.publish(handle, sequence, "created", bodies));
+    }
+
+    private void gridAnswers() {
+        gate.inquiry = null;
+        answer.complete(null);
+        harness.time.run();
+    }
+
+    private int stored() {
+        return harness.shards.ready(Harness.ACME_CREATED);
+    }
+
+    @Test
+    void publishesWaitInOrderAndAreJudgedByTheAnswer() {
+        gate.inquiry = answer;
+        gate.publishWaitNs = 1_000_000;
+        publish(1, "large");
+        gate.inquiry = null;
+        publish(2, "small", "small");
+        assertThat(stored()).isZero();
+        assertThat(client.link.memory().received().usedBytes()).isPositive();
+
+        gate.publishWaitNs = 0;
+        gridAnswers();
+
+        assertThat(stored()).isEqualTo(3);
+        assertThat(client.link.all(Reject.class)).isEmpty();
+        assertThat(client.link.memory().received().usedBytes()).isZero();
+    }
+
+    @Test
+    void aPublishIsRefusedIfOtherNodesHaveTakenTheTokens() {
+        gate.inquiry = answer;
+        publish(1, "a");
+        gate.publishWaitNs = 1_000_000;
+        gridAnswers();
+
+        assertThat(stored()).isZero();
+        assertThat(client.link.last(Reject.class).code()).isEqualTo(ErrorCode.THROTTLED);
+    }
+
+    @Test
+    void theNextInquiryCoversAllThatWaits() {
+        gate.inquiry = answer;
+        publish(1, "a");
+        publish(2, "b", "c");
+        publish(4, "d");
+        gate.inquiry = new CompletableFuture<>();
+        answer.complete(null);
+        harness.time.run();
+
+        assertThat(gate.inquiredMessages).isEqualTo(4);
+    }
+
+    @Test
+    void onlyPublishesThatCanBeRefusedWaitAndNoneOfANeighbour() {
+        int paced = client.openProducer("paced");
+        Client neighbour = harness.connected("beta");
+        int other = neighbour.openProducer("p", true);
+        gate.inquiry = answer;
+
+        client.send(TestClient.publish(paced, 1, "created", "a"));
+        client.send(TestClient.publish(paced, 2, "created", Publish.REJECT_OVER_RATE, "b"));
+        neighbour.send(TestClient.publish(other, 1, "created", "c"));
+
+        assertThat(stored()).isOne();
+        assertThat(harness.shards.count(CommandType.PUBLISH)).isEqualTo(2);
+    }
+
+    @Test
+    void theWaitEndsWithoutAnAnswer() {
+        gate.inquiry = answer;
+        publish(1, "a");
+        publish(2, "b");
+        harness.time.pass(GridWait.MAX_WAIT_MS - 1);
+        assertThat(stored()).isZero();
+
+        harness.time.pass(1);
+        assertThat(stored()).isEqualTo(2);
+    }
+
+    @Test
+    void closingTheProducerOrTheConnectionDropsNothing() {
+        gate.inquiry = answer;
+        publish(1, "a");
+        client.send(new CloseProducer(handle, false));
+        assertThat(stored()).isZero();
+
+        client.send(new Close());
+        assertThat(stored()).isOne();
+        gridAnswers();
+        assertThat(stored()).isOne();
+    }
+
+    @Test
+    void theBucketOfARuleIsAskedToo() {
+        gate.publishRules = new RuleGates(Map.of("queue:orders/created", List.of(new SharedRule())));
+        publish(1, "a");
+        client.send(TestClient.publish(client.openProducer("other", true), 1, "paid", "b"));
+        assertThat(stored()).isZero();
+        assertThat(harness.shards.count(CommandType.PUBLISH)).isOne();
+
+        gridAnswers();
+        assertThat(stored()).isOne();
+    }
+
+    @Test
+    void operationsWaitInOrder() {
+        gate.inquiry = answer;
+        gate.operations = 4;
+        client.send(
+                new Subscribe(7, 1, 0, "orders/created"),
+                new OpenProducer(8, false, "orders", ""),
+                new OpenProducer(9, false, "orders", ""));
+        assertThat(gate.operations).isEqualTo(4);
+
+        gridAnswers();
+
+        assertThat(client.link.last(Subscribed.class).requestId()).isEqualTo(7);
+        assertThat(client.link.last(ProducerOpened.class).requestId()).isEqualTo(8);
+        assertThat(client.link.all(Failure.class))
+                .extracting(Failure::requestId)
+                .containsExactly(9);
+        assertThat(client.link.memory().received().usedBytes()).isZero();
+    }
+
+    @Test
+    void aPublishDoesNotOvertakeASubscription() {
+        gate.inquiry = answer;
+        client.send(new Subscribe(7, 1, 0, "orders/created"));
+        assertThat(harness.shards.count(CommandType.SUBSCRIBE)).isZero();
+
+        gate.inquiry = null;
+        publish(1, "a");
+        assertThat(harness.shards.count(CommandType.SUBSCRIBE)).isOne();
+    }
+
+    @Test
+    void onlySoManyOperationsWait() {
+        gate.inquiry = answer;
+        gate.operations = 0;
+        for (int id = 0; id <= InquiringRequests.MAX_COUNT; id++) {
+            client.send(new OpenProducer(id + 10, false, "orders", ""));
+        }
+
+        assertThat(client.link.all(Failure.class)).hasSize(InquiringRequests.MAX_COUNT);
+    }
+
+    @Test
+    void aReplyWaitsIfTheTenantIsRefusedOverItsRate() {
+        gate.inquiry = answer;
+        client.send(new SendReply(7, "nobody", MessageWriter.toBuffer(Message.of("a"))));
+        gate.rejecting = true;
+        client.send(new SendReply(8, "nobody", MessageWriter.toBuffer(Message.of("b"))));
+        assertThat(client.link.all(Failure.class))
+                .extracting(Failure::requestId)
+                .containsExactly(7);
+
+        gridAnswers();
+        assertThat(client.link.all(Failure.class))
+                .extracting(Failure::requestId)
+                .containsExactly(7, 8);
+    }
+
+    /** It has tokens once the grid has answered. */
+    private final class SharedRule implements RuleGate {
+        @Override
+        public ScopedLimit rule() {
+            return new ScopedLimit("queue:orders/created", "publish.messagesPerSecond", 10, 10, false);
+        }
+
+        @Override
+        public boolean countsBytes() {
+            return false;
+        }
+
+        @Override
+        public long stepTokens() {
+            return 1;
+        }
+
+        @Override
+        public Verdict.@Nullable Paced pause() {
+            return null;
+        }
+
+        @Override
+        public Verdict.@Nullable Refused refusal(long tokens) {
+            return answer.isDone() ? null : new Verdict.Refused(ErrorCode.THROTTLED, "", "not leased", 2);
+        }
+
+        @Override
+        public @Nullable CompletionStage<Void> inquire(long tokens, long moreTokens) {
+            return answer.isDone() ? null : answer;
+        }
+
+        @Override
+        public void take(long tokens) {}
+    }
+}

@@ -1,0 +1,65 @@
+package io.sluice.tenantmanager.lease;
+
+import io.sluice.tenantmanager.api.Limits;
+
+/**
+ * What the cluster's bucket holds if no other node has used it since its last answer. Not safe for threads: its bucket
+ * guards it.
+ *
+ * <p>That bucket has some <i>headroom</i> beyond the burst. A node pays some tokens later than it grants them, and a
+ * full bucket is not refilled meanwhile. Without headroom, the next burst would lack those tokens.
+ */
+final class ClusterEstimate {
+    private static final int HEADROOMS_PER_SECOND = 20;
+    private static final int HEADROOMS_PER_BURST = 4;
+    private static final double NS_PER_S = 1e9;
+
+    private final TokenLevel level;
+    private long perSecond;
+
+    ClusterEstimate(Limits.Rate rate, long nowNs) {
+        double capacity = (double) inGrid(rate).burst();
+        this.perSecond = rate.perSecond();
+        this.level = new TokenLevel((double) perSecond, capacity, capacity, nowNs);
+    }
+
+    static long headroom(Limits.Rate rate) {
+        return Math.min(rate.perSecond() / HEADROOMS_PER_SECOND, rate.burst() / HEADROOMS_PER_BURST);
+    }
+
+    /** The rate and the capacity of the cluster's bucket for a limit. */
+    static Limits.Rate inGrid(Limits.Rate rate) {
+        return new Limits.Rate(
+                rate.perSecond(), rate.burst() + Math.min(headroom(rate), Long.MAX_VALUE - rate.burst()));
+    }
+
+    void configure(Limits.Rate rate, long nowNs) {
+        perSecond = rate.perSecond();
+        level.grow((double) perSecond, (double) inGrid(rate).burst(), nowNs);
+    }
+
+    /**
+     * Takes an answer over. It is rounded down, and was true at some moment of the call. So the estimate is more exact
+     * as long as the answer agrees with it.
+     *
+     * @param expected what the call would have left at {@code sentNs}, by the estimate
+     */
+    void learn(long left, double expected, long sentNs, long nowNs) {
+        double refilled = (nowNs - sentNs) / NS_PER_S * perSecond;
+        boolean agrees = expected < left + 1.0 && expected + refilled >= left;
+        level.set(agrees ? expected + refilled : (double) left, nowNs);
+    }
+
+    void add(long tokens, long nowNs) {
+        level.add((double) tokens, nowNs);
+    }
+
+    double level(long nowNs) {
+        return level.level(nowNs);
+    }
+
+    /** ns until it holds that many; 0 if it does. */
+    long waitNs(long tokens, long nowNs) {
+        return level.waitNs((double) tokens, nowNs);
+    }
+}
