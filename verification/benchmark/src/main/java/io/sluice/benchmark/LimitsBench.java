@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         name = "limits",
         description = "A tenant over its rate in a cluster of three: confirmed against rate × time, for several splits"
                 + " of the load; then with the grid's connections cut, for a third of --seconds.",
-        subcommands = ClientLimitsBench.class)
+        subcommands = {ClientLimitsBench.class, OverloadedLimitsBench.class})
 final class LimitsBench implements Callable<Integer> {
     private static final int SIZE = 3;
     private static final long SPEND_BURST_MS = 4_000;
