@@ -28,6 +28,7 @@ public final class PublishAdmission {
     private long heldBytes;
     private long bytesEach = FIRST_GUESS_BYTES;
     private int reservations;
+    private boolean published;
 
     /** @param reject whether its publishes over a rate are refused: then it is promised nothing, and never waits */
     public PublishAdmission(TenantFlow flow, Timers timers, boolean reject) {
@@ -55,10 +56,12 @@ public final class PublishAdmission {
      * Takes tokens for the next messages.
      *
      * @param mostCredit that the producer can use; it takes no tokens for more
+     * @param leftCredit that it has not used yet
      * @return the credit that they are worth; 0 if the tenant must wait, for as long as its pace says
      */
-    public long reserve(long mostCredit) {
-        int share = share();
+    public long reserve(long mostCredit, long leftCredit) {
+        boolean starved = published && leftCredit < Batch.cost(bytesEach, 1);
+        int share = starved ? gate.starvedPublishShare(bytesEach, pace.waiting()) : share();
         if (share == Integer.MAX_VALUE) {
             // The limits were changed while it waited.
             return Long.MAX_VALUE;
@@ -95,6 +98,7 @@ public final class PublishAdmission {
         int count = publish.count();
         long bytes = publish.messages().remaining();
         learn(bytes / count);
+        published = true;
         Verdict verdict = gate.checkPublish(count, deletes ? 0 : bytes, largestBytes);
         if (!(verdict instanceof Verdict.Refused)) {
             verdict = takeTokens(count, bytes, reject || rejectThis, publish.atomic());

@@ -499,7 +499,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         if (!takesCredit()) {
             return;
         }
-        long credit = admission.reserve(window.nextWindow());
+        long credit = admission.reserve(window.nextWindow(), window.room());
         if (credit == 0) {
             scope.flow.publishPace.awaitFirst(grant);
         } else {

@@ -147,6 +147,16 @@ final class GridWaitTest {
     }
 
     @Test
+    void onlyAProducerThatHasUsedUpItsCreditGetsTokensThatAreNotLeased() {
+        gate.limited = true;
+        int paced = client.openProducer("paced");
+        assertThat(gate.starvedShares).isZero();
+
+        client.send(TestClient.publish(paced, 1, "created", "a"));
+        assertThat(gate.starvedShares).isPositive();
+    }
+
+    @Test
     void operationsWaitInOrder() {
         gate.inquiry = answer;
         gate.operations = 4;

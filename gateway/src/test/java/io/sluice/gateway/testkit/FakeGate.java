@@ -12,6 +12,9 @@ public final class FakeGate implements TenantGate {
     /** Wait of each publish over the rate; 0: not over it. */
     public volatile long publishWaitNs;
 
+    /** Whether credit takes tokens also within the rate. */
+    public volatile boolean limited;
+
     /** As with {@code overRate=reject}. */
     public volatile boolean rejecting;
 
@@ -34,6 +37,9 @@ public final class FakeGate implements TenantGate {
     public volatile long inquiredMessages;
 
     public volatile RuleGates publishRules = RuleGates.NONE;
+
+    /** How often a producer had used up its credit when it asked for more. Only for tests with one thread. */
+    public int starvedShares;
 
     private int charged;
     public volatile int maxUnacked = Integer.MAX_VALUE;
@@ -90,7 +96,13 @@ public final class FakeGate implements TenantGate {
 
     @Override
     public int publishShare(long bytesEach, int othersWaiting) {
-        return publishWaitNs == 0 ? Integer.MAX_VALUE : 1;
+        return publishWaitNs == 0 && !limited ? Integer.MAX_VALUE : 1;
+    }
+
+    @Override
+    public int starvedPublishShare(long bytesEach, int othersWaiting) {
+        starvedShares++;
+        return publishShare(bytesEach, othersWaiting);
     }
 
     @Override

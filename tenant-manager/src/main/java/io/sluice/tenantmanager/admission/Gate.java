@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.admission;
 
+import java.util.function.ToLongFunction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Limits;
@@ -170,9 +171,18 @@ final class Gate implements TenantGate {
 
     @Override
     public int publishShare(long bytesEach, int othersWaiting) {
+        return share(bytesEach, othersWaiting, TokenBucket::spare);
+    }
+
+    @Override
+    public int starvedPublishShare(long bytesEach, int othersWaiting) {
+        return share(bytesEach, othersWaiting, TokenBucket::available);
+    }
+
+    private int share(long bytesEach, int othersWaiting, ToLongFunction<TokenBucket> plenty) {
         PublishRates rates = publishRates;
         boolean paced = rates.isLimited() && !rejectsOverRate();
-        return paced ? rates.share(bytesEach, othersWaiting) : Integer.MAX_VALUE;
+        return paced ? rates.share(bytesEach, othersWaiting, plenty) : Integer.MAX_VALUE;
     }
 
     @Override

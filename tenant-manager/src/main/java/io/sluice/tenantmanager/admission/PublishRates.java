@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.admission;
 
+import java.util.function.ToLongFunction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.Verdict;
@@ -81,16 +82,16 @@ record PublishRates(
     }
 
     /** See {@link io.sluice.tenantmanager.api.Admission.TenantGate#publishShare}. */
-    int share(long bytesEach, int othersWaiting) {
-        long byMessages = messages == null ? Integer.MAX_VALUE : share(messages, 1, othersWaiting);
-        long byBytes = bytes == null ? Integer.MAX_VALUE : share(bytes, Math.max(1, bytesEach), othersWaiting);
+    int share(long bytesEach, int othersWaiting, ToLongFunction<TokenBucket> plenty) {
+        long byMessages = messages == null ? Integer.MAX_VALUE : share(messages, 1, othersWaiting, plenty);
+        long byBytes = bytes == null ? Integer.MAX_VALUE : share(bytes, Math.max(1, bytesEach), othersWaiting, plenty);
         return (int) Math.min(byMessages, byBytes);
     }
 
-    private static long share(Rated rated, long tokensEach, int othersWaiting) {
+    private static long share(Rated rated, long tokensEach, int othersWaiting, ToLongFunction<TokenBucket> plenty) {
         long perSecond = rated.rate.perSecond();
         long even = Math.min(perSecond / SHORT, perSecond / ROUND / (othersWaiting + 1));
-        long spare = rated.bucket.spare() / PART_OF_SPARE;
+        long spare = plenty.applyAsLong(rated.bucket) / PART_OF_SPARE;
         return Math.max(1, Math.min(Integer.MAX_VALUE - 1, Math.max(even, spare) / tokensEach));
     }
 

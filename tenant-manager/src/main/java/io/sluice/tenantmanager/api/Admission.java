@@ -74,6 +74,14 @@ public interface Admission {
         int publishShare(long bytesEach, int othersWaiting);
 
         /**
+         * The same for a producer that has used up its credit. It gets as much as on a node alone, also of tokens that
+         * this node has yet to lease: a smaller credit for each round trip would keep a slow client below its rate.
+         */
+        default int starvedPublishShare(long bytesEach, int othersWaiting) {
+            return publishShare(bytesEach, othersWaiting);
+        }
+
+        /**
          * Takes tokens for messages to come. A tenant in debt gets none: then the verdict is {@code Paced}, nothing was
          * taken, and asking again is worth while after the wait. Otherwise all are taken, into debt if need be, which
          * the next one to ask has to wait for.

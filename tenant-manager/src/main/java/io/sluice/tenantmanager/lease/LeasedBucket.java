@@ -439,6 +439,7 @@ final class LeasedBucket implements TokenBucket {
         if (cutOff && (timely || share.missing(nowNs) == 0)) {
             cutOff = false;
             held = Math.max(held, Math.min(0, it.owed - share.missing(nowNs)));
+            share.end(source.demands().shareOf(key, false, source.sharers()), cluster.level(nowNs) + held, nowNs);
             source.reconnected();
         } else if (cutOff) {
             // The next answer would be late too, and a busy tenant would get a fresh share with each of them.

@@ -45,6 +45,13 @@ final class NodeShare {
         level.set(Math.min(before, part * left + held), nowNs);
     }
 
+    /** The grid answers again, so the tokens that the outage has withheld are this node's to lease. */
+    void end(double newPart, double clusterTokens, long nowNs) {
+        double before = level.level(nowNs);
+        resize(newPart);
+        level.set(Math.max(before, part * Math.min(clusterTokens, (double) rate.burst())), nowNs);
+    }
+
     /** Keeps what is left, up to the new burst, and what is owed, up to a second of the new rate. */
     void configure(Limits.Rate changed, long nowNs) {
         rate = changed;

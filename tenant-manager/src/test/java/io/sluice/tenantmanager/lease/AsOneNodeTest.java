@@ -172,7 +172,7 @@ final class AsOneNodeTest {
         assertThat(nodes.get(node).longestWaitNs).isLessThan(5 * grid.latencyNs + NS_PER_MS);
     }
 
-    /** The bucket of a node alone pays for all that the cluster admits. It may lack a tenth of a second for each node. */
+    /** The bucket of a node alone pays for what the cluster admits. It may lack a tenth of a second for each node. */
     @ParameterizedTest
     @MethodSource("seeds")
     void allNodesTogetherAdmitNoMoreThanANodeAlone(long seed) {

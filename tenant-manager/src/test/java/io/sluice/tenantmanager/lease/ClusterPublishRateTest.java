@@ -144,6 +144,23 @@ final class ClusterPublishRateTest {
         }
     }
 
+    /** A client on a busy machine asks for credit ten times a second. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 100, 240})
+    void aSlowClientThatUsesUpItsCreditGetsTheWholeRate(long latencyMs) {
+        open(1_000);
+        grid.advance(3_000 * NS_PER_MS);
+        grid.latencyNs = latencyMs * NS_PER_MS;
+        TenantGate gate = gates.get(0);
+
+        for (int trip = 0; trip < 10 * SECONDS; trip++) {
+            int share = gate.starvedPublishShare(100, 0);
+            let += gate.reservePublish(share, 100L * share) == Verdict.ADMITTED ? share : 0;
+            grid.advance(100 * NS_PER_MS);
+        }
+        assertThat(let).isBetween(28_500L, 31_100L);
+    }
+
     @Test
     void aQuietTenantCallsTheGridLessOftenThanItPublishes() {
         open(5_000);

@@ -163,6 +163,18 @@ final class DemandSharesTest {
     }
 
     @Test
+    void oneLateAnswerLeavesAQuietTenantItsBurst() {
+        grid.advance(NS_PER_S / 2);
+        grid.latencyNs = 400 * NS_PER_MS;
+        buckets.get(0).take(1);
+        grid.advance(10_300 * NS_PER_MS);
+        assertThat(buckets.get(0).available()).isEqualTo(333);
+
+        grid.advance(101 * NS_PER_MS);
+        assertThat(buckets.get(0).available()).isEqualTo(1_000);
+    }
+
+    @Test
     void aReportNamesOnlyTheBucketsWithTheHighestDemand() {
         LeasedTokenSource source = nodes.get(0).source;
         LongStream.range(2, 3_000)

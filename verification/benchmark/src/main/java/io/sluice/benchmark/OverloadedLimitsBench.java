@@ -1,5 +1,7 @@
 package io.sluice.benchmark;
 
+import java.util.function.BiFunction;
+import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -37,7 +39,7 @@ final class OverloadedLimitsBench implements Callable<Integer> {
 
     @Option(
             names = "--busy",
-            defaultValue = "32",
+            defaultValue = "16",
             description = "threads for each core that only compute (default: ${DEFAULT-VALUE})")
     private int busyPerCore;
 
@@ -55,38 +57,41 @@ final class OverloadedLimitsBench implements Callable<Integer> {
             measure("before", before);
         }
         measure("this", "");
+        try (Server alone = Server.start(options)) {
+            measure("a node alone", alone, alone::client);
+        }
         Report.print(table, "confirmed of " + perSecond + " msg/s; " + busyPerCore + " busy threads for each core");
         return 0;
     }
 
     private void measure(String build, String classPath) throws Exception {
         try (Cluster cluster = Cluster.start(new LocalCluster.Spec(Cluster.node(options, build, classPath), SIZE, 0))) {
-            List<PacedSender> senders = new ArrayList<>();
-            try {
-                for (int tenant = 0; tenant < 2 * TENANTS; tenant++) {
-                    JsonObject limits = new JsonObject()
-                            .put("publish.messagesPerSecond", perSecond)
-                            .put("overRate", tenant < TENANTS ? "pace" : "reject");
-                    senders.add(sender(cluster, "t" + tenant, limits));
-                }
-                senders.add(sender(cluster, "unlimited", new JsonObject()));
-                Thread.sleep(SPEND_BURST_MS);
-                overload(build, cluster, senders);
-            } finally {
-                busy = false;
-                senders.parallelStream().forEach(PacedSender::close);
-            }
+            measure(build, cluster, (tenant, key) -> cluster.client(0, tenant, key));
         }
     }
 
-    private PacedSender sender(Cluster cluster, String tenant, JsonObject limits) throws IOException {
-        PacedSender sender = new PacedSender(cluster.client(0, tenant, cluster.onboard(tenant, List.of("q"), limits)));
-        sender.offer(OFFERED * perSecond);
-        return sender;
+    private void measure(String build, Bed bed, BiFunction<String, String, SluiceClient> clients) throws Exception {
+        List<PacedSender> senders = new ArrayList<>();
+        try {
+            for (int i = 0; i <= 2 * TENANTS; i++) {
+                JsonObject limits = new JsonObject();
+                if (i < 2 * TENANTS) {
+                    limits.put("publish.messagesPerSecond", perSecond).put("overRate", i < TENANTS ? "pace" : "reject");
+                }
+                senders.add(new PacedSender(clients.apply("t" + i, bed.onboard("t" + i, List.of("q"), limits))));
+                senders.get(i).offer(OFFERED * perSecond);
+            }
+            Thread.sleep(SPEND_BURST_MS);
+            overload(build, bed, senders);
+        } finally {
+            busy = false;
+            senders.forEach(sender -> sender.offer(0));
+            senders.forEach(PacedSender::close);
+        }
     }
 
-    private void overload(String build, Cluster cluster, List<PacedSender> senders) throws Exception {
-        long lateBefore = lateSettlements(cluster);
+    private void overload(String build, Bed bed, List<PacedSender> senders) throws Exception {
+        long lateBefore = lateSettlements(bed);
         long[] first = senders.stream().mapToLong(PacedSender::confirmed).toArray();
         long startNs = System.nanoTime();
         busy = true;
@@ -99,7 +104,7 @@ final class OverloadedLimitsBench implements Callable<Integer> {
                 .mapToDouble(i -> 100 * (senders.get(i).confirmed() - first[i]) / allowed)
                 .toArray();
         busy = false;
-        long late = lateSettlements(cluster) - lateBefore;
+        long late = lateSettlements(bed) - lateBefore;
         for (int from : new int[] {0, TENANTS}) {
             var tenants = Arrays.stream(percent, from, from + TENANTS).summaryStatistics();
             table.add(String.format(
@@ -122,7 +127,7 @@ final class OverloadedLimitsBench implements Callable<Integer> {
         }
     }
 
-    private static long lateSettlements(Cluster cluster) throws IOException {
-        return (long) Server.metric(cluster.node(0), "sluice_limits_grid_failures_total", "");
+    private static long lateSettlements(Bed bed) throws IOException {
+        return (long) Server.metric(bed.node(0), "sluice_limits_grid_failures_total", "");
     }
 }
