@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.admission;
 
-import java.util.function.ToLongFunction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Limits;
@@ -11,6 +10,7 @@ import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.spi.TokenSource;
 import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.sluice.tenantmanager.admission;
 
-import java.util.function.ToLongFunction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -83,6 +83,9 @@ final class LeasedBucket implements TokenBucket {
     /** Whether the last settlement got less than it asked for. */
     private boolean emptied;
 
+    /** Whether a caller was refused by the estimate since the last call. */
+    private boolean doubted;
+
     private boolean cutOff;
     private boolean configured;
     private boolean closed;
@@ -220,7 +223,7 @@ final class LeasedBucket implements TokenBucket {
         long clusterNs = cutOff || most <= held ? 0 : cluster.waitNs(most - held, nowNs);
         if (clusterNs > 0) {
             // Another node may have returned a lease.
-            wanted = Math.max(wanted, most);
+            doubted = true;
             plan(nowNs);
         }
         return heldBack(Math.max(clusterNs, share.waitNs(most, source.sharers(), nowNs)), nowNs);
@@ -370,13 +373,14 @@ final class LeasedBucket implements TokenBucket {
         long owed = probes ? 0 : Math.max(0, -held);
         long ahead = cutOff || !leases && answer == null ? 0 : Math.max(0, leaseTarget(nowNs) - Math.max(0, held));
         wanted = 0;
-        if (owed == 0 && ahead == 0 && configured && !cutOff) {
+        if (owed == 0 && ahead == 0 && configured && !cutOff && !doubted) {
             return null;
         }
         Call begun = new Call(rate, !configured, probes, owed, ahead, cluster.level(nowNs), nowNs);
         call = begun;
         sentNs = nowNs;
         leaseRanOut = false;
+        doubted = false;
         source.run(() -> late(begun), LATE_NS);
         return begun;
     }

@@ -1,6 +1,5 @@
 package io.sluice.benchmark;
 
-import java.util.function.BiFunction;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.vertx.core.json.JsonObject;
@@ -10,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
