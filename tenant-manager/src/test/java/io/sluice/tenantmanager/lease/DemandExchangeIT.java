@@ -27,8 +27,9 @@ final class DemandExchangeIT {
         LeasedTokenSource idle = source();
         busy.open(1, "publish", new Rate(1, 1_000)).take(1_000);
         Vertx vertx = Vertx.vertx();
-        try (DemandExchange one = new DemandExchange(vertx, "n1", () -> NODES, busy);
-                DemandExchange two = new DemandExchange(vertx, "n2", () -> NODES, idle)) {
+        try {
+            DemandExchange one = new DemandExchange(vertx, "n1", () -> NODES, busy);
+            DemandExchange two = new DemandExchange(vertx, "n2", () -> NODES, idle);
             CompletableFuture<Double> sum = new CompletableFuture<>();
             vertx.setPeriodic(20, tick -> {
                 if (shareOf(busy) > 0.6 && shareOf(idle) < 0.06) {
@@ -37,6 +38,8 @@ final class DemandExchangeIT {
             });
 
             assertThat(sum.get()).isBetween(0.66, 0.67);
+            one.close();
+            two.close();
         } finally {
             vertx.close().await();
         }

@@ -49,7 +49,7 @@ final class SimulatedNode {
         for (int i = 0; i < 3; i++) {
             SimulatedNode node = new SimulatedNode(grid, "n" + i);
             nodes.add(node);
-            grid.plan(() -> node.report(nodes), NS_PER_S + i * 310 * NS_PER_MS);
+            grid.plan(() -> node.report(nodes), NS_PER_S + i * 310L * NS_PER_MS);
         }
         return nodes;
     }
