@@ -2,12 +2,18 @@ package io.sluice.gateway.testkit;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
+import io.sluice.tenantmanager.api.RuleGates;
 import io.sluice.tenantmanager.api.Verdict;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** A tenant's limits as a test sets them. Safe for any thread. */
 public final class FakeGate implements TenantGate {
     /** Wait of each publish over the rate; 0: not over it. */
     public volatile long publishWaitNs;
+
+    /** Whether credit takes tokens also within the rate. */
+    public volatile boolean limited;
 
     /** As with {@code overRate=reject}. */
     public volatile boolean rejecting;
@@ -23,6 +29,17 @@ public final class FakeGate implements TenantGate {
 
     /** Wait after each operation that was charged; 0: there are enough. */
     public volatile long operationWaitNs;
+
+    /** The answer of the grid that publishes and operations are told to wait for. */
+    public volatile @Nullable CompletionStage<Void> inquiry;
+
+    /** In the last inquiry, with those that wait behind. */
+    public volatile long inquiredMessages;
+
+    public volatile RuleGates publishRules = RuleGates.NONE;
+
+    /** How often a producer had used up its credit when it asked for more. Only for tests with one thread. */
+    public int starvedShares;
 
     private int charged;
     public volatile int maxUnacked = Integer.MAX_VALUE;
@@ -79,7 +96,13 @@ public final class FakeGate implements TenantGate {
 
     @Override
     public int publishShare(long bytesEach, int othersWaiting) {
-        return publishWaitNs == 0 ? Integer.MAX_VALUE : 1;
+        return publishWaitNs == 0 && !limited ? Integer.MAX_VALUE : 1;
+    }
+
+    @Override
+    public int starvedPublishShare(long bytesEach, int othersWaiting) {
+        starvedShares++;
+        return publishShare(bytesEach, othersWaiting);
     }
 
     @Override
@@ -99,6 +122,22 @@ public final class FakeGate implements TenantGate {
         return reject || rejecting
                 ? new Verdict.Refused(ErrorCode.THROTTLED, "publish.messagesPerSecond", "over the rate", 70)
                 : new Verdict.Paced("publish.messagesPerSecond", waitNs, -7, 1_000);
+    }
+
+    @Override
+    public @Nullable CompletionStage<Void> inquirePublish(int messages, long bytes, long moreMessages, long moreBytes) {
+        inquiredMessages = messages + moreMessages;
+        return inquiry;
+    }
+
+    @Override
+    public @Nullable CompletionStage<Void> inquireOperations(int count, long moreCount) {
+        return inquiry;
+    }
+
+    @Override
+    public RuleGates publishRules() {
+        return publishRules;
     }
 
     @Override

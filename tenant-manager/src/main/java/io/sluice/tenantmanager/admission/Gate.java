@@ -9,6 +9,8 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.spi.TokenSource;
 import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,9 +171,18 @@ final class Gate implements TenantGate {
 
     @Override
     public int publishShare(long bytesEach, int othersWaiting) {
+        return share(bytesEach, othersWaiting, TokenBucket::spare);
+    }
+
+    @Override
+    public int starvedPublishShare(long bytesEach, int othersWaiting) {
+        return share(bytesEach, othersWaiting, TokenBucket::available);
+    }
+
+    private int share(long bytesEach, int othersWaiting, ToLongFunction<TokenBucket> plenty) {
         PublishRates rates = publishRates;
         boolean paced = rates.isLimited() && !rejectsOverRate();
-        return paced ? rates.share(bytesEach, othersWaiting) : Integer.MAX_VALUE;
+        return paced ? rates.share(bytesEach, othersWaiting, plenty) : Integer.MAX_VALUE;
     }
 
     @Override
@@ -199,6 +210,23 @@ final class Gate implements TenantGate {
     @Override
     public Verdict takeAtomicPublish(int messages, long bytes, boolean reject) {
         return takePublish(messages, bytes, reject, true);
+    }
+
+    @Override
+    public @Nullable CompletionStage<Void> inquirePublish(int messages, long bytes, long moreMessages, long moreBytes) {
+        Buckets b = buckets;
+        CompletionStage<Void> ofMessages = inquire(b.publishMessages(), messages, moreMessages);
+        CompletionStage<Void> ofBytes = inquire(b.publishBytes(), bytes, moreBytes);
+        return ofMessages == null ? ofBytes : ofMessages;
+    }
+
+    @Override
+    public @Nullable CompletionStage<Void> inquireOperations(int count, long moreCount) {
+        return inquire(buckets.operations(), count, moreCount);
+    }
+
+    private static @Nullable CompletionStage<Void> inquire(@Nullable TokenBucket bucket, long tokens, long moreTokens) {
+        return bucket == null ? null : bucket.inquire(tokens, moreTokens);
     }
 
     private Verdict takePublish(int messages, long bytes, boolean reject, boolean atomic) {
@@ -256,8 +284,8 @@ final class Gate implements TenantGate {
     private @Nullable Verdict tooEarly(Buckets b, int messages, long bytes) {
         TokenBucket perMessage = b.publishMessages();
         TokenBucket perByte = b.publishBytes();
-        long messageWaitNs = perMessage == null ? 0 : perMessage.waitNs(messages);
-        long byteWaitNs = perByte == null ? 0 : perByte.waitNs(bytes);
+        long messageWaitNs = perMessage == null ? 0 : perMessage.shortfallNs(messages);
+        long byteWaitNs = perByte == null ? 0 : perByte.shortfallNs(bytes);
         if (messageWaitNs <= 0 && byteWaitNs <= 0) {
             return null;
         }

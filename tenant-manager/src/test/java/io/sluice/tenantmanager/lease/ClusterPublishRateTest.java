@@ -67,7 +67,7 @@ final class ClusterPublishRateTest {
         for (int node = 0; node < NODES; node++) {
             CountingMeters meters = new CountingMeters();
             LeasedTokenSource source =
-                    new LeasedTokenSource(grid.new Side(), new ByHand(), grid::currentTimeNanos, meters);
+                    new LeasedTokenSource(grid.new Side(), grid.background(), grid::currentTimeNanos, meters);
             admissions.add(new AdmissionControl(new OneTenant(limits), source, meters));
             gates.add(admissions.get(node).gate(1));
         }
@@ -91,16 +91,6 @@ final class ClusterPublishRateTest {
                 }
             }
         }
-    }
-
-    private final class ByHand implements LeasedTokenSource.Background {
-        @Override
-        public void run(Runnable task, long delayNs) {
-            grid.plan(task, delayNs);
-        }
-
-        @Override
-        public void close() {}
     }
 
     @ParameterizedTest
@@ -152,6 +142,23 @@ final class ClusterPublishRateTest {
             grid.plan(() -> gate.returnPublish(share - 1, 100L * (share - 1)), 500 * NS_PER_MS);
             grid.advance(200 * NS_PER_MS);
         }
+    }
+
+    /** A client on a busy machine asks for credit ten times a second. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 100, 240})
+    void aSlowClientThatUsesUpItsCreditGetsTheWholeRate(long latencyMs) {
+        open(1_000);
+        grid.advance(3_000 * NS_PER_MS);
+        grid.latencyNs = latencyMs * NS_PER_MS;
+        TenantGate gate = gates.get(0);
+
+        for (int trip = 0; trip < 10 * SECONDS; trip++) {
+            int share = gate.starvedPublishShare(100, 0);
+            let += gate.reservePublish(share, 100L * share) == Verdict.ADMITTED ? share : 0;
+            grid.advance(100 * NS_PER_MS);
+        }
+        assertThat(let).isBetween(28_500L, 31_100L);
     }
 
     @Test
