@@ -14,7 +14,7 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 
 class NodeTrustManagerTest {
-    private static CertificateBuilder node(String id) {
+    private static CertificateBuilder node(String id) throws Exception {
         return new CertificateBuilder().ecp256().subject("CN=" + id).addSanUriName("urn:sluice:node:" + id);
     }
 
