@@ -1,17 +1,11 @@
 package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.Interchange;
-import io.sluice.protocol.Message;
 import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonObject;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +36,7 @@ final class AddressToQueue {
 
     /** Any thread. */
     CompletableFuture<DurableAddress> register(AddressOptions options) {
-        return onLoop(() -> {
+        return loop.submit(() -> {
                     EventBus bus = loop.context().owner().eventBus();
                     MessageConsumer<Object> made =
                             options.localOnly() ? bus.localConsumer(address) : bus.consumer(address);
@@ -57,10 +51,6 @@ final class AddressToQueue {
                 .thenApply(registered -> handle);
     }
 
-    private CompletableFuture<Void> onLoop(Supplier<Future<Void>> step) {
-        return CompletableFuture.supplyAsync(step, loop::run).thenCompose(Future::toCompletionStage);
-    }
-
     private void store(io.vertx.core.eventbus.Message<Object> sent) {
         // Only the way back is kept until the confirm, not a second copy of a body that nobody asks about.
         io.vertx.core.eventbus.Message<Object> request = sent.replyAddress() == null ? null : sent;
@@ -68,7 +58,7 @@ final class AddressToQueue {
             publisher
                     .writes()
                     .add(
-                            message(sent),
+                            VertxBodies.encode(sent.body(), sent.headers()),
                             (sequence, rejection) -> loop.run(() -> {
                                 if (rejection != null) {
                                     refuse(request, rejection.code(), rejection.reason());
@@ -79,23 +69,6 @@ final class AddressToQueue {
         } catch (RuntimeException wrongBody) {
             refuse(request, ErrorCode.BAD_FRAME, String.valueOf(wrongBody.getMessage()));
         }
-    }
-
-    private static Message message(io.vertx.core.eventbus.Message<Object> sent) {
-        Message message = VertxBodies.encode(sent.body());
-        MultiMap given = sent.headers();
-        Map<String, String> headers = new LinkedHashMap<>(message.headers());
-        for (String name : given.names()) {
-            String value = String.join(",", given.getAll(name));
-            if (name.equalsIgnoreCase(DurableAddress.KEY)) {
-                message = message.withKey(value);
-            } else if (name.equalsIgnoreCase(Interchange.CONTENT_TYPE)) {
-                headers.put(Interchange.CONTENT_TYPE, value);
-            } else if (!name.equalsIgnoreCase(DurableAddress.DELIVERY_COUNT)) {
-                headers.put(name, value);
-            }
-        }
-        return message.withHeaders(headers);
     }
 
     private void refuse(io.vertx.core.eventbus.@Nullable Message<Object> request, ErrorCode code, String reason) {
@@ -131,10 +104,13 @@ final class AddressToQueue {
 
     /** Any thread. Messages that were sent before are ahead of this on the event loop. */
     private CompletableFuture<Void> close() {
-        return onLoop(() -> registration == null ? Future.succeededFuture() : registration.unregister())
+        return loop.submit(() -> registration == null ? Future.<Void>succeededFuture() : registration.unregister())
                 .exceptionally(busClosed -> null)
                 .thenCompose(unregistered -> publisher.closing())
                 .exceptionally(toldToItsSender -> null)
-                .thenRunAsync(this::report, loop::run);
+                .thenCompose(closed -> {
+                    loop.run(this::report);
+                    return loop.passed();
+                });
     }
 }

@@ -28,6 +28,26 @@ record CallerContext(Context context) {
         return new CallerContext(VertxRuntime.rootOf(context));
     }
 
+    /** For one message, which has context locals of its own, as on the event bus. */
+    CallerContext duplicate() {
+        return new CallerContext(VertxRuntime.duplicate(context));
+    }
+
+    /** Runs the task at once. The caller must be on this context, or on one with the same root. */
+    void dispatch(Runnable task) {
+        VertxRuntime.dispatch(context, task);
+    }
+
+    /** Starts an operation on this context. Fails if the context has ended. */
+    <T> CompletableFuture<T> submit(Supplier<Future<T>> operation) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<T> outcome = begun.thenCompose(now -> operation.get().toCompletionStage());
+        if (!run(() -> begun.complete(null))) {
+            begun.completeExceptionally(ended());
+        }
+        return outcome;
+    }
+
     /** Runs the task later, behind earlier ones. Returns false if the context has ended and runs nothing more. */
     boolean run(Runnable task) {
         try {

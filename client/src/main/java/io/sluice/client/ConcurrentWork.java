@@ -40,7 +40,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         flow.busy(1);
         if (owner.context().threadingModel() == ThreadingModel.VIRTUAL_THREAD) {
             // Work that awaits must not suspend the task that hands out the other messages.
-            owner.run(() -> begin(key, message));
+            message.context().run(() -> begin(key, message));
         } else {
             begin(key, message);
         }
@@ -76,10 +76,10 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
             if (next == null) {
                 flow.busy(-1);
             } else {
-                flow.unlessPaused(() -> begin(key, next));
+                flow.unlessPaused(() -> next.context().dispatch(() -> begin(key, next)));
             }
             if (result.failed()) {
-                owner.report(result.cause());
+                message.context().report(result.cause());
             }
         });
     }

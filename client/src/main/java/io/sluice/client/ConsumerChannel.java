@@ -57,6 +57,8 @@ final class ConsumerChannel implements Channel {
     private boolean lasting;
     /** Between {@link #stepAside} and the next subscription. */
     private boolean aside;
+    /** Null once it was told. */
+    private java.util.function.@Nullable Consumer<SluiceException> placeTaken;
 
     private volatile boolean attached;
     private volatile int grantedCount;
@@ -249,13 +251,31 @@ final class ConsumerChannel implements Channel {
     private void notSubscribed(Link on, Failure refusal) {
         if (link == on) {
             // The first time as long as its caller waits.
-            boolean placeTaken = aside && refusal.code() == ErrorCode.ALREADY_EXISTS;
-            if (placeTaken || refusal.code() == ErrorCode.THROTTLED || subscribed.isDone() && mayPass(refusal)) {
+            if (awaitsPlace(refusal)
+                    || refusal.code() == ErrorCode.THROTTLED
+                    || subscribed.isDone() && mayPass(refusal)) {
                 session.later(Math.max(backoff.nextMs(), refusal.retryAfterMs()), () -> resubscribe(on));
             } else {
                 end(new SluiceException(refusal.code(), refusal.message()));
             }
         }
+    }
+
+    /** An exclusive consumer will end some day. A subscription that has other options stays until it is deleted. */
+    private boolean awaitsPlace(Failure refusal) {
+        if (!aside
+                || refusal.code() != ErrorCode.ALREADY_EXISTS
+                || refusal.message().contains(": delete it")) {
+            return false;
+        }
+        if (placeTaken != null) {
+            SluiceException reason = new SluiceException(
+                    refusal.code(), "the consumer of " + queue + " waits for its place: " + refusal.message());
+            session.callbacks().error(reason);
+            placeTaken.accept(reason);
+            placeTaken = null;
+        }
+        return true;
     }
 
     private void resubscribe(Link on) {
@@ -287,8 +307,10 @@ final class ConsumerChannel implements Channel {
     /**
      * While the limit is 0, leaves the place of a single or exclusive consumer to others. A higher limit subscribes
      * again. Does nothing if the subscription could lose messages by that.
+     *
+     * @param onPlaceTaken told once if it then has to wait for an exclusive consumer to end
      */
-    void stepAside() {
+    void stepAside(java.util.function.Consumer<SluiceException> onPlaceTaken) {
         if (lasting && limit == 0 && link != null && handle >= 0 && !stopped && !closing) {
             settle();
             link.send(new Unsubscribe(handle));
@@ -296,6 +318,7 @@ final class ConsumerChannel implements Channel {
             settlements.restarted();
             resumable = false;
             aside = true;
+            placeTaken = onPlaceTaken;
         }
     }
 

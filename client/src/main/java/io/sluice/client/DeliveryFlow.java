@@ -112,8 +112,8 @@ final class DeliveryFlow implements Inbox {
     }
 
     /** As {@link ConsumerChannel#stepAside}. */
-    void stepAside() {
-        session.onLoop(consumer.channel()::stepAside);
+    void stepAside(Handler<SluiceException> placeTaken) {
+        session.onLoop(() -> consumer.channel().stepAside(placeTaken::handle));
     }
 
     private void tellLimit() {
@@ -248,13 +248,15 @@ final class DeliveryFlow implements Inbox {
             generation = delivery.generation();
             target = chosen;
         }
-        VertxDelivery message = new VertxDelivery(owner.context().owner(), delivery, this);
-        try {
-            target.handle(message);
-        } catch (Throwable thrown) {
-            message.finish(false);
-            owner.report(thrown);
-        }
+        VertxDelivery message = new VertxDelivery(owner.duplicate(), delivery, this);
+        message.context().dispatch(() -> {
+            try {
+                target.handle(message);
+            } catch (Throwable thrown) {
+                message.finish(false);
+                message.context().report(thrown);
+            }
+        });
     }
 
     /** As {@link Consumer#releaseTogether}, for messages that the handler got and the application never saw. */

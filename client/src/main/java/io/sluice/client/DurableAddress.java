@@ -24,7 +24,8 @@ public final class DurableAddress {
     /**
      * Told of failures that no sender hears of: a message without a reply address was not stored, a handler failed a
      * message or did not reply, or the queue is gone. Runs on the context that opened the address. Without this
-     * handler, the context's exception handler is told.
+     * handler, the context's exception handler is told. This handler also hears, with {@code ALREADY_EXISTS}, that the
+     * address waits for an exclusive consumer to end.
      */
     public DurableAddress exceptionHandler(@Nullable Handler<Throwable> handler) {
         exceptionHandler = handler;
@@ -38,6 +39,13 @@ public final class DurableAddress {
 
     OpenStreams.Closer closer() {
         return closer;
+    }
+
+    /** For what is no failure of the application: only its own handler is told. */
+    void inform(Throwable notice) {
+        if (exceptionHandler != null) {
+            report(notice);
+        }
     }
 
     void report(Throwable failure) {

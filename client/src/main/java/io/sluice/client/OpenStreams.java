@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.vertxaccess.VertxLifetime;
+import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +15,8 @@ import java.util.function.Supplier;
  * What verticles have opened on one client, from the moment at which they asked for it.
  *
  * <p>Vert.x runs a verticle's close hooks all at once. This class orders them: sources close first, since the work that
- * they finish may publish. Safe for any thread.
+ * they finish may publish. Sources that were opened outside verticles drain before a closing Vert.x undeploys its
+ * verticles, which may do their work, and close afterwards. Safe for any thread.
  */
 final class OpenStreams {
     enum Kind {
@@ -22,8 +24,20 @@ final class OpenStreams {
         PUBLISHER
     }
 
-    /** How to close a stream. Closing twice is harmless. @param ended done when it has ended, for whatever reason */
-    record Closer(Supplier<CompletableFuture<Void>> close, CompletableFuture<Void> ended) {}
+    /**
+     * How to close a stream. Closing twice is harmless.
+     *
+     * @param drain takes no further message, and waits for those in hand
+     * @param ended done when it has ended, for whatever reason
+     */
+    record Closer(
+            Supplier<CompletableFuture<Void>> drain,
+            Supplier<CompletableFuture<Void>> close,
+            CompletableFuture<Void> ended) {
+        Closer(Supplier<CompletableFuture<Void>> close, CompletableFuture<Void> ended) {
+            this(() -> CompletableFuture.completedFuture(null), close, ended);
+        }
+    }
 
     private static final class Entry {
         final VertxLifetime owner;
@@ -34,6 +48,11 @@ final class OpenStreams {
         Entry(VertxLifetime owner, Kind kind) {
             this.owner = owner;
             this.kind = kind;
+        }
+
+        Future<Void> drain() {
+            return Future.fromCompletionStage(
+                    opened.thenCompose(closer -> closer.drain().get()));
         }
 
         CompletableFuture<Void> close() {
@@ -77,7 +96,13 @@ final class OpenStreams {
             throw CallerContext.ended();
         }
         entries.add(entry);
-        return removeHook;
+        Runnable removeDrain = entry.owner.beforeVerticlesStop(entry::drain);
+        return () -> {
+            removeHook.run();
+            if (removeDrain != null) {
+                removeDrain.run();
+            }
+        };
     }
 
     private synchronized void remove(Entry entry) {

@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.Interchange;
+import io.sluice.protocol.Message;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
@@ -8,8 +9,11 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +39,8 @@ final class QueueToAddress {
     private final JitteredBackoff rests = new JitteredBackoff(MIN_REST_MS, MAX_REST_MS, Math::random);
     private State state = State.FLOWING;
     private int requestCount;
+    /** The reply address that was last told of the missing handler. Each try meets the same message. */
+    private @Nullable String toldOfNoHandler;
 
     private enum State {
         FLOWING,
@@ -74,7 +80,7 @@ final class QueueToAddress {
         Future.succeededFuture(message).compose(this::request).onComplete(result -> {
             requestCount--;
             if (result.cause() instanceof ReplyException failure && failure.failureType() == ReplyFailure.NO_HANDLERS) {
-                noHandler(message, retryMs, settled);
+                noHandler(message, failure, retryMs, settled);
                 return;
             }
             if (state == State.TRYING) {
@@ -82,10 +88,11 @@ final class QueueToAddress {
                 rests.reset();
                 consumer.limit(Integer.MAX_VALUE);
             }
-            if (result.failed()) {
-                handle.report(result.cause());
+            if (result.succeeded()) {
+                answer(message, result.result());
             } else {
-                answer(message, result.result().body());
+                handle.report(result.cause());
+                fail(message, result.cause());
             }
             message.finish(result.succeeded());
             settled.complete();
@@ -105,18 +112,23 @@ final class QueueToAddress {
         Object body = message.body();
         EventBus bus = owner.context().owner().eventBus();
         // From the client's event loop: undeploying drops the replies to a verticle's own requests.
-        return owner.call(() -> CompletableFuture.supplyAsync(() -> bus.request(address, body, delivery), loop::run)
-                .thenCompose(Future::toCompletionStage));
+        return owner.call(() -> loop.duplicate().submit(() -> bus.request(address, body, delivery)));
     }
 
     /** A verticle may be just about to register. After that moment, the queue's time for an ack must not run out. */
-    private void noHandler(VertxDelivery message, long retryMs, Promise<Void> settled) {
+    private void noHandler(VertxDelivery message, ReplyException failure, long retryMs, Promise<Void> settled) {
         if (state == State.FLOWING && retryMs <= MAX_RETRY_MS) {
             later(retryMs, () -> send(message, 2 * retryMs, settled));
             return;
         }
         if (state == State.FLOWING) {
             LOG.warn("The address {} has no handler. Its messages stay in their queue until it has one.", address);
+        }
+        // Not at its first delivery: another consumer may have a handler, and answer it.
+        String sender = message.headers().get(Interchange.REPLY_TO);
+        if (state == State.TRYING && message.deliveryCount() > 1 && !Objects.equals(sender, toldOfNoHandler)) {
+            toldOfNoHandler = sender;
+            fail(message, failure);
         }
         if (state == State.RESTING) {
             message.release();
@@ -132,9 +144,15 @@ final class QueueToAddress {
     private void rest() {
         // A handler that has unregistered may still reply, and its ack needs the subscription.
         if (requestCount == 0) {
-            consumer.stepAside();
+            consumer.stepAside(this::placeTaken);
         }
         later(rests.nextMs(), this::tryAgain);
+    }
+
+    /** Any thread. */
+    private void placeTaken(SluiceException reason) {
+        LOG.warn("The address {} gets no messages, since {}", address, reason.reason());
+        handle.inform(reason);
     }
 
     private void tryAgain() {
@@ -148,9 +166,37 @@ final class QueueToAddress {
                 .execute(task);
     }
 
-    private void answer(VertxDelivery message, @Nullable Object body) {
-        if (body != null && message.headers().containsKey(Interchange.REPLY_TO)) {
-            message.reply(body).onFailure(handle::report);
+    /** A reply that cannot be passed on, for its type or its size, reaches the sender as a failure. */
+    private void answer(VertxDelivery message, io.vertx.core.eventbus.Message<Object> reply) {
+        try {
+            reply(message, () -> VertxBodies.encode(reply.body(), reply.headers()));
+        } catch (RuntimeException refused) {
+            handle.report(refused);
+            fail(message, refused);
+        }
+    }
+
+    private void fail(VertxDelivery message, Throwable failure) {
+        // While it closes, the message returns without a failure, and another consumer may answer it.
+        if (!consumer.isStopped()) {
+            try {
+                reply(message, () -> VertxFailures.encode(failure));
+            } catch (RuntimeException refused) {
+                handle.report(refused);
+            }
+        }
+    }
+
+    /** Does nothing unless the message is a request. */
+    private static void reply(VertxDelivery message, Supplier<Message> reply) {
+        Map<String, String> asked = message.headers();
+        if (asked.containsKey(Interchange.REPLY_TO)) {
+            Message made = reply.get();
+            String id = asked.get(Interchange.CORRELATION_ID);
+            if (id != null && !made.headers().containsKey(Interchange.CORRELATION_ID)) {
+                made = made.withHeader(Interchange.CORRELATION_ID, id);
+            }
+            message.delivery().reply(made);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Interchange;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -13,5 +14,13 @@ public record ReplyMessage(byte[] body, String key, Map<String, String> headers)
     /** The body as UTF-8. */
     public String text() {
         return new String(body, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Whether a handler of Vert.x's event bus has failed the request, did not reply, or was missing. The headers
+     * {@link Interchange#FAIL}, {@link Interchange#FAIL_CODE} and {@link Interchange#FAIL_TYPE} then say why.
+     */
+    public boolean isFailure() {
+        return headers.containsKey(Interchange.FAIL) && headers.containsKey(Interchange.FAIL_CODE);
     }
 }

@@ -2,12 +2,15 @@ package io.sluice.client;
 
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
+import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -48,6 +51,23 @@ final class VertxBodies {
                 + " cannot be stored: convert it to a JsonObject, a JsonArray, a Buffer or a String");
     }
 
+    /** A message of the event bus. The values of a header are joined by commas. */
+    static Message encode(@Nullable Object body, MultiMap given) {
+        Message message = encode(body);
+        Map<String, String> headers = new LinkedHashMap<>(message.headers());
+        for (String name : given.names()) {
+            String value = String.join(",", given.getAll(name));
+            if (name.equalsIgnoreCase(DurableAddress.KEY)) {
+                message = message.withKey(value);
+            } else if (name.equalsIgnoreCase(Interchange.CONTENT_TYPE)) {
+                headers.put(Interchange.CONTENT_TYPE, value);
+            } else if (!name.equalsIgnoreCase(DurableAddress.DELIVERY_COUNT)) {
+                headers.put(name, value);
+            }
+        }
+        return message.withHeaders(headers);
+    }
+
     private static Message typed(byte[] body, String contentType) {
         return Message.of(body).withHeaders(Map.of(Interchange.CONTENT_TYPE, contentType));
     }
@@ -65,7 +85,12 @@ final class VertxBodies {
         return body.toString(named ? Charset.forName(charset.group(1)) : StandardCharsets.UTF_8);
     }
 
+    /** @throws ReplyException if the reply is a failure */
     static VertxMessage of(ReplyMessage reply) {
+        ReplyException failure = VertxFailures.failureOf(reply);
+        if (failure != null) {
+            throw failure;
+        }
         return new VertxMessage() {
             @Override
             public String key() {

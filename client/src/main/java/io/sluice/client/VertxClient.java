@@ -148,6 +148,7 @@ public final class VertxClient {
      * Sends the messages of a queue to an address of the event bus, as requests. A reply acks the message. After a
      * failure or a timeout it has failed, and comes again. While the address has no handler, messages stay in the
      * queue. Later messages overtake a failed one, except those of its key in a queue with {@code orderByKey}.
+     * If the message is a request itself, its sender gets the reply or the failure.
      */
     public Future<DurableAddress> queueToAddress(String queue, String address, AddressOptions options) {
         CallerContext caller = CallerContext.of(vertx);

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link #handler} settles each message itself. {@link #process} and the pipes settle it by the outcome of a
  * future. While the stream is paused or has no handler, the prefetched messages wait, and the server sends no more.
- * All handlers run on the context that opened the consumer. Safe for any thread.
+ * All handlers run on the context that opened the consumer, where each message has its own context locals.
+ * Safe for any thread.
  */
 public final class VertxConsumer implements ReadStream<VertxDelivery> {
     private static final long SETTLE_WAIT_MS = 5_000;
@@ -190,24 +191,30 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     private CompletableFuture<Void> closing(long waitMs) {
-        Consumer consumer = flow.consumer();
         if (ended.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
-        var settled = flow.stop().thenCompose(idle -> consumer.settlements().applied());
-        var unused = (waitMs == USUAL_WAIT
-                        ? consumer.patience()
-                                .begin(SETTLE_WAIT_MS, WaitTimer.Awaited.HANDLER)
-                                .limit(settled)
-                        : settled.orTimeout(waitMs, TimeUnit.MILLISECONDS))
-                .handle((done, late) -> late)
-                .thenCompose(waited -> consumer.beginClose());
+        var unused = drain(waitMs).thenCompose(waited -> flow.consumer().beginClose());
         // The end handlers are two tasks away.
         return ended.thenCompose(done -> owner.passed());
     }
 
+    /** Takes no further message, and waits for those in hand. Never fails. */
+    private CompletableFuture<Void> drain(long waitMs) {
+        Consumer consumer = flow.consumer();
+        var settled = flow.stop().thenCompose(idle -> consumer.settlements().applied());
+        return (waitMs == USUAL_WAIT
+                        ? consumer.patience()
+                                .begin(SETTLE_WAIT_MS, WaitTimer.Awaited.HANDLER)
+                                .limit(settled)
+                        : settled.orTimeout(waitMs, TimeUnit.MILLISECONDS))
+                .exceptionally(late -> null);
+    }
+
     OpenStreams.Closer closer() {
-        return new OpenStreams.Closer(() -> closing(closeWaitMs), ended);
+        // After it has drained, closing does not wait a second time.
+        return new OpenStreams.Closer(
+                () -> drain(closeWaitMs).thenRun(() -> closeWaitMs = 0), () -> closing(closeWaitMs), ended);
     }
 
     /** As {@link DeliveryFlow#limit}. */
@@ -216,8 +223,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     /** As {@link ConsumerChannel#stepAside}. */
-    void stepAside() {
-        flow.stepAside();
+    void stepAside(Handler<SluiceException> placeTaken) {
+        flow.stepAside(placeTaken);
     }
 
     void pipeClosed() {

@@ -5,6 +5,7 @@ import io.sluice.protocol.frame.Nack.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.ReplyException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -16,14 +17,16 @@ import org.jspecify.annotations.Nullable;
  * does. Safe for any thread.
  */
 public final class VertxDelivery implements VertxMessage {
+    private final CallerContext context;
     private final Vertx vertx;
     private final Delivery delivery;
     private final DeliveryFlow flow;
     private @Nullable String decision;
     private java.util.function.Consumer<Runnable> onReturn = Runnable::run;
 
-    VertxDelivery(Vertx vertx, Delivery delivery, DeliveryFlow flow) {
-        this.vertx = vertx;
+    VertxDelivery(CallerContext context, Delivery delivery, DeliveryFlow flow) {
+        this.context = context;
+        this.vertx = context.context().owner();
         this.delivery = delivery;
         this.flow = flow;
     }
@@ -96,12 +99,13 @@ public final class VertxDelivery implements VertxMessage {
     /**
      * Answers a request, at most once. This does not ack it.
      *
-     * @param body as for {@link VertxPublisher#write}
+     * @param body as for {@link VertxPublisher#write}; a {@link ReplyException} fails the request for its sender
      * @return completes when the client has taken the reply; fails if this message is no request
      */
     public Future<Void> reply(Object body) {
         return CallerContext.of(vertx).call(() -> {
-            delivery.reply(VertxBodies.encode(body));
+            delivery.reply(
+                    body instanceof ReplyException failure ? VertxFailures.encode(failure) : VertxBodies.encode(body));
             return CompletableFuture.<Void>completedFuture(null);
         });
     }
@@ -162,6 +166,11 @@ public final class VertxDelivery implements VertxMessage {
         decision = "released";
         flow.consumer().nack(delivery.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
         flow.settled(delivery);
+    }
+
+    /** The consumer's context, with the locals of this message. */
+    CallerContext context() {
+        return context;
     }
 
     Delivery delivery() {

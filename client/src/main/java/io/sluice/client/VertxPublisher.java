@@ -102,8 +102,9 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     }
 
     /**
-     * Publishes a request, and completes with the first reply. Fails as {@link Publisher#request} does. Later writes
-     * may overtake it. {@link #close} waits until it is stored, but not for its reply.
+     * Publishes a request, and completes with the first reply. Fails as {@link Publisher#request} does, and with a
+     * {@link io.vertx.core.eventbus.ReplyException} if the reply {@linkplain ReplyMessage#isFailure is a failure}.
+     * Later writes may overtake it. {@link #close} waits until it is stored, but not for its reply.
      */
     public Future<VertxMessage> request(T body, long timeoutMs) {
         return CallerContext.of(vertx).call(() -> {

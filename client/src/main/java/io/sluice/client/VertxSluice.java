@@ -21,8 +21,8 @@ public final class VertxSluice {
     }
 
     /**
-     * Connects without blocking. The client is closed when the calling verticle is undeployed, or else with Vert.x.
-     * The options' listener is called on the caller's context.
+     * Connects without blocking. The client is closed when the calling verticle is undeployed, or else with Vert.x,
+     * after its verticles have stopped. The options' listener is called on the caller's context.
      *
      * @return fails as {@link SluiceClient#connect} does
      */

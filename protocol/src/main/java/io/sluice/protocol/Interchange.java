@@ -21,6 +21,15 @@ public final class Interchange {
     public static final String CONTENT_ENCODING = "content-encoding";
     public static final String MESSAGE_ID = "message-id";
 
+    /** The text of a reply that is a failure of Vert.x's event bus. */
+    public static final String FAIL = "fail";
+
+    /** The number that the recipient gave that failure, or -1. */
+    public static final String FAIL_CODE = "fail-code";
+
+    /** Its type, as Vert.x names it: {@code TIMEOUT}, {@code NO_HANDLERS}, {@code ERROR}, or else the recipient's. */
+    public static final String FAIL_TYPE = "fail-type";
+
     /** Longer names stay in the origin section only. So do longer values, within {@link MessageBounds#NARROW}. */
     public static final int MAX_VALUE_BYTES = 1024;
 

@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Interchange;
 import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
 
@@ -94,9 +95,9 @@ final class AwaitedReplies {
     }
 
     void replied(long number, BridgeMessage reply) {
-        String failure = reply.headers().get(BridgeMessage.FAIL_HEADER);
+        String failure = reply.headers().get(Interchange.FAIL);
         if (failure != null) {
-            fail(number, BridgeFailure.ofRecipient(reply.headers().get(BridgeMessage.FAIL_CODE_HEADER), failure));
+            fail(number, BridgeFailure.ofReply(reply.headers(), failure));
             return;
         }
         Asked asked = open.remove(number);

@@ -3,7 +3,10 @@ package io.sluice.gatewayeventbus;
 import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Interchange;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,14 +69,17 @@ final class BridgeFailure extends RuntimeException {
         return new BridgeFailure("timeout", "TIMEOUT", -1, message);
     }
 
-    /** @param code as the handler gave it; -1 takes the place of one that is no number */
-    static BridgeFailure ofRecipient(@Nullable String code, String message) {
+    /** For a reply that is a failure. A code that is no number becomes -1, and an unknown type the recipient's. */
+    static BridgeFailure ofReply(Map<String, String> headers, String message) {
+        String code = headers.get(Interchange.FAIL_CODE);
         int number;
         try {
             number = code == null ? -1 : Integer.parseInt(code);
         } catch (NumberFormatException notANumber) {
             number = -1;
         }
-        return new BridgeFailure("recipient_failure", "RECIPIENT_FAILURE", number, message);
+        String given = headers.getOrDefault(Interchange.FAIL_TYPE, "");
+        String type = List.of("TIMEOUT", "NO_HANDLERS", "ERROR").contains(given) ? given : "RECIPIENT_FAILURE";
+        return new BridgeFailure(type.toLowerCase(Locale.ROOT), type, number, message);
     }
 }

@@ -30,10 +30,6 @@ record BridgeMessage(
     /** Marks a {@code send} to a topic. A selector can name it. */
     static final String SEND_HEADER = "eventbus_send";
 
-    /** Makes a reply a failure, and holds its text. */
-    static final String FAIL_HEADER = "fail";
-
-    static final String FAIL_CODE_HEADER = "fail-code";
     static final String REPLY_PREFIX = "reply:";
 
     private static final String KEY_HEADER = "key";

@@ -66,12 +66,12 @@ final class BridgeSends {
 
     private void reply(BridgeFrame frame, OwedReplies.Owed to, Outcome outcome) {
         if (frame.failureCode != null) {
-            frame.headers.put(BridgeMessage.FAIL_CODE_HEADER, frame.failureCode);
-            frame.headers.put(BridgeMessage.FAIL_HEADER, frame.message == null ? "" : frame.message);
+            frame.headers.put(Interchange.FAIL_CODE, frame.failureCode);
+            frame.headers.put(Interchange.FAIL, frame.message == null ? "" : frame.message);
         }
         // A stack trace must not make a failure too large for a header.
         String failure = frame.headers.computeIfPresent(
-                BridgeMessage.FAIL_HEADER,
+                Interchange.FAIL,
                 (name, text) -> text.substring(0, Math.min(text.length(), Interchange.MAX_VALUE_BYTES)));
         if (to.correlationId() != null) {
             frame.headers.putIfAbsent(Interchange.CORRELATION_ID, to.correlationId());

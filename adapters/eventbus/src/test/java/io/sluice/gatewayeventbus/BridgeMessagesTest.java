@@ -234,6 +234,17 @@ final class BridgeMessagesTest {
                 .isEqualTo("2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"TIMEOUT", "NO_HANDLERS", "ERROR", "unknown"})
+    void failureKeepsItsType(String type) {
+        RigBridgeClient handler = client().register(JOBS, ACK);
+        RigBridgeClient asker = client().send(JOBS, "'replyAddress':'r'");
+        handler.reply(handler.one(), "'headers':{'fail':'why','fail-code':-1,'fail-type':'" + type + "'}");
+        assertThat(asker.one().getMap())
+                .containsEntry("failureType", type.equals("unknown") ? "RECIPIENT_FAILURE" : type)
+                .containsEntry("message", "why");
+    }
+
     @Test
     void failedMessageIsNotOvertakenWithinItsKey() {
         rig.admin.makeQueue("g/q", Map.of("orderByKey", true));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.sluice.client.Delivery;
 import io.sluice.client.SluiceClient;
+import io.sluice.client.SluiceException;
 import io.sluice.spring.SluiceAutoConfiguration;
 import io.sluice.spring.SluiceErrorHandler;
 import io.sluice.spring.SluiceListener;
@@ -118,6 +119,23 @@ class ListenersIT {
         assertEquals(20, template.request("g/in", new Order(2, null), Integer.class));
         template.convertAndSend("g/in", new Order(3, null));
         assertEquals("30", nextOut());
+    }
+
+    @Test
+    void aReplyThatIsAFailureIsThrown() {
+        SluiceTemplate template = start(new Object() {
+            @SluiceListener("g/in")
+            public Message<String> price(String order) {
+                return MessageBuilder.withPayload("null")
+                        .setHeader("fail", "no such order")
+                        .setHeader("fail-code", 404)
+                        .build();
+            }
+        });
+        assertEquals(
+                "the request to g/in failed with code 404: no such order",
+                assertThrows(SluiceException.class, () -> template.request("g/in", "7", Integer.class))
+                        .reason());
     }
 
     @Test

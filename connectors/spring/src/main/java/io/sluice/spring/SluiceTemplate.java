@@ -7,6 +7,7 @@ import io.sluice.client.ReplyMessage;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.QueueAddress;
 import java.time.Duration;
@@ -75,7 +76,8 @@ public final class SluiceTemplate {
      *
      * @return null if JSON is expected, and the reply is empty
      * @throws PublishRejectedException if the request is rejected
-     * @throws SluiceException {@code UNAVAILABLE} if no reply comes; the request may still be handled
+     * @throws SluiceException {@code UNAVAILABLE} if no reply comes; the request may still be handled.
+     *     {@code INTERNAL} if the reply {@linkplain ReplyMessage#isFailure is a failure}
      */
     public <T> @Nullable T request(String queue, Object body, Class<T> replyType) {
         QueueAddress address = QueueAddress.of(queue);
@@ -93,7 +95,15 @@ public final class SluiceTemplate {
                     "no reply from " + queue + " within " + timeout.toMillis()
                             + " ms: start a listener, or raise sluice.send-timeout");
         }
-        return replyType.cast(bodies.read(replies.get(0).body(), replyType));
+        ReplyMessage reply = replies.get(0);
+        if (reply.isFailure()) {
+            throw new SluiceException(
+                    ErrorCode.INTERNAL,
+                    "the request to " + queue + " failed with code "
+                            + reply.headers().get(Interchange.FAIL_CODE) + ": "
+                            + reply.headers().get(Interchange.FAIL));
+        }
+        return replyType.cast(bodies.read(reply.body(), replyType));
     }
 
     /** Blocks only to open a group, and while too many messages are unconfirmed. */

@@ -14,23 +14,45 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VertxLifetime {
     private final CloseFuture end;
+    /** Null for a verticle. */
+    private final @Nullable CloseFuture beforeVerticles;
 
-    private VertxLifetime(CloseFuture end) {
+    private VertxLifetime(CloseFuture end, @Nullable CloseFuture beforeVerticles) {
         this.end = end;
+        this.beforeVerticles = beforeVerticles;
     }
 
     public static VertxLifetime of(Context context) {
-        return new VertxLifetime(((ContextInternal) context).closeFuture());
+        ContextInternal internal = (ContextInternal) context;
+        if (internal.closeFuture() != internal.owner().closeFuture()) {
+            return new VertxLifetime(internal.closeFuture(), null);
+        }
+        VertxShutdown shutdown = VertxShutdown.of(internal.owner());
+        return new VertxLifetime(shutdown.afterVerticles, shutdown.beforeVerticles);
     }
 
     /**
      * Has Vert.x call the hook at the end, and wait for its future. Vert.x calls all hooks at once, in any order.
+     * Its own life ends after that of its verticles.
      *
      * @return removes the hook; null if the end has begun already
      */
     public @Nullable Runnable atEnd(Supplier<Future<Void>> hook) {
+        return add(end, hook);
+    }
+
+    /**
+     * In the life of Vert.x itself, has it call the hook when it begins to close. Verticles stop after the hook.
+     *
+     * @return removes the hook; null for a verticle, or if Vert.x is closing already
+     */
+    public @Nullable Runnable beforeVerticlesStop(Supplier<Future<Void>> hook) {
+        return beforeVerticles == null ? null : add(beforeVerticles, hook);
+    }
+
+    private static @Nullable Runnable add(CloseFuture hooks, Supplier<Future<Void>> hook) {
         Closeable closeable = done -> hook.get().onComplete(done);
-        return end.add(closeable) ? () -> end.remove(closeable) : null;
+        return hooks.add(closeable) ? () -> hooks.remove(closeable) : null;
     }
 
     @Override

@@ -33,6 +33,16 @@ public final class VertxRuntime {
         return ((ContextInternal) context).unwrap();
     }
 
+    /** A context for a single message: it has the threads and the life of the given one, but locals of its own. */
+    public static Context duplicate(Context context) {
+        return ((ContextInternal) context).duplicate();
+    }
+
+    /** Runs the task at once, with that context as the current one. The caller must be on the context's thread. */
+    public static void dispatch(Context context, Runnable task) {
+        ((ContextInternal) context).dispatch(task);
+    }
+
     /** A promise whose listeners run on the context. */
     public static <T> Promise<T> promise(Context context) {
         return ((ContextInternal) context).promise();

@@ -6,10 +6,12 @@ import static io.sluice.testkit.VertxRig.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.client.AddressOptions;
+import io.sluice.client.ConsumerOptions;
 import io.sluice.client.DurableAddress;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.VertxConsumer;
 import io.sluice.client.VertxSluice;
+import io.sluice.local.LocalCluster;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.vertx.core.Future;
@@ -20,6 +22,7 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -165,21 +168,48 @@ final class VertxAddressIT {
     }
 
     @Test
-    void anAddressThatLostAnExclusivePlaceWaitsForIt() throws Exception {
+    void anAddressThatLostAnExclusivePlaceSaysSoAndWaitsForIt() throws Exception {
         rig.tenant.createQueue("g/one", "{\"consumerMode\": \"exclusive\"}");
-        await(rig.client.queueToAddress("g/one", "late"));
+        BlockingQueue<Throwable> told = new LinkedBlockingQueue<>();
+        await(rig.client.queueToAddress("g/one", "late")).exceptionHandler(told::add);
         rig.publish("g/one", List.of("0"));
-        VertxConsumer other = null;
-        for (long startNs = System.nanoTime(); other == null; await(rig.vertx.timer(20))) {
-            assertThat(System.nanoTime() - startNs).as("the wait for the place").isLessThan(60_000_000_000L);
-            other = await(rig.client.consumer("g/one").otherwiseEmpty());
-        }
+        VertxConsumer other = takePlace("g/one", ConsumerOptions.DEFAULT);
         BlockingQueue<String> got = replyAt("late");
-        // Long enough for the address to be refused, as a rule.
+        assertThat(next(told)).hasMessageContainingAll("ALREADY_EXISTS", "g/one waits for its place", "exclusive");
+        // Long enough for the address to be refused again, as a rule.
         await(rig.vertx.timer(400));
         await(other.close());
         assertThat(next(got)).isEqualTo("0");
+        assertThat(told).isEmpty();
         assertThat(rig.reported).isEmpty();
+    }
+
+    @Test
+    void anAddressWhoseSubscriptionGotAnotherFilterEnds(LocalCluster cluster) throws Exception {
+        String topic = "{\"form\": \"topic\", \"consumerMode\": \"exclusive\", \"subscriptions\": {\"%s\": \"%s\"}}";
+        rig.tenant.createQueue("g/news", topic.formatted("some", "a.*"));
+        ConsumerOptions some = ConsumerOptions.DEFAULT.withSubscription("some").withFilter("a.*");
+        await(rig.client.queueToAddress("g/news", "late", AddressOptions.DEFAULT.withConsumer(some)));
+        rig.publish("g/news", List.of(Message.of("0").withKey("a.0")));
+        takePlace("g/news", some);
+        // On the only event loop, so that the address does not subscribe between these steps.
+        Promise<Void> changed = Promise.promise();
+        rig.vertx.runOnContext(now -> {
+            try {
+                rig.tenant.createQueue("g/news", topic.formatted("other", "#"));
+                cluster.node(0)
+                        .admin(
+                                "DELETE",
+                                "/v1/tenants/" + rig.tenant.name() + "/groups/g/queues/news/subscriptions/some",
+                                "");
+                rig.tenant.createQueue("g/news", topic.formatted("some", "a.#"));
+                changed.complete();
+            } catch (IOException e) {
+                changed.fail(e);
+            }
+        });
+        await(changed.future());
+        assertThat(next(rig.reported)).hasMessageStartingWith("ALREADY_EXISTS: subscription some has");
     }
 
     @Test
@@ -193,6 +223,16 @@ final class VertxAddressIT {
             next(attempts);
         }
         assertThat(next(replyAt("late"))).isEqualTo("0");
+    }
+
+    /** Subscribes as soon as the exclusive place is free. */
+    private VertxConsumer takePlace(String queue, ConsumerOptions options) throws Exception {
+        VertxConsumer other = null;
+        for (long startNs = System.nanoTime(); other == null; await(rig.vertx.timer(20))) {
+            assertThat(System.nanoTime() - startNs).as("the wait for the place").isLessThan(60_000_000_000L);
+            other = await(rig.client.consumer(queue, options).otherwiseEmpty());
+        }
+        return other.exceptionHandler(endsWithItsSubscription -> {});
     }
 
     /** The addresses of what is sent on the event bus from now on. */

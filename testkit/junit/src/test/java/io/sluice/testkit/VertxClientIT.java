@@ -18,6 +18,7 @@ import io.sluice.client.VertxPublisher;
 import io.sluice.client.VertxSluice;
 import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Message;
+import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -79,7 +80,7 @@ final class VertxClientIT {
         BlockingQueue<String> acked = new LinkedBlockingQueue<>();
         String id = deploy(model, context -> {
             Runnable check = () -> {
-                assertThat(Vertx.currentContext()).isSameAs(context);
+                assertThat(VertxRuntime.rootOf(Vertx.currentContext())).isSameAs(context);
                 assertThat(Context.isOnEventLoopThread()).isEqualTo(model == ThreadingModel.EVENT_LOOP);
             };
             return rig.connect()

@@ -1,0 +1,51 @@
+package io.sluice.client;
+
+import io.sluice.protocol.Interchange;
+import io.sluice.protocol.Message;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the failures of the event bus into replies and back, with the headers of the event-bus bridge. Stateless. */
+final class VertxFailures {
+    private static final int NO_CODE = -1;
+
+    private VertxFailures() {}
+
+    /** A failure that is none of the event bus has the type {@code ERROR}. */
+    static Message encode(Throwable failure) {
+        ReplyException known = failure instanceof ReplyException reply
+                ? reply
+                : new ReplyException(ReplyFailure.ERROR, NO_CODE, failure.getMessage());
+        String text = Objects.requireNonNullElse(known.getMessage(), "");
+        return VertxBodies.encode(null)
+                // A stack trace must not make the failure too large for a header.
+                .withHeader(Interchange.FAIL, text.substring(0, Math.min(text.length(), Interchange.MAX_VALUE_BYTES)))
+                .withHeader(Interchange.FAIL_CODE, Integer.toString(known.failureCode()))
+                .withHeader(Interchange.FAIL_TYPE, known.failureType().name());
+    }
+
+    /** Null unless the reply is a failure. */
+    static @Nullable ReplyException failureOf(ReplyMessage reply) {
+        if (!reply.isFailure()) {
+            return null;
+        }
+        Map<String, String> headers = reply.headers();
+        ReplyFailure type = Arrays.stream(ReplyFailure.values())
+                .filter(each -> each.name().equals(headers.get(Interchange.FAIL_TYPE)))
+                .findFirst()
+                .orElse(ReplyFailure.RECIPIENT_FAILURE);
+        return new ReplyException(type, code(headers.get(Interchange.FAIL_CODE)), headers.get(Interchange.FAIL));
+    }
+
+    private static int code(@Nullable String text) {
+        try {
+            return text == null ? NO_CODE : Integer.parseInt(text);
+        } catch (NumberFormatException notANumber) {
+            return NO_CODE;
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.sluice.testkit;
+
+import static io.sluice.testkit.VertxRig.await;
+import static io.sluice.testkit.VertxRig.failure;
+import static io.sluice.testkit.VertxRig.next;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.client.AddressOptions;
+import io.sluice.client.DurableAddress;
+import io.sluice.client.VertxMessage;
+import io.sluice.client.VertxPublisher;
+import io.sluice.client.VertxSluice;
+import io.sluice.protocol.Message;
+import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** What the sender of a request hears from a service behind {@code queueToAddress}. */
+@ExtendWith(SluiceExtension.class)
+final class VertxRepliesIT {
+    private static final long TIMEOUT_MS = 50_000;
+
+    private VertxRig rig;
+    private VertxPublisher<Object> asking;
+
+    @BeforeEach
+    void connect(Tenant tenant) throws Exception {
+        rig = new VertxRig(tenant);
+        asking = await(rig.client.publisher("g/in"));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        rig.close();
+    }
+
+    private void serve(Handler<io.vertx.core.eventbus.Message<Object>> service) throws Exception {
+        rig.vertx.eventBus().consumer("service", service);
+        await(rig.client.queueToAddress("g/in", "service"));
+    }
+
+    private ReplyException fails(Object request, ReplyFailure type) throws Exception {
+        Throwable failure = failure(asking.request(request, TIMEOUT_MS));
+        assertThat(failure).isInstanceOf(ReplyException.class);
+        assertThat(((ReplyException) failure).failureType()).isEqualTo(type);
+        return (ReplyException) failure;
+    }
+
+    @Test
+    void eachTypeOfBodyArrives() throws Exception {
+        JsonObject object = JsonObject.of("a", 1);
+        Buffer bytes = Buffer.buffer(new byte[] {-1});
+        List<Object> sent = Arrays.asList(
+                null,
+                "",
+                object,
+                JsonArray.of(1),
+                bytes,
+                bytes.getBytes(),
+                'c',
+                true,
+                (byte) 1,
+                (short) 2,
+                1L << 40,
+                .5f);
+        serve(request -> request.reply(sent.get((Integer) request.body())));
+        List<Object> got = new ArrayList<>();
+        while (got.size() < sent.size()) {
+            got.add(await(asking.request(got.size(), TIMEOUT_MS)).body());
+        }
+        assertThat(got).containsExactly(null, "", object, JsonArray.of(1), bytes, bytes, "c", true, 1, 2, 1L << 40, .5);
+    }
+
+    @Test
+    void headersKeyAndCorrelationIdArrive() throws Exception {
+        serve(request -> request.reply(
+                "done", new DeliveryOptions().addHeader("region", "eu").addHeader(DurableAddress.KEY, "k")));
+        VertxMessage reply =
+                await(asking.request(VertxSluice.message("order").withHeader("correlation-id", "17"), TIMEOUT_MS));
+        assertThat(reply.key()).isEqualTo("k");
+        assertThat(reply.headers()).containsEntry("region", "eu").containsEntry("correlation-id", "17");
+    }
+
+    @Test
+    void aFailureArrivesWithItsCodeAndFailsItsMessage() throws Exception {
+        serve(request -> request.fail(404, request.body().equals("silent") ? null : "€".repeat(20_000)));
+        ReplyException failure = fails("wordy", ReplyFailure.RECIPIENT_FAILURE);
+        assertThat(failure.failureCode()).isEqualTo(404);
+        assertThat(failure).hasMessage("€".repeat(1_024));
+        assertThat(fails("silent", ReplyFailure.RECIPIENT_FAILURE)).hasMessage("");
+        assertThat(rig.texts("g/out", 2)).containsExactly("wordy", "silent");
+    }
+
+    @Test
+    void aTimeoutArrives() throws Exception {
+        rig.vertx.eventBus().consumer("service", request -> {});
+        await(rig.client.queueToAddress("g/in", "service", AddressOptions.DEFAULT.withTimeoutMs(50)));
+        assertThat(fails("order", ReplyFailure.TIMEOUT)).hasMessageContaining("50(ms)");
+    }
+
+    @Test
+    void aMissingHandlerArrivesAndTheRequestStaysInItsQueue() throws Exception {
+        await(rig.client.queueToAddress("g/in", "service"));
+        assertThat(fails("order", ReplyFailure.NO_HANDLERS)).hasMessageContaining("service");
+        assertThat(rig.texts("g/in", 1)).containsExactly("order");
+    }
+
+    @Test
+    void anInstanceWithoutAHandlerLeavesTheAnswerToAnother() throws Exception {
+        rig.tenant.createQueue("g/one", "{\"consumerMode\": \"single\"}");
+        await(rig.client.queueToAddress("g/one", "nobody"));
+        rig.vertx.eventBus().consumer("service", request -> request.reply("done"));
+        await(rig.client.queueToAddress("g/one", "service"));
+        VertxPublisher<String> one = await(rig.client.publisher("g/one"));
+        assertThat(await(one.request("order", TIMEOUT_MS)).body()).isEqualTo("done");
+    }
+
+    @Test
+    void whatCannotBeConvertedOrSentArrivesAsAnError() throws Exception {
+        serve(request -> request.reply(request.body().equals("large") ? new byte[32 << 20] : Duration.ZERO));
+        assertThat(fails("large", ReplyFailure.ERROR)).hasMessageContaining("TOO_LARGE");
+        assertThat(next(rig.reported)).hasMessageContaining("TOO_LARGE");
+        assertThat(fails("odd", ReplyFailure.ERROR)).hasMessageContaining("java.time.Duration");
+        fails(Message.of("{").withHeader("content-type", "application/json"), ReplyFailure.ERROR);
+        assertThat(rig.rest("g/out", 1)).as("the service has done the others").containsExactly("{");
+    }
+
+    @Test
+    void aConsumerFailsARequestByReplyingWithAnException() throws Exception {
+        await(rig.client.consumer("g/in"))
+                .process(request -> request.reply(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 7, "no")));
+        assertThat(fails("order", ReplyFailure.RECIPIENT_FAILURE).failureCode()).isEqualTo(7);
+    }
+}
