@@ -42,6 +42,9 @@
     <module>connectors/connect</module>
     <module>connectors/jet</module>
     <module>connectors/spring</module>
+    <module>shaded/client</module>
+    <module>shaded/spring</module>
+    <module>shaded/testkit</module>
     <module>verification/nodes</module>
     <module>verification/benchmark</module>
     <module>verification/simulation</module>
@@ -225,6 +228,10 @@
     <build.folder>target</build.folder>
     <dist.skip>true</dist.skip>
     <dist.classpath>false</dist.classpath>
+
+    <!-- Whether and when the jar of shaded/client is made again. -->
+    <shaded.rebuild>true</shaded.rebuild>
+    <shaded.phase>package</shaded.phase>
 
     <!-- A fixed heap: touching fresh memory is slow, and a test that needs more should say so. -->
     <test.heap>512m</test.heap>
@@ -1131,6 +1138,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.2.0</version>
           <configuration>
@@ -1391,6 +1403,8 @@
         <mdep.skip>true</mdep.skip>
         <enforcer.skip>true</enforcer.skip>
         <exec.skip>true</exec.skip>
+        <shaded.rebuild>false</shaded.rebuild>
+        <shaded.phase>none</shaded.phase>
         <unit.includes>none</unit.includes>
         <unit.excludes>none</unit.excludes>
         <it.includes>none</it.includes>

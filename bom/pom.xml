@@ -74,6 +74,22 @@
         <artifactId>sluice-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <!-- A project that needs these keeps its own Netty and Vert.x only if it imports their BOM first. -->
+      <dependency>
+        <groupId>io.sluice</groupId>
+        <artifactId>sluice-client-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sluice</groupId>
+        <artifactId>sluice-testkit-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sluice</groupId>
+        <artifactId>sluice-spring-boot-starter-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 </project>

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs the clients and the Spring starter outside the checkout, as the manual says, and runs a worker with each.
 # Also builds and tests a copy of the Vert.x example, with the test kit that the build has left.
+# Runs Quarkus 3, Vert.x 4 and Spring Boot 3 with the shaded artifacts. The plain client must refuse their libraries.
 # Usage: run.sh [FOLDER]
 # The folder has the jars of a node. The default is the one that `./mvnw verify` leaves.
 # Needs npm, curl, and Debian's python3-venv, python3-setuptools, python3-wheel and python3-websockets.
@@ -54,7 +55,7 @@ field() { grep -m1 -oP "\"$1\" *: *\"\\K[^\"]+"; }
 
 install_clients() {
   rm -rf "$REPOSITORY/io/sluice"
-  (cd "$SOURCE" && maven install -Dquick -Ppublish -pl connectors/spring -am)
+  (cd "$SOURCE" && maven install -Dquick -Ppublish -pl shaded/spring -am)
   cp "$SOURCE"/build/installed/{pom.xml,*.java} "$SOURCE"/clients/*/examples/* .
   local kind
   for kind in java spring; do
@@ -72,16 +73,79 @@ install_clients() {
 }
 
 # Building the test kit again would compile the whole node.
-test_vertx_example() {
+install_test_kit() {
   local version kit
   version=$(element version bom/pom.xml)
   kit=$REPOSITORY/io/sluice/sluice-testkit/$version/sluice-testkit-$version
   mkdir -p "$(dirname "$kit")"
   cp "$KIT/sluice-testkit-$version.jar" "$kit.jar"
   cp "$SOURCE/testkit/junit/pom.xml" "$kit.pom"
+  (cd "$SOURCE" && maven install -Dquick -Ppublish -pl shaded/testkit)
+}
+
+test_vertx_example() {
   cp -R "$SOURCE/testkit/vertx-example" .
   maven -f vertx-example/pom.xml verify >"$WORK/vertx.log" 2>&1
   grep -q '<completed>[1-9]' vertx-example/target/failsafe-reports/failsafe-summary.xml
+}
+
+# Whatever lies outside our packages could hide a class or a file of the application, or be hidden by it.
+check_shaded_jar() {
+  local version jar
+  version=$(element version bom/pom.xml)
+  jar=$REPOSITORY/io/sluice/sluice-client-shaded/$version/sluice-client-shaded-$version
+  jar tf "$jar.jar" >shaded.txt
+  local own='io/sluice/|META-INF/(maven/|services/io\.sluice\.|MANIFEST|NOTICE$|THIRD-PARTY|[^/]*LICENSE$)'
+  if grep -vE "/$|^($own|META-INF/services/reactor\.blockhound\.)" shaded.txt || grep -E '\.(so|dll|dylib)$' shaded.txt
+  then
+    echo 'the shaded client must not have these files' >&2 && return 1
+  fi
+  grep -qx META-INF/LICENSE shaded.txt
+  grep -qx META-INF/NOTICE shaded.txt
+  jar tf "$jar-sources.jar" | grep -c io/sluice/client/SluiceClient.java >/dev/null
+  jar tf "$jar-javadoc.jar" | grep -c io/sluice/client/SluiceClient.html >/dev/null
+}
+
+# The application with Vert.x 4 is a test, on the shaded test kit.
+build_shaded_applications() {
+  cp -R "$SOURCE/build/installed/shaded" .
+  maven -f shaded/pom.xml package "-Dsluice.version=$(element version bom/pom.xml)" -Dquarkus.analytics.disabled \
+    >"$WORK/shaded.log" 2>&1
+  grep -q 'Tests run: [1-9]' shaded/vertx4/target/surefire-reports/*.txt
+}
+
+# is_refused APPLICATION JARS TEXT runs the plain client with those jars of the application, which it must refuse.
+is_refused() {
+  local old log=$WORK/refused.log
+  old=$(tr : '\n' <"shaded/$1/target/class.path" | grep -E "$2" | paste -sd:)
+  timeout 120 "${JAVA[@]}" -cp ".:$old:$(<without-netty.path)" Worker orders/java >"$log" 2>&1 || true
+  grep -q "needs $3, but .* io.sluice:sluice-client-shaded" "$log"
+}
+
+check_refusals() {
+  tr : '\n' <java.path | grep -v /io/netty/ | paste -sd: >without-netty.path
+  is_refused vertx4 '/io/(vertx|netty)/' 'Vert.x 5'
+  is_refused webflux /io/netty/ 'Netty 4.2'
+}
+
+# post APPLICATION PATTERN ORDER posts the order to the port that follows the pattern in the application's log.
+post() {
+  local port
+  await "$1" "$2"
+  port=$(grep -m1 -oP "\Q$2\E\K\d+" "$WORK/$1.log")
+  [ "$(curl -fsS -m 120 "http://127.0.0.1:$port/orders" -H 'Content-Type: application/json' -d "$3")" = stored ]
+}
+
+run_shaded_applications() {
+  start quarkus "${JAVA[@]}" -jar shaded/quarkus/target/quarkus-app/quarkus-run.jar
+  start webflux "${JAVA[@]}" -cp "shaded/webflux/target/classes:$(<shaded/webflux/target/class.path)" \
+    com.example.WebFluxOrders
+  post quarkus 'Listening on: http://127.0.0.1:' '{"id":4712}'
+  post webflux 'Netty started on port ' '{"order_id":4713}'
+  await quarkus 'handling {"id":4712}'
+  await webflux 'handling {"order_id":4713} as Order[orderId=4713]'
+  # A relocated class that meets a setting or a service of the application's own Vert.x only logs that.
+  ! grep -F io.sluice.shaded "$WORK"/{quarkus,webflux}.log || return 1
 }
 
 start_node() {
@@ -92,7 +156,8 @@ start_node() {
   http=$(field http <<<"$ready")
   key=$(curl -fsS -X PUT "$http/v1/tenants/acme" -H "Authorization: Bearer $(<"$WORK/data/admin.token")" \
     -H 'Content-Type: application/json' -d '{"groups": [{"name": "orders", "queues":
-      [{"name": "node"}, {"name": "python"}, {"name": "spring"}, {"name": "java"}]}],
+      [{"name": "node"}, {"name": "python"}, {"name": "spring"}, {"name": "java"}, {"name": "quarkus"},
+       {"name": "webflux"}]}],
       "keys": [{"name": "app", "permissions": ["publish:orders/*", "consume:orders/*"]}]}' | field key)
   SLUICE_URL="sluice://acme:$key@$(field tcp <<<"$ready")?http=${http##*:}"
   export SLUICE_URL
@@ -117,7 +182,12 @@ mkdir "$SOURCE" "$WORK/application"
 git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$SOURCE"
 cd "$WORK/application"
 install_clients
+install_test_kit
 test_vertx_example
+check_shaded_jar
+build_shaded_applications
 start_node
 run_workers
-echo 'the installed clients for Java, Vert.x, Spring, Node.js and Python work'
+run_shaded_applications
+check_refusals
+echo 'the installed clients for Java, Vert.x, Spring, Quarkus, Node.js and Python work'

@@ -21,7 +21,7 @@
     <build.start>${maven.build.timestamp}</build.start>
   </properties>
 
-  <!-- Only for the order: these and what they depend on are all modules of Sluice. -->
+  <!-- Only for the order: these and what they depend on are all modules that have tests. -->
   <dependencies>
     <dependency>
       <groupId>io.sluice</groupId>

@@ -133,6 +133,15 @@ final class LayeringTest {
     }
 
     @Test
+    void theTestKitAndTheStarterAlsoRunOnTheShadedClient() {
+        Ours.obey(noClasses()
+                .that()
+                .resideInAnyPackage("io.sluice.testkit", "io.sluice.spring")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.vertx..", "io.netty..", "net.jpountz..")));
+    }
+
+    @Test
     void onlyAppAndJetNameHazelcast() {
         Ours.obey(noClasses()
                 .that()

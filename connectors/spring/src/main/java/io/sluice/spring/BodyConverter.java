@@ -12,20 +12,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.util.function.SingletonSupplier;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Turns objects into messages and back. Texts and bytes stay as they are; the rest is JSON. Safe for any thread. */
 final class BodyConverter {
-    private final Supplier<JsonMapper> mapper;
+    private final Supplier<JsonMapping> json;
 
     BodyConverter() {
-        this.mapper = JsonMapper::shared;
+        this.json = SingletonSupplier.of(JsonMapping::byDefault);
     }
 
     /** Uses the application's mapper if it has one. */
     BodyConverter(BeanFactory beans) {
-        this.mapper = SingletonSupplier.of(
-                () -> beans.getBeanProvider(JsonMapper.class).getIfUnique(JsonMapper::shared));
+        this.json = SingletonSupplier.of(() -> JsonMapping.of(beans));
     }
 
     /** An empty body, such as a deletion in a state queue, is read as JSON's null. */
@@ -36,9 +34,7 @@ final class BodyConverter {
         } else if (type.equals(String.class)) {
             return new String(body, UTF_8);
         }
-        return body.length == 0
-                ? null
-                : mapper.get().readValue(body, mapper.get().constructType(type));
+        return body.length == 0 ? null : json.get().read(body, type);
     }
 
     Message write(Object value) {
@@ -51,7 +47,7 @@ final class BodyConverter {
         } else if (value instanceof byte[] bytes) {
             return Message.of(bytes);
         }
-        return Message.of(mapper.get().writeValueAsBytes(value)).withHeader("content-type", "application/json");
+        return Message.of(json.get().write(value)).withHeader("content-type", "application/json");
     }
 
     /** Spring gives each of its messages an id and a timestamp, which mean nothing outside this JVM. */

@@ -4,20 +4,23 @@ import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A tenant for tests, without limits, and a key that may publish to and consume from all its queues. */
 @SuppressWarnings("deprecation") // JUnit 5 closes only CloseableResource, JUnit 6 wants AutoCloseable.
 public final class Tenant implements ExtensionContext.Store.CloseableResource, AutoCloseable {
+    /** The test kit uses no JSON library, since it runs on the plain and on the shaded client. */
+    private static final Pattern KEY = Pattern.compile("\"key\"\\s*:\\s*\"([^\"]+)\"");
+
     private final LocalCluster cluster;
     private final String name;
     private final String key;
@@ -32,12 +35,17 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
 
     /** Makes one by a request to the operator's interface. The caller closes it. */
     public static Tenant make(LocalCluster cluster, String name) throws IOException {
-        JsonObject everything =
-                new JsonObject().put("name", "test").put("permissions", JsonArray.of("publish:*/*", "consume:*/*"));
-        JsonObject tenant = new JsonObject().put("plan", "unlimited").put("keys", JsonArray.of(everything));
-        JsonObject answer = new JsonObject(cluster.node(0).admin("PUT", "/v1/tenants/" + name, tenant.encode()));
-        return new Tenant(
-                cluster, name, answer.getJsonArray("keys").getJsonObject(0).getString("key"));
+        String tenant = """
+                {"plan": "unlimited", "keys": [{"name": "test", "permissions": ["publish:*/*", "consume:*/*"]}]}""";
+        return new Tenant(cluster, name, keyIn(cluster.node(0).admin("PUT", "/v1/tenants/" + name, tenant)));
+    }
+
+    private static String keyIn(String response) throws IOException {
+        Matcher found = KEY.matcher(response);
+        if (!found.find()) {
+            throw new IOException("the node made no new key, since the tenant has it already: choose another name");
+        }
+        return found.group(1);
     }
 
     public String name() {
@@ -56,10 +64,9 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
     /** A second key, which may also make and delete queues, as clients of AMQP, MQTT and Kafka do. */
     public synchronized String managingKey() throws IOException {
         if (managingKey.isEmpty()) {
-            JsonObject wanted = JsonObject.of(
-                    "name", "managing", "permissions", JsonArray.of("publish:*/*", "consume:*/*", "manage:*/*"));
-            managingKey = new JsonObject(node().admin("POST", "/v1/tenants/" + name + "/keys", wanted.encode()))
-                    .getString("key");
+            String wanted = """
+                    {"name": "managing", "permissions": ["publish:*/*", "consume:*/*", "manage:*/*"]}""";
+            managingKey = keyIn(node().admin("POST", "/v1/tenants/" + name + "/keys", wanted));
         }
         return managingKey;
     }
@@ -113,9 +120,14 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
         if (path.length < 2) {
             throw new IllegalArgumentException("a queue is named group/queue, for example orders/" + queue);
         }
-        JsonObject definition = new JsonObject(options).put("name", path[1]);
-        JsonObject group = new JsonObject().put("queues", JsonArray.of(definition));
-        node().admin("PUT", "/v1/tenants/" + name + "/groups/" + path[0], group.encode());
+        String object = options.strip();
+        if (!object.startsWith("{") || !object.endsWith("}")) {
+            throw new IllegalArgumentException("options: must be a JSON object, are " + options);
+        }
+        String fields = object.substring(1, object.length() - 1);
+        String group = "{\"queues\": [{%s\"name\": \"%s\"}]}"
+                .formatted(fields.isBlank() ? "" : fields + ", ", path[1].replaceAll("[\"\\\\]", "\\\\$0"));
+        node().admin("PUT", "/v1/tenants/" + name + "/groups/" + path[0], group);
     }
 
     /** A test may have killed the others. */
