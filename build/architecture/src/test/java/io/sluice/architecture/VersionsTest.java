@@ -45,6 +45,7 @@ final class VersionsTest {
                 "deploy/helm/Chart.yaml; ^(?:version|appVersion): (.+)",
                 "README.md; sluice-(\\d.*)\\.tar",
                 "docs/operations/install.md; sluice[-:](\\d+\\.\\d+\\.\\d+)",
+                "docs/protocols/shaded.md; <version>([^<]+)",
                 "docs/protocols/clients.md; " + OF_ARTIFACT
             })
     void aFileHasTheVersion(String file, String pattern) throws IOException {
