@@ -114,18 +114,18 @@ build_shaded_applications() {
   grep -q 'Tests run: [1-9]' shaded/vertx4/target/surefire-reports/*.txt
 }
 
-# is_refused APPLICATION JARS TEXT runs the plain client with those jars of the application, which it must refuse.
+# is_refused APPLICATION JARS TEXT runs the plain client behind those jars of the application, which it must refuse.
 is_refused() {
   local old log=$WORK/refused.log
   old=$(tr : '\n' <"shaded/$1/target/class.path" | grep -E "$2" | paste -sd:)
-  timeout 120 "${JAVA[@]}" -cp ".:$old:$(<without-netty.path)" Worker orders/java >"$log" 2>&1 || true
+  timeout 120 "${JAVA[@]}" -cp ".:$old:$(<java.path)" Worker orders/java >"$log" 2>&1 || true
   grep -q "needs $3, but .* io.sluice:sluice-client-shaded" "$log"
 }
 
 check_refusals() {
-  tr : '\n' <java.path | grep -v /io/netty/ | paste -sd: >without-netty.path
   is_refused vertx4 '/io/(vertx|netty)/' 'Vert.x 5'
   is_refused webflux /io/netty/ 'Netty 4.2'
+  is_refused webflux /netty-transport/ 'Netty 4.2'
 }
 
 # post APPLICATION PATTERN ORDER posts the order to the port that follows the pattern in the application's log.

@@ -1,6 +1,7 @@
 package io.sluice.vertxaccess;
 
 import java.net.URL;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Checks which Vert.x and Netty are on the class path. It names no type of theirs, so it loads beside any. */
@@ -11,12 +12,33 @@ public final class VertxVersion {
     public static void require() {
         refuse("Vert.x 5", "Vert.x 4 or older", find("/io/vertx/core/impl/ContextInternal.class"));
         // A build may choose the version of each jar of Netty by itself.
-        if (find("/io/netty/channel/IoHandler.class") == null) {
-            refuse("Netty 4.2", "Netty 4.1 or older", find("/io/netty/channel/Channel.class"));
+        requireNetty("io.netty.util.concurrent.EventExecutor", "ThreadAwareExecutor");
+        requireNetty("io.netty.channel.nio.NioEventLoopGroup", "IoEventLoopGroup");
+    }
+
+    /**
+     * Looks at the class that is loaded, since an old jar may hide a new one.
+     *
+     * @param newInterface the simple name of an interface that the class has since Netty 4.2
+     */
+    private static void requireNetty(String className, String newInterface) {
+        Class<?> type;
+        try {
+            type = Class.forName(className, false, VertxVersion.class.getClassLoader());
+        } catch (ClassNotFoundException removedOrStripped) {
+            return;
         }
-        if (find("/io/netty/util/concurrent/ThreadAwareExecutor.class") == null) {
-            refuse("Netty 4.2", "Netty 4.1 or older", find("/io/netty/util/concurrent/EventExecutor.class"));
+        if (!has(type, newInterface)) {
+            refuse("Netty 4.2", "Netty 4.1 or older", find("/" + className.replace('.', '/') + ".class"));
         }
+    }
+
+    private static boolean has(@Nullable Class<?> type, String anInterface) {
+        return type != null
+                && (Arrays.stream(type.getInterfaces())
+                                .map(Class::getSimpleName)
+                                .anyMatch(anInterface::equals)
+                        || has(type.getSuperclass(), anInterface));
     }
 
     private static @Nullable URL find(String classFile) {
