@@ -32,9 +32,10 @@ final class AdminTokenFile {
      * Returns the tokens in the order of their lines.
      *
      * @param inUse tokens that pass whatever they look like, since {@code admin.token} has no rules
+     * @param former tokens that were in use before; they pass too, so that a mistake can be taken back
      * @throws IOException with the cause and its remedy, and without any content of the file
      */
-    static List<String> read(Path file, List<String> inUse) throws IOException {
+    static List<String> read(Path file, List<String> inUse, List<String> former) throws IOException {
         List<String> lines = text(file).lines().map(String::strip).toList();
         List<String> tokens = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
@@ -43,7 +44,7 @@ final class AdminTokenFile {
             if (line.isEmpty() || isComment || tokens.contains(line)) {
                 continue;
             }
-            String fault = inUse.contains(line) ? null : fault(line, inUse);
+            String fault = inUse.contains(line) || former.contains(line) ? null : fault(line, inUse);
             if (fault != null) {
                 throw new IOException("line " + (i + 1) + " of " + file + " " + fault);
             } else if (tokens.size() == MAX_TOKENS) {
@@ -75,7 +76,7 @@ final class AdminTokenFile {
                     + " write each token on a line of its own, and nothing else";
         } else if (inUse.stream().anyMatch(token -> token.length() >= MIN_JOINED_LENGTH && line.contains(token))) {
             // As after appending to a file without a final line end.
-            return "has a token in use and further text: write each token on a line of its own";
+            return "has a token in use and further text: write each token on a line of its own. If the token in use is the faulty one, replace it by an unrelated token first";
         } else if (line.length() < MIN_LENGTH || line.length() > MAX_LENGTH) {
             return "is no token of " + MIN_LENGTH + " to " + MAX_LENGTH
                     + " characters: make one with `openssl rand -hex 32`";

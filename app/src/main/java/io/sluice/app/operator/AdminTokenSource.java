@@ -32,6 +32,7 @@ public final class AdminTokenSource implements AutoCloseable {
 
     // Guarded by this.
     private List<String> inUse;
+    private List<String> former = List.of();
     private String lastProblem = "";
 
     private AdminTokenSource(@Nullable Path file, List<String> first) {
@@ -53,7 +54,7 @@ public final class AdminTokenSource implements AutoCloseable {
         Path file = Path.of(settings.tokenFile());
         AdminTokenSource source;
         try {
-            source = new AdminTokenSource(file, AdminTokenFile.read(file, tokensIn(configured)));
+            source = new AdminTokenSource(file, AdminTokenFile.read(file, tokensIn(configured), List.of()));
         } catch (IOException e) {
             throw new StartRefused("admin.tokenFile: " + e.getMessage());
         }
@@ -92,12 +93,13 @@ public final class AdminTokenSource implements AutoCloseable {
             return;
         }
         try {
-            List<String> found = AdminTokenFile.read(file, inUse);
+            List<String> found = AdminTokenFile.read(file, inUse, former);
             if (asked || !found.equals(inUse) || !lastProblem.isEmpty()) {
                 long addedCount =
                         found.stream().filter(each -> !inUse.contains(each)).count();
                 long removedCount = inUse.size() + addedCount - found.size();
                 tokens.replace(found);
+                former = found.equals(inUse) ? former : inUse;
                 inUse = found;
                 LOG.info("loaded admin.tokenFile: {} token(s) added, {} removed", addedCount, removedCount);
             }

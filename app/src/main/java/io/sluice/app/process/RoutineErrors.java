@@ -35,6 +35,8 @@ final class RoutineErrors extends Filter<ILoggingEvent> {
             new Rule(GRID, "CallerNotMemberException|claims mastership but|Caller is not master node"),
             // The event bus reports failed writes twice: to the sender, and as a promise that was completed before.
             new Rule(VERTX + "impl.", ": Promise already completed$"),
+            // A peer refuses this node's certificate on the event bus. Raft reports the same, once a second.
+            new Rule(VERTX + "net.impl.", "SSLHandshakeException: .*Received fatal alert"),
             // A shard undeploys its verticles while Vert.x closes and does the same.
             new Rule(VERTX + "impl.deployment.", "^Undeploy failed.*: (Already undeployed|Unknown deployment)$"));
 

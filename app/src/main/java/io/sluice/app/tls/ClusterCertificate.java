@@ -54,7 +54,11 @@ final class ClusterCertificate {
         List<X509Certificate> chain = check.certificates("cluster.tls.cert", settings.cert());
         List<X509Certificate> trusted = check.certificates("cluster.tls.ca", settings.ca());
         PrivateKey key = null;
-        if (!chain.isEmpty()) {
+        if (chain.stream().skip(1).anyMatch(link -> NodeCertificate.nodeId(link).equals(nodeId))
+                && !NodeCertificate.nodeId(chain.get(0)).equals(nodeId)) {
+            check.problems.add(
+                    "cluster.tls.cert has the wrong order: put this node's certificate first, and its intermediate CAs after it");
+        } else if (!chain.isEmpty()) {
             check.checkDates("cluster.tls.cert", chain.get(0), now, RENEW);
             check.checkNode(chain.get(0), nodeId);
             key = check.checkKey(chain.get(0).getPublicKey());
@@ -81,10 +85,17 @@ final class ClusterCertificate {
                 problems.add(setting + " " + file + " holds no certificate");
             }
             return found;
-        } catch (UncheckedIOException | GeneralSecurityException e) {
+        } catch (UncheckedIOException e) {
+            unreadable(setting, file, e);
+            return List.of();
+        } catch (GeneralSecurityException e) {
             problems.add(setting + " " + file + " can't be read as PEM certificates (" + e.getMessage() + ")");
             return List.of();
         }
+    }
+
+    private void unreadable(String setting, String file, UncheckedIOException failure) {
+        problems.add(setting + " " + file + " can't be read (" + failure.getCause() + "): check its path and its mode");
     }
 
     private void checkDates(String setting, X509Certificate certificate, Instant now, String remedy) {
@@ -101,7 +112,9 @@ final class ClusterCertificate {
         String named = NodeCertificate.nodeId(certificate);
         if (!named.equals(nodeId)) {
             problems.add("cluster.tls.cert is of " + (named.isEmpty() ? "no node" : "node " + named)
-                    + ", but node.id is " + nodeId + ": make one with `./sluice ca issue " + nodeId + "`");
+                    + ", but node.id is " + nodeId + ": make one with `./sluice ca issue " + nodeId
+                    + "`, or have your own CA add the URI urn:sluice:node:" + nodeId
+                    + " as a subject alternative name");
         }
     }
 
@@ -120,7 +133,10 @@ final class ClusterCertificate {
                 problems.add("cluster.tls.key is not the key of cluster.tls.cert");
             }
             return key;
-        } catch (UncheckedIOException | GeneralSecurityException | IllegalArgumentException e) {
+        } catch (UncheckedIOException e) {
+            unreadable("cluster.tls.key", settings.key(), e);
+            return null;
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
             problems.add("cluster.tls.key can't be read as the key of cluster.tls.cert (" + e.getMessage() + ")");
             return null;
         }
@@ -154,8 +170,9 @@ final class ClusterCertificate {
             CertPathValidator.getInstance("PKIX")
                     .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
         } catch (GeneralSecurityException e) {
-            problems.add("cluster.tls.cert is not of the CA in cluster.tls.ca (" + e.getMessage()
-                    + "): all nodes need certificates of one CA");
+            problems.add(
+                    "cluster.tls.cert is not of the CA in cluster.tls.ca (" + e.getMessage()
+                            + "): all nodes need certificates of one CA. If an intermediate CA has issued it, append that CA to cluster.tls.cert");
         }
     }
 }

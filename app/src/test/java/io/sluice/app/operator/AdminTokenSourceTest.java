@@ -58,6 +58,17 @@ class AdminTokenSourceTest {
     }
 
     @Test
+    void aTruncatedTokenCanBeCorrected() throws Exception {
+        try (AdminTokenSource source = open("", write("OLD"))) {
+            write(OLD.substring(0, AdminTokenFile.MIN_LENGTH));
+            source.reload();
+            write("OLD");
+            source.reload();
+            assertThat(source.tokens().contains(OLD)).isTrue();
+        }
+    }
+
+    @Test
     void makesATokenOnceThatOnlyTheOwnerCanRead() throws Exception {
         Path file = dir.resolve("admin.token");
         try (AdminTokenSource made = open("", "");
@@ -110,7 +121,7 @@ class AdminTokenSourceTest {
     void readsTheFileAsPeopleSaveIt(Charset charset, String text) throws Exception {
         Path file = Files.writeString(dir.resolve("tokens"), filled(text), charset);
 
-        assertThat(AdminTokenFile.read(file, List.of())).containsExactly(OLD, NEW);
+        assertThat(AdminTokenFile.read(file, List.of(), List.of())).containsExactly(OLD, NEW);
     }
 
     @ParameterizedTest

@@ -40,6 +40,15 @@ final class RoutineErrorsTest {
     }
 
     @Test
+    void theBusDoesNotRepeatThatThisNodeIsRefused() {
+        String logger = "io.vertx.core.net.impl.ConnectionBase";
+        assertThat(isLogged(logger, "javax.net.ssl.SSLHandshakeException: Received fatal alert: bad_certificate", null))
+                .isFalse();
+        assertThat(isLogged(logger, "javax.net.ssl.SSLException: Tag mismatch", null))
+                .isTrue();
+    }
+
+    @Test
     void aChangeOfLeaderIsNoErrorButAMissingEntryIs() {
         String failed = "Fail to run ConfigurationChangeDone, status: ";
         assertThat(isLogged(RAFT + "core.NodeImpl", failed + "Leader stepped down", null))

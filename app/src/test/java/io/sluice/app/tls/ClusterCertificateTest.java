@@ -3,6 +3,8 @@ package io.sluice.app.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,28 @@ final class ClusterCertificateTest {
         Instant end =
                 ClusterCertificate.check(ours.issue("n1"), "n1", Instant.now()).expiry();
         assertThat(end).isAfter(Instant.now().plus(Duration.ofDays(89)));
+    }
+
+    @Test
+    void explainsTheUsualMistakesWithAnIntermediateCa() throws Exception {
+        X509Bundle intermediate = new CertificateBuilder()
+                .ecp256()
+                .subject("CN=intermediate")
+                .setIsCertificateAuthority(true)
+                .buildIssuedBy(ours.ca());
+        ClusterTlsSettings files = new TestCertificates(ours.folder(), intermediate).issue("n1");
+        Files.writeString(Path.of(files.ca()), ours.ca().getCertificatePEM());
+        Path chain = Path.of(files.cert());
+        String whole = Files.readString(chain);
+        String leaf = whole.substring(0, whole.indexOf("-----BEGIN", 1));
+        assertThat(ClusterCertificate.check(files, "n1", Instant.now()).chain()).hasSizeGreaterThan(1);
+        Files.writeString(chain, leaf);
+        assertRefused(files, "n1", "append that CA to cluster.tls.cert");
+        Files.writeString(chain, intermediate.getCertificatePEM() + leaf);
+        assertRefused(files, "n1", "put this node's certificate first");
+        assertRefused(ours.issue(""), "n1", "urn:sluice:node:n1");
+        Files.delete(Path.of(ours.issue("n1").key()));
+        assertRefused(files, "n1", "NoSuchFileException", "check its path");
     }
 
     @Test

@@ -11,6 +11,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.sluice.log.api.HandshakeFailure;
 import io.sluice.log.rpc.RpcRefusals.Reason;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Handler;
@@ -89,7 +90,12 @@ record RpcFrame(long clusterId, long requestId, boolean isResponse, Message mess
     /** Reads frames of our cluster from a socket; anything else closes it, with a line in the log that says why. */
     static void read(NetSocket socket, RpcTransport transport, Handler<RpcFrame> handler) {
         // A peer that is killed resets its connections. That is no error: the close handler follows.
-        socket.exceptionHandler(reset -> {});
+        socket.exceptionHandler(failure -> {
+            // In TLS 1.3, a caller hears that it is refused only after its own part of the handshake.
+            if (HandshakeFailure.isOne(failure)) {
+                transport.refusals().refuse(Reason.TLS, socket.remoteAddress(), HandshakeFailure.describe(failure));
+            }
+        });
         RpcFrameReader reader = new RpcFrameReader(transport.clusterId(), transport.maxFrameBytes(), handler::handle);
         VertxSockets.readBorrowed(socket, bytes -> {
             try {

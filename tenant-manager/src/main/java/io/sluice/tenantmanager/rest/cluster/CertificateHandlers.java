@@ -60,7 +60,7 @@ public final class CertificateHandlers {
                             + " `./sluice node status` shows those of the nodes")));
             return;
         }
-        if (!state.revokedCertificates().contains(fingerprint) && !isAllowed(request, fingerprint)) {
+        if (!isAllowed(request, fingerprint)) {
             return;
         }
         changes.run(
@@ -81,7 +81,8 @@ public final class CertificateHandlers {
                 unknown.add(node.id());
             }
         }
-        if (!request.isTrue("force") && !(users.isEmpty() && unknown.isEmpty())) {
+        boolean repeats = state.revokedCertificates().contains(fingerprint);
+        if (!repeats && !request.isTrue("force") && !(users.isEmpty() && unknown.isEmpty())) {
             request.refuse(NodeHandlers.conflict((users.isEmpty()
                             ? "node " + String.join(", ", unknown) + " has not reported its key, and may use this one"
                             : "node " + String.join(", ", users) + " uses this key")
@@ -92,8 +93,8 @@ public final class CertificateHandlers {
         if (cluster.certificate(cluster.self()) == null) {
             request.warn("this node has no cluster.tls, so a revocation keeps nobody out until that is set");
         } else if (users.isEmpty()) {
-            request.warn("no node uses this key now. A fingerprint is that of the public key, not that of the whole"
-                    + " certificate: `./sluice node revoke-certificate --file CERT` computes it");
+            request.warn(
+                    "no node uses this key now, as is right after a renewal. If you computed the fingerprint yourself, check that it is of the public key, and not of the whole certificate");
         }
         return true;
     }
