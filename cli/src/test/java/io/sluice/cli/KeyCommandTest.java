@@ -55,6 +55,42 @@ class KeyCommandTest {
         assertThat(requests).hasSize(3);
     }
 
+    private String printed(String line, int exitCode) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        String[] words = (line + " --server " + server.url() + " --admin-token t").split(" ");
+        assertThat(Main.commandLine().setOut(out).setErr(out).execute(words))
+                .as(text::toString)
+                .isEqualTo(exitCode);
+        return text.toString();
+    }
+
+    @Test
+    void noErrorRepeatsASecretThatIsGivenByMistake(@TempDir Path folder) throws IOException {
+        String secret = "Zt7Kq2mPz9xW4nBv8LcR1yHs6JdE3g00";
+        for (String option : List.of("--secret-env", "--secret-file")) {
+            for (String argument : List.of(secret, secret + "==", "app=" + secret)) {
+                assertThat(printed("tenant put acme --key app=publish:*/* " + option + " " + argument, 2))
+                        .contains(option)
+                        .doesNotContain("Zt7");
+            }
+        }
+        Path file = Files.writeString(folder.resolve("t.json"), "{\"secret\": " + secret + "}");
+        assertThat(printed("tenant put acme --file " + file, 1))
+                .contains("Unrecognized token")
+                .doesNotContain("Zt7");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aConnectionWhoseSecretIsUnknownDoesNotLookLikeOneWithTheNewSecret() {
+        answer = "{'connections':[{'key':'a','oldSecret':true},{'key':'b','oldSecret':false},{'key':'c'}]}"
+                .replace('\'', '"');
+        assertThat(printed("connection list acme", 0))
+                .contains("a (old secret)", "b (new secret)")
+                .doesNotContain("c (");
+    }
+
     private int run(String line) {
         String url = server.url();
         return Main.execute((line + " --server " + url + " --admin-token t").split(" "));

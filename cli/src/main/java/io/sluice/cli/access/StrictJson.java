@@ -60,6 +60,11 @@ public final class StrictJson {
         }
     }
 
+    /** What is wrong with a file. It does not repeat a word without quotes, which may be a secret. */
+    public static String problem(JsonProcessingException mistake) {
+        return mistake.getOriginalMessage().replaceAll("token '[^']*'", "token");
+    }
+
     /** The object in the file that an option names. */
     public static ObjectNode file(String option, Path file) {
         try {
@@ -70,7 +75,7 @@ public final class StrictJson {
             throw new CliException(option + ": " + file + " should hold one JSON object");
         } catch (JsonProcessingException e) {
             String line = e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
-            throw new CliException(option + ": " + file + line + " cannot be read: " + e.getOriginalMessage());
+            throw new CliException(option + ": " + file + line + " cannot be read: " + problem(e));
         } catch (NoSuchFileException e) {
             throw new CliException(option + ": " + file + " cannot be read: there is no such file");
         } catch (IOException e) {

@@ -68,7 +68,7 @@ public final class DefinitionFiles {
             } catch (JsonProcessingException e) {
                 String line =
                         e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
-                throw new CliException(file + line + " cannot be read: " + e.getOriginalMessage());
+                throw new CliException(file + line + " cannot be read: " + StrictJson.problem(e));
             } catch (MarkedYamlEngineException e) {
                 String line = e.getProblemMark()
                         .map(mark -> ":" + (mark.getLine() + 1))
@@ -126,6 +126,7 @@ public final class DefinitionFiles {
         }
         String place = file + ": " + kind + " " + name;
         ObjectNode body = withoutFigures(new FieldTypes(place).typed(node).without(kind));
+        new UndeclarableFields(place, node.has("effectiveLimits")).check(body);
         String json = secrets.resolve(body, place).toString();
         totalChars += json.length();
         if (totalChars > DefinitionPaths.MOST_TOTAL_MB << 20) {

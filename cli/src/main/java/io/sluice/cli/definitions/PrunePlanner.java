@@ -32,7 +32,7 @@ final class PrunePlanner {
 
     /** Call it once. */
     List<Step> plan(JsonNode before, JsonNode wanted, boolean byKey) {
-        if (wanted.has("keys") || !byKey && !requests.safe().on()) {
+        if (wanted.hasNonNull("keys") || !byKey && !requests.safe().on()) {
             pruneKeys(missing(before, wanted, "keys").keySet(), byKey);
         }
         Map<String, JsonNode> groups = ApplyPlanner.byName(wanted.path("groups"));

@@ -68,7 +68,10 @@ public final class ConnectionCommand extends CommandGroup {
 
     private static String key(JsonNode connection) {
         String name = Printer.text(connection.path("key"));
-        return connection.path("oldSecret").asBoolean() ? name + " (old secret)" : name;
+        if (!connection.has("oldSecret")) {
+            return name;
+        }
+        return name + (connection.path("oldSecret").asBoolean() ? " (old secret)" : " (new secret)");
     }
 
     private static String consumed(JsonNode connection) {

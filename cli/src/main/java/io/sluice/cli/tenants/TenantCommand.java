@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -234,13 +235,13 @@ public final class TenantCommand extends CommandGroup {
                 names = "--secret-file",
                 paramLabel = "KEY=FILE",
                 description = "take the secret of that key from a file, or - for standard input")
-        private Map<String, Path> secretFiles = new LinkedHashMap<>();
+        private List<String> secretFiles = List.of();
 
         @Option(
                 names = "--secret-env",
                 paramLabel = "KEY=VARIABLE",
                 description = "take the secret of that key from a variable")
-        private Map<String, String> secretVariables = new LinkedHashMap<>();
+        private List<String> secretVariables = List.of();
 
         JsonNode toJson(Map<String, String> environment) {
             ObjectNode body = file == null ? JsonNodeFactory.instance.objectNode() : StrictJson.file("--file", file);
@@ -267,23 +268,37 @@ public final class TenantCommand extends CommandGroup {
             for (String key : keys) {
                 addKey(body.withArray("keys"), key);
             }
-            secretFiles.forEach((key, path) -> addSecret(body, key, SecretSources.file("--secret-file " + key, path)));
-            secretVariables.forEach((key, name) ->
-                    addSecret(body, key, SecretSources.variable("--secret-env " + key, name, environment)));
+            for (String pair : secretFiles) {
+                addSecret(body, "--secret-file", pair, (field, path) -> SecretSources.file(field, Path.of(path)));
+            }
+            for (String pair : secretVariables) {
+                addSecret(
+                        body, "--secret-env", pair, (field, name) -> SecretSources.variable(field, name, environment));
+            }
             return body;
         }
 
-        private static void addSecret(ObjectNode body, String name, String secret) {
+        /**
+         * No error repeats the argument: it may be the secret, given by mistake.
+         *
+         * @param read given the option for errors and the name of the source, returns the secret
+         */
+        private static void addSecret(ObjectNode body, String option, String pair, BinaryOperator<String> read) {
+            String[] parts = pair.split("=", 2);
+            if (parts.length < 2) {
+                throw CliException.usage(option + ": write the name of the key, = and the name of its secret's source");
+            }
+            String name = parts[0];
             for (JsonNode key : body.path("keys")) {
                 if (key instanceof ObjectNode named && key.path("name").asText().equals(name)) {
-                    if (named.replace("secret", named.textNode(secret)) != null) {
+                    if (named.replace("secret", named.textNode(read.apply(option + " " + name, parts[1]))) != null) {
                         throw CliException.usage("key " + name + " gets two secrets: give it one");
                     }
                     return;
                 }
             }
             throw CliException.usage(
-                    "a secret is given for key " + name + ", which is not named: add --key " + name + "=PERMISSION");
+                    option + ": a secret is given for a key that is not named: add --key NAME=PERMISSION");
         }
 
         private void addQueues(ObjectNode body) {

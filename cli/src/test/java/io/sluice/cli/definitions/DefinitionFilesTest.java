@@ -87,6 +87,31 @@ class DefinitionFilesTest {
                 .hasMessageContaining("keep one");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "keys:                                          | keys has no value",
+                "groups: null                                   | groups has no value",
+                "limitRules:                                    | limitRules has no value",
+                "groups: [{name: g, queues: }]                  | groups[g].queues has no value",
+                "suspended: true                                | suspended cannot be set",
+                "groups: [{name: g, shard: 2}]                  | groups[g].shard cannot be set",
+                "placement: {role: dedicated, shard: 2}         | placement.shard cannot be set",
+                "keys: [{name: a, expires: soon}]               | keys[a].expires cannot be set",
+                "keys: [{name: a, signing: {}, created: today}] | keys[a].created cannot be set"
+            })
+    void aBlankListOrAReadOnlyFieldIsRefused(String line, String problem) {
+        assertThatThrownBy(() -> read("t.yaml", "tenant: t\n" + line)).hasMessageContaining("tenant t: " + problem);
+    }
+
+    @Test
+    void aSecretWithoutQuotesIsNotRepeated() {
+        assertThatThrownBy(() -> read("t.json", "{\"secret\": Zt7Kq2mPz9xW4nBv8LcR}"))
+                .hasMessageContaining("t.json:1 cannot be read: Unrecognized token")
+                .hasMessageNotContaining("Zt7");
+    }
+
     @Test
     void anEmptyFolderIsRefusedBesideOtherFiles() throws IOException {
         Path file = Files.writeString(folder.resolve("a.yaml"), "tenant: a");

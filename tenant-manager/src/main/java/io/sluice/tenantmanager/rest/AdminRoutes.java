@@ -131,7 +131,8 @@ public final class AdminRoutes {
         addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards), arrivals));
 
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
-        addOperator(handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes));
+        addOperator(
+                handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes, control::staleMs));
         handlers.put("revokeCertificate", new CertificateHandlers(control.state(), changes, cluster)::revoke);
         new RebalanceHandlers(control.state(), changes, cluster, shards).addTo(handlers);
         VersionHandlers versions = new VersionHandlers(control.state(), changes, figures.versions());

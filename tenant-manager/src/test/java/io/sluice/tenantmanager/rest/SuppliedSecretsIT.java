@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers choose the secrets of keys. */
 @VertxTest
@@ -125,6 +127,40 @@ class SuppliedSecretsIT {
                 .isEqualTo(SecretAge.NEW);
         server.delete(KEYS + "/app/secrets/old");
         expect(onboard("acme", key("app", FIRST)), 409, "has another secret");
+    }
+
+    @Test
+    void aRepeatedRotationDoesNotConfirmAnEarlierEndOfTheOldSecret() throws Exception {
+        enterNewestFormat();
+        onboard("acme", key("app", FIRST));
+        rotate("app", SECOND);
+        String atOnce = "{'secret':'" + SECOND + "','oldValidMs':0}";
+        expect(server.post(KEYS + "/app/rotate", atOnce), 409, "secrets/old");
+        server.delete(KEYS + "/app/secrets/old");
+        expectUnchanged(server.post(KEYS + "/app/rotate", atOnce));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"revocation", "rotation", "end of the old secret"})
+    void noUndeletionBringsBackASecretThatHasEnded(String way) throws Exception {
+        enterNewestFormat();
+        onboard("acme", key("a", THIRD), key("b", FIRST));
+        server.delete(KEYS + "/a?keep=true");
+        server.delete(KEYS + "/b?keep=true");
+        server.post(KEYS, key("c", FIRST));
+        Answer ended = switch (way) {
+            case "revocation" -> server.delete(KEYS + "/c");
+            case "rotation" -> server.post(KEYS + "/c/rotate", "{'secret':'" + SECOND + "','oldValidMs':0}");
+            default -> {
+                rotate("c", SECOND);
+                yield server.delete(KEYS + "/c/secrets/old");
+            }
+        };
+        expect(ended, 200, "deleted key b");
+        assertThat(server.post(KEYS + "/b/undelete", null).status()).isEqualTo(404);
+        assertThat(keyOf(FIRST)).isEqualTo("nobody");
+        server.post(KEYS + "/a/undelete", null);
+        assertThat(keyOf(THIRD)).isEqualTo("a");
     }
 
     @Test

@@ -166,7 +166,7 @@ class GetThenPutIT {
         Map<String, JsonObject> before = everything();
         send("PUT", ACME, "{'limitRules': null, 'keys': null, 'groups': [{'name': 'orders', 'queues': null}]}");
         send("PUT", QUEUES + "topic", "{'subscriptions': null, 'selectors': null, 'labels': null}");
-        send("PUT", ACME + "/logins", "{'revoked': null, 'rules': null}");
+        send("PUT", ACME + "/logins", "{}");
         assertThat(everything()).isEqualTo(before);
 
         JsonObject emptied = send("PUT", ACME, "{'limitRules': [], 'limits': {'connections': null}}");

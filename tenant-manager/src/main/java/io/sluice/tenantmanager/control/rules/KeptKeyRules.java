@@ -16,6 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** How keys are revoked with a grace period, undeleted, and erased. */
@@ -106,6 +109,28 @@ public final class KeptKeyRules {
     static void erase(ChangeSet pending, KeptKey kept, String reason) {
         pending.offboarding.add(state -> state.keys().remove(kept));
         pending.changes.add(Change.delete("deleted key " + kept.key().name() + " (" + reason + ")"));
+    }
+
+    /**
+     * Erases the kept keys that have one of these secrets, which have just ended for good. An undeletion would make
+     * them valid again. It needs no permission for those keys, since their secret was supplied for another one.
+     *
+     * @param erased the keys that the command erases anyway
+     */
+    static void eraseSharing(ChangeSet pending, TenantRecord tenant, Stream<Key.Secret> ended, Set<Key> erased) {
+        if (!pending.state().has(FormatFeature.SUPPLIED_SECRETS)) {
+            return;
+        }
+        Set<String> hashes = ended.map(Key.Secret::hash).collect(Collectors.toSet());
+        for (KeptKey kept : keys(pending).of(tenant.id()).values()) {
+            boolean shares = kept.key()
+                    .secrets()
+                    .filter(secret -> secret.endsMs() == 0 || secret.endsMs() > pending.timeMs())
+                    .anyMatch(secret -> hashes.contains(secret.hash()));
+            if (shares && !erased.contains(kept.key())) {
+                erase(pending, kept, "its secret has ended");
+            }
+        }
     }
 
     /** Replaces the encrypted form of the secret with that id, if a kept key has it. */

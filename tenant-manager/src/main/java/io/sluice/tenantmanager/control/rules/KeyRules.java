@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** How a tenant's keys may change. */
@@ -152,7 +153,8 @@ public final class KeyRules {
         if (tenant == null || key == null) {
             return missing(tenant, rotate.tenant(), rotate.key());
         }
-        if (rotate.supplied() != null && key.secret().hash().equals(rotate.hash())) {
+        long endsMs = pending.timeMs() + rotate.oldValidMs();
+        if (isDone(key, rotate, endsMs)) {
             pending.tenant = tenant;
             return null;
         }
@@ -175,15 +177,23 @@ public final class KeyRules {
         }
         Key.Secret fresh =
                 new Key.Secret(pending.nextId(), rotate.hash(), pending.timeMs(), 0, pending.key(), rotate.sealed());
-        long endsMs = pending.timeMs() + rotate.oldValidMs();
         Key rotated =
                 key.withSecrets(fresh, rotate.oldValidMs() > 0 ? key.secret().endingAt(endsMs) : null);
         replace(pending, tenant, rotated);
         pending.changes.add(Change.create("secret of key " + key.name()));
         if (rotated.old() == null) {
             pending.changes.add(Change.delete("old secret of key " + key.name()));
+            KeptKeyRules.eraseSharing(pending, tenant, Stream.of(key.secret()), Set.of());
         }
         return null;
+    }
+
+    /** Whether the key has the supplied secret, and no old one that outlasts {@code endsMs}. */
+    private static boolean isDone(Key key, ControlCommand.RotateKey rotate, long endsMs) {
+        Key.Secret old = key.old();
+        return rotate.supplied() != null
+                && key.secret().hash().equals(rotate.hash())
+                && (old == null || old.endsMs() <= endsMs);
     }
 
     public static @Nullable Refused endSecret(ChangeSet pending, ControlCommand.EndSecret end) {
@@ -201,6 +211,7 @@ public final class KeyRules {
         }
         replace(pending, tenant, key.withSecrets(end.old() ? key.secret() : old.endingAt(0), null));
         pending.changes.add(Change.delete((end.old() ? "old" : "new") + " secret of key " + key.name()));
+        KeptKeyRules.eraseSharing(pending, tenant, Stream.of(ending), Set.of());
         return null;
     }
 
@@ -314,6 +325,7 @@ public final class KeyRules {
         KeptKeyRules.keys(pending).of(tenant.id()).values().stream()
                 .filter(kept -> ended.contains(kept.key()))
                 .forEach(kept -> KeptKeyRules.erase(pending, kept, "revoked"));
+        KeptKeyRules.eraseSharing(pending, tenant, ended.stream().flatMap(Key::secrets), ended);
         return null;
     }
 

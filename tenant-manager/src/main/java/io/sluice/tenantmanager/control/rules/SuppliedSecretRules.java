@@ -45,9 +45,9 @@ final class SuppliedSecretRules {
         return namesByHash.isEmpty() ? null : refuseTaken(tenant, namesByHash, field);
     }
 
-    /** Goes through the tenant's keys once. @param namesByHash the keys that are to get these secrets */
+    /** @param namesByHash the keys that are to get these secrets */
     static @Nullable Refused refuseTaken(TenantRecord tenant, Map<String, String> namesByHash, String field) {
-        for (Key key : tenant.keys().values()) {
+        for (Key key : tenant.keyTable().candidatesFor(namesByHash.keySet())) {
             Key.Secret old = key.old();
             String name = namesByHash.get(key.secret().hash());
             name = name == null && old != null ? namesByHash.get(old.hash()) : name;

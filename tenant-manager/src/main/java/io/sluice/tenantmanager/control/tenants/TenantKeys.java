@@ -3,7 +3,9 @@ package io.sluice.tenantmanager.control.tenants;
 import io.sluice.tenantmanager.control.identity.Key;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -17,11 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a tenant, in the order of their names. Immutable. A change copies one array of references and visits only
- * the keys that it concerns, so it stays cheap for a fleet of devices.
+ * The keys of a tenant, in the order of their names. Immutable. A change copies two flat arrays and visits only the
+ * keys that it concerns, so it stays cheap for a fleet of devices.
  */
 public final class TenantKeys extends AbstractMap<String, Key> {
     private final Key[] sorted;
+    /** For each key, 16 bits of the hash of either secret. The heap charge of a key covers these 4 bytes. */
+    private final int[] fingerprints;
+
     private final Totals totals;
 
     /** @param lasting keys that neither expire nor are of devices */
@@ -38,13 +43,16 @@ public final class TenantKeys extends AbstractMap<String, Key> {
         }
     }
 
-    private TenantKeys(Key[] sorted, Totals totals) {
+    private TenantKeys(Key[] sorted, int[] fingerprints, Totals totals) {
         this.sorted = sorted;
+        this.fingerprints = fingerprints;
         this.totals = totals;
     }
 
     public static TenantKeys of(Map<String, Key> keys) {
-        return keys instanceof TenantKeys same ? same : new TenantKeys(new Key[0], Totals.NONE).with(keys.values());
+        return keys instanceof TenantKeys same
+                ? same
+                : new TenantKeys(new Key[0], new int[0], Totals.NONE).with(keys.values());
     }
 
     public Totals totals() {
@@ -64,24 +72,57 @@ public final class TenantKeys extends AbstractMap<String, Key> {
         TreeMap<String, Key> changes = new TreeMap<>();
         keys.forEach(key -> changes.put(key.name(), key));
         Key[] next = new Key[sorted.length + changes.size()];
+        int[] prints = new int[next.length];
         Totals sum = totals;
         int from = 0;
         int count = 0;
         for (Key key : changes.values()) {
             int at = place(key.name());
             System.arraycopy(sorted, from, next, count, at - from);
+            System.arraycopy(fingerprints, from, prints, count, at - from);
             count += at - from;
             from = at;
             if (isAt(at, key.name())) {
                 sum = sum.plus(sorted[from++], -1);
             }
             if (put) {
+                prints[count] = fingerprints(key);
                 next[count++] = key;
                 sum = sum.plus(key, 1);
             }
         }
         System.arraycopy(sorted, from, next, count, sorted.length - from);
-        return new TenantKeys(Arrays.copyOf(next, count + sorted.length - from), sum);
+        System.arraycopy(fingerprints, from, prints, count, sorted.length - from);
+        int size = count + sorted.length - from;
+        return size == next.length
+                ? new TenantKeys(next, prints, sum)
+                : new TenantKeys(Arrays.copyOf(next, size), Arrays.copyOf(prints, size), sum);
+    }
+
+    private static int fingerprints(Key key) {
+        Key.Secret other = Objects.requireNonNullElse(key.old(), key.secret());
+        return (fingerprint(other.hash()) << Character.SIZE)
+                | fingerprint(key.secret().hash());
+    }
+
+    private static char fingerprint(String hash) {
+        return (char) hash.hashCode();
+    }
+
+    /**
+     * The keys that have a secret with one of these hashes, and a few others, in the order of their names. It visits no
+     * key: visiting those of a fleet would hold up the control thread, which all tenants share, for milliseconds.
+     */
+    public List<Key> candidatesFor(Collection<String> hashes) {
+        BitSet wanted = new BitSet(1 << Character.SIZE);
+        hashes.forEach(hash -> wanted.set(fingerprint(hash)));
+        List<Key> found = new ArrayList<>();
+        for (int i = 0; i < fingerprints.length; i++) {
+            if (wanted.get(fingerprints[i] & Character.MAX_VALUE) || wanted.get(fingerprints[i] >>> Character.SIZE)) {
+                found.add(sorted[i]);
+            }
+        }
+        return found;
     }
 
     /** The index of the first key whose name is not before this one. */

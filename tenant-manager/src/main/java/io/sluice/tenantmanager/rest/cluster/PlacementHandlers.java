@@ -9,11 +9,13 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Declined;
+import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 
 /** The placement of tenants and the roles of shards. */
 public final class PlacementHandlers {
@@ -23,8 +25,11 @@ public final class PlacementHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
     private final NodeHandlers nodes;
+    private final LongSupplier staleMs;
 
-    public PlacementHandlers(ControlState state, ChangeResponder changes, NodeHandlers nodes) {
+    /** @param staleMs the age of the state while it is stale; else 0 */
+    public PlacementHandlers(ControlState state, ChangeResponder changes, NodeHandlers nodes, LongSupplier staleMs) {
+        this.staleMs = staleMs;
         this.state = state;
         this.changes = changes;
         this.nodes = nodes;
@@ -40,12 +45,16 @@ public final class PlacementHandlers {
         boolean dedicated = role(body) == ShardRole.DEDICATED;
         List<String> named = nodesOf(body);
         if (body.containsKey(PINNED)) {
+            if (staleMs.getAsLong() > 0) {
+                throw new Declined(Problem.unavailable("this node may have missed a change of the placement, so"
+                        + " nothing was changed: send the request again, or to another node"));
+            }
             JsonObject now = view(request.tenant(state).name());
             named = pinnedNodes(body, now);
             boolean same = body.getString("role").equals(now.getString("role"))
                     && named.equals(now.getBoolean(PINNED) ? nodesOf(now) : List.of());
             // The command would gather the groups, and so undo the operator's moves of single ones.
-            if (same && !now.getBoolean("stalled", false)) {
+            if (same && now.getString("status").equals("ready")) {
                 changes.unchanged(request, now);
                 return;
             }

@@ -217,10 +217,10 @@ public final class KeyHandlers {
             return List.of();
         }
         String name = request.path("key");
-        List<Long> spared = state.offboarding().keys().named(tenant.id(), name).stream()
+        List<KeptKey> stronger = state.offboarding().keys().named(tenant.id(), name).stream()
                 .filter(kept -> GrantedKeys.denied(by, kept.key().permissions()) != null)
-                .map(KeptKey::id)
                 .toList();
+        List<Long> spared = stronger.stream().map(KeptKey::id).toList();
         if (spared.isEmpty()
                 || state.offboarding()
                         .keys()
@@ -228,8 +228,14 @@ public final class KeyHandlers {
                         .isEmpty()) {
             return List.of();
         }
-        request.warn(
-                "an earlier key " + name + " stays kept for undeletion, since it has permissions that yours lacks");
+        Key living = tenant.keys().get(name);
+        // One that has the revoked secret is erased all the same.
+        if (living == null
+                || stronger.stream()
+                        .anyMatch(kept -> !living.hasSecret(kept.key().secret().hash()))) {
+            request.warn(
+                    "an earlier key " + name + " stays kept for undeletion, since it has permissions that yours lacks");
+        }
         return spared;
     }
 }

@@ -14,6 +14,9 @@ import io.sluice.tenantmanager.rest.request.LimitRuleBodies;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +90,17 @@ final class TenantDeclarations {
     /** Whether the entry is that of a key that expires, as a GET returns it. */
     static boolean isExpiring(JsonObject key) {
         return key.getValue("expires") != null;
+    }
+
+    /** Whether the entry names the instant at which the key expires, in whichever time zone. */
+    static boolean repeatsExpiry(JsonObject entry, Key key) {
+        try {
+            return OffsetDateTime.parse(String.valueOf(entry.getValue("expires")))
+                    .toInstant()
+                    .equals(Instant.ofEpochMilli(key.expiresMs()));
+        } catch (DateTimeException noTime) {
+            return false;
+        }
     }
 
     /** A signing key is sealed for a tenant that exists, so this request can only name one that was made before. */

@@ -167,13 +167,20 @@ public final class TenantHandlers {
         List<ControlCommand.KeySpec> wanted = new ArrayList<>();
         for (int i = 0; i < specs.size(); i++) {
             ControlCommand.KeySpec spec = specs.get(i);
-            if (!TenantDeclarations.isExpiring(
-                    request.body().getJsonArray("keys").getJsonObject(i))) {
+            JsonObject entry = request.body().getJsonArray("keys").getJsonObject(i);
+            Key known = tenant == null ? null : tenant.keys().get(spec.name());
+            if (!TenantDeclarations.isExpiring(entry)) {
                 wanted.add(spec);
-            } else if (tenant == null || !tenant.keys().containsKey(spec.name())) {
+            } else if (tenant == null || known == null) {
                 request.warn("key " + spec.name() + " is not made, since it has 'expires': use POST …/keys");
-            } else if (changes(tenant, spec)) {
-                wanted.add(spec);
+            } else {
+                if (!TenantDeclarations.repeatsExpiry(entry, known)) {
+                    request.warn("'expires' of key " + spec.name()
+                            + " is read-only, and was ignored: make another key with POST …/keys");
+                }
+                if (changes(tenant, spec)) {
+                    wanted.add(spec);
+                }
             }
         }
         return wanted;

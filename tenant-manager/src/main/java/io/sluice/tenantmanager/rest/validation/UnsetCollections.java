@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.validation;
 
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -7,18 +8,25 @@ import io.vertx.core.json.pointer.JsonPointer;
 import io.vertx.openapi.contract.Operation;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the lists and maps that are null from the body of one operation, so that handlers see them as left out. They
- * may be null because a generated client sends any other list as an empty one, unasked. Safe for any thread.
+ * may be null because a generated client sends any other list as an empty one, unasked. Where leaving something out
+ * removes it, null is refused: it comes from a blank field in a file, and {@code apply --prune} relies on the refusal.
+ * Safe for any thread.
  */
 public final class UnsetCollections {
+    private static final Set<String> OF_WHOLE_DOCUMENTS = Set.of("putDefinition", "putLogins", "putPlacement");
+
     private final JsonObject description;
+    private final boolean wholeDocument;
     private final @Nullable Object bodySchema;
 
     public UnsetCollections(JsonObject description, Operation operation) {
         this.description = description;
+        this.wholeDocument = OF_WHOLE_DOCUMENTS.contains(operation.getOperationId());
         this.bodySchema = JsonPointer.create()
                 .append(List.of("paths", operation.getOpenAPIPath()))
                 .append(operation.getHttpMethod().name().toLowerCase(Locale.ROOT))
@@ -26,21 +34,30 @@ public final class UnsetCollections {
                 .queryJson(description);
     }
 
-    /** Call it after the body has passed its schema. */
+    /** Call it after the body has passed its schema. @throws Declined if the request may have no null */
     public void removeFrom(Request request) {
         if (bodySchema instanceof JsonObject schema && !request.ctx().body().isEmpty()) {
-            remove(request.body(), schema);
+            remove(request.body(), schema, "", wholeDocument || request.isTrue("exact"));
         }
     }
 
-    private void remove(@Nullable Object value, JsonObject reference) {
+    private void remove(@Nullable Object value, JsonObject reference, String path, boolean refuse) {
         if (value instanceof JsonArray list && resolved(reference).getValue("items") instanceof JsonObject items) {
-            list.forEach(item -> remove(item, items));
+            for (int i = 0; i < list.size(); i++) {
+                remove(list.getValue(i), items, path + "[" + i + "]", refuse);
+            }
         } else if (value instanceof JsonObject object
                 && resolved(reference).getValue("properties") instanceof JsonObject fields) {
-            object.fieldNames()
-                    .removeIf(name -> object.getValue(name) == null && isCollection(fields.getJsonObject(name)));
-            object.forEach(field -> remove(field.getValue(), fields.getJsonObject(field.getKey())));
+            for (String name : List.copyOf(object.fieldNames())) {
+                String field = path.isEmpty() ? name : path + "." + name;
+                if (object.getValue(name) != null || !isCollection(fields.getJsonObject(name))) {
+                    remove(object.getValue(name), fields.getJsonObject(name), field, refuse);
+                } else if (refuse) {
+                    throw Declined.invalid(field, "must not be null here: list its entries, or leave it out");
+                } else {
+                    object.remove(name);
+                }
+            }
         }
     }
 
