@@ -24,7 +24,7 @@ final class ClusterEstimate {
     }
 
     static long headroom(Limits.Rate rate) {
-        return Math.min(rate.perSecond() / HEADROOMS_PER_SECOND, rate.burst() / HEADROOMS_PER_BURST);
+        return Math.min(Math.max(1, rate.perSecond() / HEADROOMS_PER_SECOND), rate.burst() / HEADROOMS_PER_BURST);
     }
 
     /** The rate and the capacity of the cluster's bucket for a limit. */

@@ -35,7 +35,10 @@ final class DemandBoard {
 
     private record Heard(DemandReport report, long atNs) {}
 
-    /** @param cutOffElsewhere keys of the buckets that another node uses without the grid */
+    /**
+     * @param others the latest first
+     * @param cutOffElsewhere keys of the buckets that another node uses without the grid
+     */
     private record Reports(DemandReport own, List<DemandReport> others, Set<String> cutOffElsewhere) {}
 
     DemandBoard(long nowNs) {
@@ -77,7 +80,10 @@ final class DemandBoard {
     }
 
     private void publish() {
-        List<DemandReport> others = heard.values().stream().map(Heard::report).toList();
+        List<DemandReport> others = heard.values().stream()
+                .sorted(Comparator.comparingLong(Heard::atNs).reversed())
+                .map(Heard::report)
+                .toList();
         Set<String> cutOff = new HashSet<>();
         for (DemandReport other : others) {
             other.wants().values().stream().filter(Want::cutOff).forEach(want -> cutOff.add(want.key()));
@@ -94,13 +100,18 @@ final class DemandBoard {
         if (!cutOff && !now.cutOffElsewhere.contains(key)) {
             return 1;
         }
-        double[] parts = new double[now.others.size() + 1];
-        Arrays.setAll(parts, node -> (node == 0 ? now.own : now.others.get(node - 1)).partOf(key));
-        return fairShare(parts, Math.min(1, (double) parts.length / sharers));
+        // If there are more reports than live nodes, the oldest ones are of nodes that have died.
+        List<DemandReport> alive = now.others.subList(0, Math.min(now.others.size(), sharers - 1));
+        if (!cutOff && alive.stream().noneMatch(other -> other.isCutOff(key))) {
+            return 1;
+        }
+        double[] parts = new double[alive.size() + 1];
+        Arrays.setAll(parts, node -> (node == 0 ? now.own : alive.get(node - 1)).partOf(key));
+        return fairShare(parts, (double) parts.length / sharers);
     }
 
     /**
-     * Returns the first node's share of the pool. If there is enough, each gets more than it wants, in proportion.
+     * Returns the first node's share of the pool. If there is enough, what nobody wants is divided evenly.
      * Otherwise modest nodes get what they want, and the others divide the rest evenly (max-min fairness).
      */
     private static double fairShare(double[] parts, double pool) {
@@ -110,7 +121,7 @@ final class DemandBoard {
             sum += part;
         }
         if (sum <= pool) {
-            return first * pool / sum;
+            return first + (pool - sum) / parts.length;
         }
         Arrays.sort(parts);
         double rest = pool;

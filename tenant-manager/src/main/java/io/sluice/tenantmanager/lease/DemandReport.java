@@ -32,6 +32,11 @@ record DemandReport(String node, Map<String, Want> wants) {
         return want == null ? RecentDemand.MIN_PART : Math.max(RecentDemand.MIN_PART, want.part);
     }
 
+    boolean isCutOff(String key) {
+        Want want = wants.get(key);
+        return want != null && want.cutOff;
+    }
+
     JsonObject toJson() {
         JsonObject connected = new JsonObject();
         JsonObject cutOff = new JsonObject();

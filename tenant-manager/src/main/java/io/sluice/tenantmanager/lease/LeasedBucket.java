@@ -72,6 +72,9 @@ final class LeasedBucket implements TokenBucket {
     /** For the callers that inquire. */
     private @Nullable CompletableFuture<Void> answer;
 
+    /** Whether a caller has inquired since tokens were last taken. */
+    private boolean inquired;
+
     /** The settlement that is under way. */
     private @Nullable Call call;
 
@@ -90,9 +93,12 @@ final class LeasedBucket implements TokenBucket {
     private boolean configured;
     private boolean closed;
     private boolean planned;
-    private boolean retryPlanned;
     private boolean smallDebtPlanned;
     private boolean checkPlanned;
+    private boolean retryPlanned;
+
+    /** How often the bucket has reconnected. A retry that was planned in an earlier outage does nothing. */
+    private int generation;
 
     /**
      * @param probes whether it only finds out if the grid answers: the other nodes want to know
@@ -141,13 +147,18 @@ final class LeasedBucket implements TokenBucket {
         share.add(-tokens, nowNs);
         held -= tokens;
         spent += tokens;
+        boolean busy = nowNs - usedNs < IDLE_NS;
         usedNs = nowNs;
         reportDemand();
-        if (held < 0) {
+        if (inquired && -held > mayOwe(nowNs) / 2) {
+            // Before the next caller has to wait for it. A lease would cost a quiet tenant two further calls.
+            plan(nowNs, busy);
+        } else if (held < 0) {
             planFor(-held, nowNs);
         } else if (held > 0 && held < leaseSize() / 2) {
             plan(nowNs);
         }
+        inquired = false;
         return pauseFor(0, nowNs);
     }
 
@@ -199,12 +210,13 @@ final class LeasedBucket implements TokenBucket {
     public synchronized @Nullable CompletionStage<Void> inquire(long tokens, long moreTokens) {
         long nowNs = now();
         long most = Math.min(tokens, rate.burst());
-        long mayOwe = Math.min(leaseSize(), Math.min(ClusterEstimate.headroom(rate), (long) trusted(nowNs)));
-        if (cutOff
-                || closed
-                || most - held <= Math.max(0, mayOwe)
-                || share.waitNs(most, source.sharers(), nowNs) > 0
-                || emptied && nowNs - answeredNs < pauseNs(nowNs)) {
+        if (cutOff || closed || share.waitNs(most, source.sharers(), nowNs) > 0) {
+            return null;
+        }
+        inquired = true;
+        // A full share admits a request that is larger, but no settlement leases more than the share has.
+        most = Math.min(most, share.tokens(nowNs));
+        if (most - held <= mayOwe(nowNs) || emptied && nowNs - answeredNs < pauseNs(nowNs)) {
             return null;
         }
         if (answer == null) {
@@ -214,6 +226,12 @@ final class LeasedBucket implements TokenBucket {
         }
         wanted += Math.min(most + Math.max(0, moreTokens), rate.burst() - wanted);
         return answer;
+    }
+
+    /** What this node may owe for callers that inquire. Of a low rate it is one token, while there are plenty. */
+    private long mayOwe(long nowNs) {
+        long lease = Math.max(leaseSize(), cluster.level(nowNs) >= rate.burst() / 2.0 ? 1 : 0);
+        return Math.max(0, Math.min(lease, Math.min(ClusterEstimate.headroom(rate), (long) trusted(nowNs))));
     }
 
     @Override
@@ -320,17 +338,21 @@ final class LeasedBucket implements TokenBucket {
 
     /** Settles soon, in the background. A bucket that is cut off has its retries instead. */
     private void plan(long nowNs) {
+        plan(nowNs, true);
+    }
+
+    private void plan(long nowNs, boolean leases) {
         if (!planned && call == null && !closed && !cutOff) {
             planned = true;
-            source.run(this::settleAsPlanned, Math.max(0, sentNs + pauseNs(nowNs) - nowNs));
+            source.run(() -> settleAsPlanned(leases), Math.max(0, sentNs + pauseNs(nowNs) - nowNs));
         }
     }
 
-    private void settleAsPlanned() {
+    private void settleAsPlanned(boolean leases) {
         synchronized (this) {
             planned = false;
         }
-        settle(true);
+        settle(leases);
     }
 
     /**
@@ -442,6 +464,8 @@ final class LeasedBucket implements TokenBucket {
         cluster.learn(balance.left(), it.levelBefore - it.owed - balance.granted(), timely ? it.sentNs : nowNs, nowNs);
         if (cutOff && (timely || share.missing(nowNs) == 0)) {
             cutOff = false;
+            retryPlanned = false;
+            generation++;
             held = Math.max(held, Math.min(0, it.owed - share.missing(nowNs)));
             share.end(source.demands().shareOf(key, false, source.sharers()), cluster.level(nowNs) + held, nowNs);
             source.reconnected();
@@ -495,16 +519,17 @@ final class LeasedBucket implements TokenBucket {
     private void planRetry(long delayNs) {
         if (!retryPlanned) {
             retryPlanned = true;
-            source.run(this::retry, delayNs);
+            int current = generation;
+            source.run(() -> retry(current), delayNs);
         }
     }
 
-    private void retry() {
+    private void retry(int plannedIn) {
         synchronized (this) {
-            retryPlanned = false;
-            if (closed || !cutOff) {
+            if (closed || plannedIn != generation) {
                 return;
             }
+            retryPlanned = false;
             outage.retries();
             boolean awaited = call != null && source.nowNs() - sentNs < ABANDON_NS;
             planRetry(awaited ? Outage.FIRST_RETRY_NS : outage.retryNs());

@@ -26,6 +26,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares what three nodes refuse with what a node alone refuses, for seeded rates, latencies and requests. */
@@ -272,11 +273,13 @@ final class AsOneNodeTest {
         assertThat(burstThrough(0, limit, 1, 200)).isOne();
     }
 
-    @Test
-    void singleMessagesOfTwoHundredTenantsNeitherWaitNorFillReports() {
+    /** The higher the rate, the more messages a node may owe, and the fewer calls they cost. */
+    @ParameterizedTest
+    @CsvSource({"10, 10, 62", "100, 100, 38", "100, 200, 38", "1000, 1000, 7"})
+    void singleMessagesOfTwoHundredTenantsNeverWait(long perSecond, long burst, int maxCallsEach) {
         SimulatedNode node = nodes.get(0);
         List<TokenBucket> buckets = LongStream.range(0, 200)
-                .mapToObj(tenant -> node.source.open(tenant, "publish", new Rate(1_000, 1_000)))
+                .mapToObj(tenant -> node.source.open(tenant, "publish", new Rate(perSecond, burst)))
                 .toList();
         grid.advance(3 * NS_PER_S);
         int before = grid.calls;
@@ -288,9 +291,11 @@ final class AsOneNodeTest {
                 bucket.take(1);
                 grid.advance(5 * NS_PER_MS);
             }
-            assertThat(node.lastReport.wants()).isEmpty();
+            if (1.0 / perSecond < RecentDemand.MIN_PART) {
+                assertThat(node.lastReport.wants()).isEmpty();
+            }
         }
-        assertThat(grid.calls - before).as("one in ten seconds for each").isLessThanOrEqualTo(200 * 7);
+        assertThat(grid.calls - before).as("in a minute").isLessThanOrEqualTo(200 * maxCallsEach);
     }
 
     @Test

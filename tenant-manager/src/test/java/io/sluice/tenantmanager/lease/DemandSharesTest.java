@@ -132,6 +132,71 @@ final class DemandSharesTest {
     }
 
     @Test
+    void aRequestThatIsLargerThanAShareWaitsForOneAnswer() {
+        SimulatedNode node = nodes.get(1);
+        TokenBucket bucket = buckets.get(1);
+        nodes.get(0).side.deaf = true;
+        settled(FLOOD, 0, 0);
+        assertThat(bucket.available()).isLessThan(20);
+
+        node.request(500, (count, more) -> bucket.inquire(500, more), () -> {});
+        grid.advance(10 * NS_PER_MS);
+
+        assertThat(node.isIdle()).isTrue();
+    }
+
+    @Test
+    void aTenantWithinItsRateIsServedInFullWhenItMovesToAnotherNode() {
+        grid.gone = true;
+        refusing = true;
+        settled(200, 0, 0);
+
+        assertThat(run(2, 0, 200, 0)[1]).isGreaterThan(199.0);
+    }
+
+    @Test
+    void theWholeRateMovesToAnotherNodeInFiveSeconds() {
+        grid.gone = true;
+        settled(FLOOD, 0, 0);
+        run(5, 0, FLOOD, 0);
+
+        assertThat(run(1, 0, FLOOD, 0)[1]).isGreaterThan(900.0);
+    }
+
+    @Test
+    void theClaimOfADeadNodeEndsOnceItNoLongerCountsAsAlive() {
+        nodes.get(0).side.deaf = true;
+        settled(FLOOD, 0, 0);
+        nodes.get(0).reports = false;
+        grid.advance(1_500 * NS_PER_MS);
+        DemandBoard board = nodes.get(1).source.demands();
+
+        assertThat(board.shareOf("1/publish", true, 3)).isLessThan(0.02);
+        assertThat(board.shareOf("1/publish", true, 2)).isEqualTo(0.5);
+        assertThat(board.shareOf("1/publish", false, 2)).isOne();
+    }
+
+    @Test
+    void anOutageIsRetriedAfterASecondAlsoRightAfterALongOne() {
+        LeasedTokenSource source = nodes.get(0).source;
+        grid.live = 1;
+        run(20, 200, 0, 0);
+        grid.live = 3;
+        for (int second = 0; second < 10 && !source.isGridAvailable(); second++) {
+            run(1, 200, 0, 0);
+        }
+        assertThat(source.isGridAvailable()).isTrue();
+
+        grid.live = 1;
+        buckets.get(0).take(500);
+        grid.advance(100 * NS_PER_MS);
+        grid.live = 3;
+        assertThat(source.isGridAvailable()).isFalse();
+        grid.advance(NS_PER_S);
+        assertThat(source.isGridAvailable()).isTrue();
+    }
+
+    @Test
     void aSplitOfTheGridIntoSingleNodesKeepsTheRate() {
         grid.live = 1;
 
