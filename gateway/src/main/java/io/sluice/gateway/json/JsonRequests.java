@@ -8,6 +8,7 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Operations.PrefetchWish;
 import io.sluice.gateway.spi.Operations.Resumption;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
@@ -255,7 +256,7 @@ final class JsonRequests implements WireReceiver {
                 address -> JsonFrames.op("repliesOpened", id).put("address", address));
     }
 
-    /** @param confirmed whether the client hears of more than a refusal at once */
+    /** @param confirmed whether the client hears of more than a refusal by this node */
     static void reply(JsonFields fields, ClientConnection connection, JsonClient client, boolean confirmed) {
         Object id = fields.id();
         String address = fields.required("to");
@@ -265,8 +266,10 @@ final class JsonRequests implements WireReceiver {
         if (fields.problem() == null) {
             Future<Void> sent =
                     connection.ask(session -> session.reply(address, MessageWriter.toBuffer(message), confirmed));
-            if (confirmed || sent.failed()) {
+            if (confirmed) {
                 client.answer(id, sent, done -> JsonObject.of("sent", true));
+            } else {
+                sent.onFailure(cause -> client.refused(id, (Refusal) cause));
             }
         }
     }

@@ -19,6 +19,10 @@ final class GridWait {
     private final Runnable retry;
     private boolean waiting;
     private int round;
+    private long sinceNs;
+
+    /** Timers cannot be cancelled, so all waits use one. It is never late, since requests come in their order. */
+    private boolean timerSet;
 
     /** @param retry called when a wait is over */
     GridWait(Loop loop, Runnable retry) {
@@ -29,28 +33,49 @@ final class GridWait {
     /**
      * Returns whether the request must wait.
      *
-     * @param sinceNs when it arrived
+     * @param arrivedNs when it arrived, which is not before the request of the last call
      * @param inquiry asks the buckets, and returns null if no answer is needed
      */
-    boolean holds(long sinceNs, Supplier<@Nullable CompletionStage<Void>> inquiry) {
+    boolean holds(long arrivedNs, Supplier<@Nullable CompletionStage<Void>> inquiry) {
         if (waiting) {
             return true;
         }
-        long leftMs = MAX_WAIT_MS - TimeUnit.NANOSECONDS.toMillis(loop.timers().nowNs() - sinceNs);
-        CompletionStage<Void> answer = leftMs > 0 ? inquiry.get() : null;
+        sinceNs = arrivedNs;
+        CompletionStage<Void> answer = leftMs() > 0 ? inquiry.get() : null;
         if (answer == null) {
             return false;
         }
         waiting = true;
         int mine = ++round;
-        Runnable end = () -> {
-            if (mine == round && cancel()) {
-                retry.run();
-            }
-        };
-        loop.timers().after(leftMs, end);
-        answer.thenRun(() -> loop.execute(end));
+        setTimer();
+        answer.thenRun(() -> loop.execute(() -> end(mine)));
         return true;
+    }
+
+    private long leftMs() {
+        return MAX_WAIT_MS - TimeUnit.NANOSECONDS.toMillis(loop.timers().nowNs() - sinceNs);
+    }
+
+    private void setTimer() {
+        if (!timerSet) {
+            timerSet = true;
+            loop.timers().after(Math.max(1, leftMs()), this::timerFired);
+        }
+    }
+
+    private void timerFired() {
+        timerSet = false;
+        if (waiting && leftMs() > 0) {
+            setTimer();
+        } else {
+            end(round);
+        }
+    }
+
+    private void end(int ofRound) {
+        if (ofRound == round && cancel()) {
+            retry.run();
+        }
     }
 
     /** Ends the wait without a retry. Returns whether there was one. */

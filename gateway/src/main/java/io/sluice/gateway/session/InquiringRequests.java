@@ -37,7 +37,9 @@ final class InquiringRequests {
     /** Runs a request that takes operations. @param bytes that it keeps on the heap while it waits */
     <T> Future<T> operation(long bytes, Supplier<Future<T>> request) {
         int each = Session.OPERATIONS_EACH;
-        return submit(() -> scope.flow.gate.inquireOperations(each, each * behindCount()), bytes, request);
+        Supplier<@Nullable CompletionStage<Void>> inquiry =
+                () -> scope.flow.gate.inquireOperations(each, each * behindCount());
+        return mustWait(inquiry) ? enqueue(inquiry, bytes, request) : request.get();
     }
 
     /** Sends a reply. It waits only if the tenant's publishes are refused over a rate. */
@@ -46,28 +48,31 @@ final class InquiringRequests {
             judgeNow();
             return send.apply(message);
         }
+        int bytes = message.remaining();
+        Supplier<@Nullable CompletionStage<Void>> inquiry =
+                () -> scope.flow.gate.inquirePublish(1, bytes, behindCount(), Math.max(0, heldBytes - bytes));
+        if (!mustWait(inquiry)) {
+            return send.apply(message);
+        }
         // A view would keep all that was read with it on the heap.
         ByteBuffer copy = HeldMessages.copy(message);
-        int bytes = copy.remaining();
-        return submit(
-                () -> scope.flow.gate.inquirePublish(1, bytes, behindCount(), Math.max(0, heldBytes - bytes)),
-                bytes + addressBytes,
-                () -> send.apply(copy));
+        return enqueue(inquiry, bytes + addressBytes, () -> send.apply(copy));
     }
 
     private long behindCount() {
         return Math.max(0, waiting.size() - 1);
     }
 
-    private <T> Future<T> submit(
-            Supplier<@Nullable CompletionStage<Void>> inquiry, long bytes, Supplier<Future<T>> request) {
+    private boolean mustWait(Supplier<@Nullable CompletionStage<Void>> inquiry) {
         if (waiting.size() >= MAX_COUNT) {
             judgeNow();
         }
+        return !waiting.isEmpty() || gridWait().holds(scope.loop.timers().nowNs(), inquiry);
+    }
+
+    private <T> Future<T> enqueue(
+            Supplier<@Nullable CompletionStage<Void>> inquiry, long bytes, Supplier<Future<T>> request) {
         long nowNs = scope.loop.timers().nowNs();
-        if (waiting.isEmpty() && !gridWait().holds(nowNs, inquiry)) {
-            return request.get();
-        }
         Promise<T> answer = Promise.promise();
         waiting.add(new Waiting(inquiry, nowNs, OVERHEAD_BYTES + bytes, () -> run(request, answer)));
         hold(OVERHEAD_BYTES + bytes);

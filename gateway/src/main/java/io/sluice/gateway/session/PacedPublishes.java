@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ final class PacedPublishes {
      */
     private final boolean ofPartition;
 
-    private final Predicate<Batch> isValid;
+    private final Function<Batch, PublishTarget.@Nullable Checked> validate;
     private final Predicate<Batch> rejects;
     private final Outlet outlet;
     private final Runnable drain = this::drain;
@@ -55,8 +56,15 @@ final class PacedPublishes {
 
     /** Takes a publish, or a piece of one, when its turn has come. */
     interface Outlet {
-        void pass(Batch publish, boolean withinCredit);
+        void pass(Batch publish, boolean withinCredit, @Nullable Inquired inquired);
     }
+
+    /**
+     * What an inquiry has just computed of a publish, so that its admission need not do so again.
+     *
+     * @param checked without the publish's receipts and settlements
+     */
+    record Inquired(PublishTarget.Checked checked, RuleDemand demand) {}
 
     private static final class Waiting {
         private final boolean withinCredit;
@@ -71,6 +79,9 @@ final class PacedPublishes {
         private boolean released;
         private long chargedBytes;
 
+        /** Not kept during a wait, since queues and rules may change. */
+        private @Nullable Inquired inquired;
+
         Waiting(Batch publish, boolean withinCredit, long sinceNs) {
             this.rest = publish;
             this.withinCredit = withinCredit;
@@ -81,15 +92,19 @@ final class PacedPublishes {
     }
 
     /**
-     * @param isValid whether a publish is valid, and the next in sequence
+     * @param validate returns null unless a publish is valid, and the next in sequence
      * @param rejects whether it is to be refused over a rate
      */
     PacedPublishes(
-            SessionScope scope, String group, Predicate<Batch> isValid, Predicate<Batch> rejects, Outlet outlet) {
+            SessionScope scope,
+            String group,
+            Function<Batch, PublishTarget.@Nullable Checked> validate,
+            Predicate<Batch> rejects,
+            Outlet outlet) {
         this.scope = scope;
         this.group = group;
         this.ofPartition = Partitions.numberIn(group) != Partitions.ALL;
-        this.isValid = isValid;
+        this.validate = validate;
         this.rejects = rejects;
         this.outlet = outlet;
         this.waitedNs = scope.loop.timers().nowNs() - RECENT_NS;
@@ -111,7 +126,7 @@ final class PacedPublishes {
                 && !scope.rules.applyToPublishes()
                 && !isRefusable(publish)
                 && !(ofPartition && scope.flow.gate.nearsPublishRefusal())) {
-            outlet.pass(publish, withinCredit);
+            outlet.pass(publish, withinCredit, null);
             return;
         }
         Waiting added = new Waiting(publish, withinCredit, scope.loop.timers().nowNs());
@@ -162,9 +177,11 @@ final class PacedPublishes {
     private void drain() {
         while (!waiting.isEmpty()) {
             Waiting first = waiting.element();
-            first.paced = first.paced || first.withinCredit && !rejects.test(first.rest) && isValid.test(first.rest);
+            first.paced = first.paced
+                    || first.withinCredit && !rejects.test(first.rest) && validate.apply(first.rest) != null;
             Batch piece = first.paced ? nextPiece(first) : first.rest;
             if (piece == null || !first.paced && awaitsGrid(first)) {
+                first.inquired = null;
                 return;
             }
             if (piece.count() == first.rest.count()) {
@@ -172,7 +189,7 @@ final class PacedPublishes {
             } else {
                 first.rest = part(first.rest, piece.count(), first.rest.count());
             }
-            outlet.pass(piece, first.withinCredit);
+            outlet.pass(piece, first.withinCredit, first.inquired);
         }
     }
 
@@ -188,13 +205,16 @@ final class PacedPublishes {
         long moreCount = waitingCount - first.count;
         long moreBytes = waitingBytes - first.bytes;
         CompletionStage<Void> ofTenant = scope.flow.gate.inquirePublish(first.count, first.bytes, moreCount, moreBytes);
-        CompletionStage<Void> ofRules = scope.rules.applyToPublishes() && isValid.test(first.rest)
-                ? scope.rules.demand(group, first.rest).inquire(moreCount, moreBytes)
-                : null;
+        PublishTarget.Checked checked = scope.rules.applyToPublishes() ? validate.apply(first.rest) : null;
+        if (checked == null) {
+            return ofTenant;
+        }
+        first.inquired = new Inquired(checked, scope.rules.demand(group, first.rest));
+        CompletionStage<Void> ofRules = first.inquired.demand.inquire(moreCount, moreBytes);
         return ofTenant == null ? ofRules : ofTenant;
     }
 
-    /** The session ends. What waits only for the grid is judged now, since a node alone would have taken it. */
+    /** The producer ends. What waits only for the grid is judged now, since a node alone would have taken it. */
     void judgeNow() {
         ending = true;
         if (gridWait != null && gridWait.cancel()) {

@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.PublishAdmission;
 import io.sluice.gateway.flow.PublishWindow;
 import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.memory.MemoryAccount;
+import io.sluice.gateway.session.PacedPublishes.Inquired;
 import io.sluice.gateway.shards.ProducerCloser;
 import io.sluice.gateway.shards.ProducerLog;
 import io.sluice.gateway.shards.RetransmissionTimer;
@@ -122,7 +123,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         this.sender = scope.shards.senders().add(this::on);
         this.name = request.name().isEmpty() ? scope.shards.anonymousProducer(sender) : request.name();
         this.admission = new PublishAdmission(scope.flow, scope.loop.timers(), request.rejectOverRate());
-        this.paced = new PacedPublishes(scope, request.group(), this::isValid, this::rejectsOverRate, this::pass);
+        this.paced = new PacedPublishes(scope, request.group(), this::validate, this::rejectsOverRate, this::pass);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
         this.log = log(0, 0);
         open();
@@ -231,19 +232,19 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         paced.add(publish, withinCredit);
     }
 
-    private boolean isValid(Batch publish) {
+    private PublishTarget.@Nullable Checked validate(Batch publish) {
         // Each check of a receipt traces its ack.
         Batch withoutReceipts =
                 new Batch(publish.flags(), publish.firstSequence(), publish.sections(), publish.messages());
-        return log.takes(publish.firstSequence())
-                && target.check(withoutReceipts).refusal() == null;
+        PublishTarget.Checked checked = log.takes(publish.firstSequence()) ? target.check(withoutReceipts) : null;
+        return checked == null || checked.refusal() != null ? null : checked;
     }
 
     private boolean rejectsOverRate(Batch publish) {
         return (publish.flags() & Publish.REJECT_OVER_RATE) != 0 || admission.rejects();
     }
 
-    private void pass(Batch publish, boolean withinCredit) {
+    private void pass(Batch publish, boolean withinCredit, @Nullable Inquired inquired) {
         int count = publish.sequenceCount();
         long bytes = publish.messages().remaining();
         long cost = publish.cost();
@@ -254,7 +255,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
             String message = "the publish credit of handle " + handle + " is used up: wait for PUBLISH_CREDIT";
             log.skip(count, cost, new Refusal(ErrorCode.THROTTLED, message, turnMs));
         } else {
-            admit(publish, count, bytes);
+            admit(publish, count, bytes, inquired);
         }
         markDirty();
     }
@@ -268,8 +269,10 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         window.resolved(cost);
     }
 
-    private void admit(Batch publish, int count, long bytes) {
-        PublishTarget.Checked checked = target.check(publish);
+    private void admit(Batch publish, int count, long bytes, @Nullable Inquired inquired) {
+        boolean settles =
+                !publish.receipts().isEmpty() || !publish.settlements().isEmpty();
+        PublishTarget.Checked checked = inquired == null || settles ? target.check(publish) : inquired.checked();
         Refusal refusal = checked.refusal();
         if (refusal == null) {
             trace.published(publish);
@@ -279,7 +282,7 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
         }
         // A tenant that is over its storage quota must still be able to ack.
         if (refusal == null && bytes > 0) {
-            refusal = takeTokens(publish, bytes, checked.largestBytes());
+            refusal = takeTokens(publish, bytes, checked.largestBytes(), inquired);
         }
         if (refusal == null) {
             scope.flow.operations.settled(
@@ -330,9 +333,12 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
                 false);
     }
 
-    private @Nullable Refusal takeTokens(Batch publish, long bytes, int largestBytes) {
+    private @Nullable Refusal takeTokens(Batch publish, long bytes, int largestBytes, @Nullable Inquired inquired) {
         boolean reject = rejectsOverRate(publish);
-        RuleDemand demand = scope.rules.applyToPublishes() ? scope.rules.demand(group.name(), publish) : null;
+        RuleDemand demand = inquired == null ? null : inquired.demand();
+        if (demand == null && scope.rules.applyToPublishes()) {
+            demand = scope.rules.demand(group.name(), publish);
+        }
         boolean stamped = publish.stamp() != null;
         Refusal refusal = demand != null && reject && !stamped ? demand.refusal() : null;
         if (stamped) {
@@ -522,7 +528,10 @@ final class ProducerSession implements ClientProducer, RetransmissionTimer.Reque
             forget |= alsoForget;
             state = State.CLOSING;
             // At once: the client may open the name again with its next request.
-            scope.connection.run(guarded -> flush());
+            scope.connection.run(guarded -> {
+                paced.judgeNow();
+                flush();
+            });
         }
     }
 

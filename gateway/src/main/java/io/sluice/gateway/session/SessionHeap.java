@@ -15,13 +15,13 @@ import io.sluice.protocol.TextHeap;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class SessionHeap {
-    static final int PRODUCER_BYTES = 1_600;
+    static final int PRODUCER_BYTES = 1_700;
     static final int PRESENCE_BYTES = 300;
     static final int PARTITION_PULL_BYTES = 480;
     /** An entry of a map by name, without the name's characters. */
     static final int NAME_BYTES = 110;
 
-    private static final int SESSION_BYTES = 4_500;
+    private static final int SESSION_BYTES = 4_650;
     private static final int CONSUMER_BYTES = 1_550;
     private static final int PARTITION_BYTES = 1_750;
     private static final int RECEIVE_BYTES = 680;

@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.sluice.gateway.session.Harness.Client;
 import io.sluice.gateway.testkit.FakeGate;
 import io.sluice.gateway.testkit.TestClient;
@@ -23,6 +24,7 @@ import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.RuleGates;
 import io.sluice.tenantmanager.api.ScopedLimit;
 import io.sluice.tenantmanager.api.Verdict;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -122,10 +124,79 @@ final class GridWaitTest {
     }
 
     @Test
-    void closingTheProducerOrTheConnectionDropsNothing() {
+    void repeatedInquiriesShareOneTimer() {
         gate.inquiry = answer;
         publish(1, "a");
-        client.send(new CloseProducer(handle, false));
+        int before = harness.time.timersSet();
+        CompletableFuture<Void> last = answer;
+        for (int round = 0; round < 10; round++) {
+            CompletableFuture<Void> next = new CompletableFuture<>();
+            gate.inquiry = next;
+            last.complete(null);
+            harness.time.run();
+            last = next;
+        }
+
+        assertThat(harness.time.timersSet()).isEqualTo(before);
+    }
+
+    @Test
+    void theTimerOfAnEarlierWaitDoesNotShortenALaterOne() {
+        gate.inquiry = answer;
+        publish(1, "a");
+        gridAnswers();
+        harness.time.pass(300);
+        gate.inquiry = new CompletableFuture<>();
+        publish(2, "b");
+        harness.time.pass(GridWait.MAX_WAIT_MS - 1);
+        assertThat(stored()).isOne();
+
+        harness.time.pass(1);
+        assertThat(stored()).isEqualTo(2);
+    }
+
+    @Test
+    void openingAClosedProducerAgainDoesNotOvertakeItsPublish() {
+        gate.inquiry = answer;
+        publish(1, "a");
+        gate.inquiry = null;
+        client.send(new CloseProducer(handle, false), new OpenProducer(7, true, "orders", "p"));
+        gridAnswers();
+
+        assertThat(stored()).isOne();
+        assertThat(client.link.last(ProducerOpened.class).lastSequence()).isOne();
+    }
+
+    @Test
+    void theDemandOfAPublishThatDoesNotWaitIsComputedOnce() {
+        SharedRule rule = new SharedRule();
+        gate.publishRules = new RuleGates(Map.of("queue:orders/created", List.of(rule)));
+        gridAnswers();
+        publish(1, "a");
+
+        assertThat(stored()).isOne();
+        assertThat(rule.askedForUnit).as("for the demand, and for the inquiry").isEqualTo(2);
+    }
+
+    @Test
+    void aReplyThatDoesNotWaitIsNotCopied() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        gate.rejecting = true;
+        int bytes = 500_000;
+        SendReply reply = new SendReply(7, "nobody", MessageWriter.toBuffer(Message.of("a".repeat(bytes))));
+        client.send(reply);
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        client.send(reply);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(bytes);
+        assertThat(client.link.all(Failure.class)).hasSize(2);
+    }
+
+    @Test
+    void closingTheConnectionDropsNothing() {
+        gate.inquiry = answer;
+        publish(1, "a");
         assertThat(stored()).isZero();
 
         client.send(new Close());
@@ -216,6 +287,8 @@ final class GridWaitTest {
 
     /** It has tokens once the grid has answered. */
     private final class SharedRule implements RuleGate {
+        private int askedForUnit;
+
         @Override
         public ScopedLimit rule() {
             return new ScopedLimit("queue:orders/created", "publish.messagesPerSecond", 10, 10, false);
@@ -223,6 +296,7 @@ final class GridWaitTest {
 
         @Override
         public boolean countsBytes() {
+            askedForUnit++;
             return false;
         }
 

@@ -31,6 +31,10 @@ public final class ManualLoop implements Timers, Executor {
         timers.add(new Timer(nowNs + delayMs * 1_000_000, timerCount++, task));
     }
 
+    public int timersSet() {
+        return timers.size();
+    }
+
     /** What the loop does now takes so long. */
     public void take(long ns) {
         nowNs += ns;
