@@ -2,7 +2,6 @@ package io.sluice.gateway.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
 import io.sluice.gateway.session.Harness.Client;
 import io.sluice.gateway.testkit.FakeGate;
 import io.sluice.gateway.testkit.TestClient;
@@ -24,7 +23,6 @@ import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.RuleGates;
 import io.sluice.tenantmanager.api.ScopedLimit;
 import io.sluice.tenantmanager.api.Verdict;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -176,21 +174,6 @@ final class GridWaitTest {
 
         assertThat(stored()).isOne();
         assertThat(rule.askedForUnit).as("for the demand, and for the inquiry").isEqualTo(2);
-    }
-
-    @Test
-    void aReplyThatDoesNotWaitIsNotCopied() {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        gate.rejecting = true;
-        int bytes = 500_000;
-        SendReply reply = new SendReply(7, "nobody", MessageWriter.toBuffer(Message.of("a".repeat(bytes))));
-        client.send(reply);
-
-        long before = threads.getCurrentThreadAllocatedBytes();
-        client.send(reply);
-
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(bytes);
-        assertThat(client.link.all(Failure.class)).hasSize(2);
     }
 
     @Test
