@@ -122,10 +122,64 @@ final class GridWaitTest {
     }
 
     @Test
-    void closingTheProducerOrTheConnectionDropsNothing() {
+    void repeatedInquiriesShareOneTimer() {
         gate.inquiry = answer;
         publish(1, "a");
-        client.send(new CloseProducer(handle, false));
+        int before = harness.time.timersSet();
+        CompletableFuture<Void> last = answer;
+        for (int round = 0; round < 10; round++) {
+            CompletableFuture<Void> next = new CompletableFuture<>();
+            gate.inquiry = next;
+            last.complete(null);
+            harness.time.run();
+            last = next;
+        }
+
+        assertThat(harness.time.timersSet()).isEqualTo(before);
+    }
+
+    @Test
+    void theTimerOfAnEarlierWaitDoesNotShortenALaterOne() {
+        gate.inquiry = answer;
+        publish(1, "a");
+        gridAnswers();
+        harness.time.pass(300);
+        gate.inquiry = new CompletableFuture<>();
+        publish(2, "b");
+        harness.time.pass(GridWait.MAX_WAIT_MS - 1);
+        assertThat(stored()).isOne();
+
+        harness.time.pass(1);
+        assertThat(stored()).isEqualTo(2);
+    }
+
+    @Test
+    void openingAClosedProducerAgainDoesNotOvertakeItsPublish() {
+        gate.inquiry = answer;
+        publish(1, "a");
+        gate.inquiry = null;
+        client.send(new CloseProducer(handle, false), new OpenProducer(7, true, "orders", "p"));
+        gridAnswers();
+
+        assertThat(stored()).isOne();
+        assertThat(client.link.last(ProducerOpened.class).lastSequence()).isOne();
+    }
+
+    @Test
+    void theDemandOfAPublishThatDoesNotWaitIsComputedOnce() {
+        SharedRule rule = new SharedRule();
+        gate.publishRules = new RuleGates(Map.of("queue:orders/created", List.of(rule)));
+        gridAnswers();
+        publish(1, "a");
+
+        assertThat(stored()).isOne();
+        assertThat(rule.askedForUnit).as("for the demand, and for the inquiry").isEqualTo(2);
+    }
+
+    @Test
+    void closingTheConnectionDropsNothing() {
+        gate.inquiry = answer;
+        publish(1, "a");
         assertThat(stored()).isZero();
 
         client.send(new Close());
@@ -216,6 +270,8 @@ final class GridWaitTest {
 
     /** It has tokens once the grid has answered. */
     private final class SharedRule implements RuleGate {
+        private int askedForUnit;
+
         @Override
         public ScopedLimit rule() {
             return new ScopedLimit("queue:orders/created", "publish.messagesPerSecond", 10, 10, false);
@@ -223,6 +279,7 @@ final class GridWaitTest {
 
         @Override
         public boolean countsBytes() {
+            askedForUnit++;
             return false;
         }
 
