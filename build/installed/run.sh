@@ -144,6 +144,7 @@ run_shaded_applications() {
   post webflux 'Netty started on port ' '{"order_id":4713}'
   await quarkus 'handling {"id":4712}'
   await webflux 'handling {"order_id":4713} as Order[orderId=4713]'
+  await webflux 'own template writes {"bill-id":1}'
   # A relocated class that meets a setting or a service of the application's own Vert.x only logs that.
   ! grep -F io.sluice.shaded "$WORK"/{quarkus,webflux}.log || return 1
 }

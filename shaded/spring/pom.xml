@@ -28,6 +28,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For Spring Boot 3, where an application without a web starter has no Jackson. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -101,8 +101,12 @@ record CallerContext(Context context) {
 
     /** As {@link VertxLifetime#atEnd}. The context ends only after it has run what the hook gave it to run. */
     @Nullable
-    Runnable atEnd(Supplier<CompletableFuture<Void>> hook) {
-        return lifetime().atEnd(() -> Future.fromCompletionStage(hook.get().thenCompose(closed -> passed())));
+    Runnable atEnd(Supplier<CompletableFuture<Void>> beforeVerticlesStop, Supplier<CompletableFuture<Void>> hook) {
+        return lifetime().atEnd(() -> afterTasks(beforeVerticlesStop.get()), () -> afterTasks(hook.get()));
+    }
+
+    private Future<Void> afterTasks(CompletableFuture<Void> closed) {
+        return Future.fromCompletionStage(closed.thenCompose(done -> passed()));
     }
 
     /** Passes the listener's calls to this context. */

@@ -1,7 +1,6 @@
 package io.sluice.client;
 
 import io.sluice.vertxaccess.VertxLifetime;
-import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,8 +14,8 @@ import java.util.function.Supplier;
  * What verticles have opened on one client, from the moment at which they asked for it.
  *
  * <p>Vert.x runs a verticle's close hooks all at once. This class orders them: sources close first, since the work that
- * they finish may publish. Sources that were opened outside verticles drain before a closing Vert.x undeploys its
- * verticles, which may do their work, and close afterwards. Safe for any thread.
+ * they finish may publish. Sources that were opened outside verticles close before a closing Vert.x undeploys its
+ * verticles, which may do their work. Safe for any thread.
  */
 final class OpenStreams {
     enum Kind {
@@ -24,20 +23,8 @@ final class OpenStreams {
         PUBLISHER
     }
 
-    /**
-     * How to close a stream. Closing twice is harmless.
-     *
-     * @param drain takes no further message, and waits for those in hand
-     * @param ended done when it has ended, for whatever reason
-     */
-    record Closer(
-            Supplier<CompletableFuture<Void>> drain,
-            Supplier<CompletableFuture<Void>> close,
-            CompletableFuture<Void> ended) {
-        Closer(Supplier<CompletableFuture<Void>> close, CompletableFuture<Void> ended) {
-            this(() -> CompletableFuture.completedFuture(null), close, ended);
-        }
-    }
+    /** How to close a stream. Closing twice is harmless. @param ended done when it has ended, for whatever reason */
+    record Closer(Supplier<CompletableFuture<Void>> close, CompletableFuture<Void> ended) {}
 
     private static final class Entry {
         final VertxLifetime owner;
@@ -50,11 +37,6 @@ final class OpenStreams {
             this.kind = kind;
         }
 
-        Future<Void> drain() {
-            return Future.fromCompletionStage(
-                    opened.thenCompose(closer -> closer.drain().get()));
-        }
-
         CompletableFuture<Void> close() {
             closing = true;
             return opened.thenCompose(closer -> closer.close().get()).exceptionally(toldElsewhere -> null);
@@ -62,6 +44,7 @@ final class OpenStreams {
     }
 
     private final Set<Entry> entries = new HashSet<>();
+    private boolean sourcesClosed;
     private boolean closed;
 
     /** Opens a stream that is closed when the caller's verticle is undeployed. */
@@ -88,21 +71,17 @@ final class OpenStreams {
     }
 
     private synchronized Runnable add(CallerContext caller, Entry entry) {
-        if (closed) {
+        if (closed || (sourcesClosed && entry.kind == Kind.SOURCE)) {
             throw ClientSession.closed();
         }
-        Runnable removeHook = caller.atEnd(() -> closeWith(entry));
+        Runnable removeHook = caller.atEnd(
+                () -> entry.kind == Kind.SOURCE ? entry.close() : CompletableFuture.completedFuture(null),
+                () -> closeWith(entry));
         if (removeHook == null) {
             throw CallerContext.ended();
         }
         entries.add(entry);
-        Runnable removeDrain = entry.owner.beforeVerticlesStop(entry::drain);
-        return () -> {
-            removeHook.run();
-            if (removeDrain != null) {
-                removeDrain.run();
-            }
-        };
+        return removeHook;
     }
 
     private synchronized void remove(Entry entry) {
@@ -113,7 +92,7 @@ final class OpenStreams {
         return entry.kind == Kind.SOURCE
                 ? entry.close()
                 : close(other -> other.kind == Kind.SOURCE && other.owner.equals(entry.owner))
-                        .thenCompose(sourcesClosed -> entry.close());
+                        .thenCompose(done -> entry.close());
     }
 
     /** Closes all streams, and refuses new ones. Never fails. */
@@ -121,7 +100,15 @@ final class OpenStreams {
         synchronized (this) {
             closed = true;
         }
-        return close(entry -> entry.kind == Kind.SOURCE).thenCompose(sourcesClosed -> close(entry -> true));
+        return closeSources().thenCompose(done -> close(entry -> true));
+    }
+
+    /** Closes all sources, whoever opened them, and refuses new ones. Never fails. */
+    CompletableFuture<Void> closeSources() {
+        synchronized (this) {
+            sourcesClosed = true;
+        }
+        return close(entry -> entry.kind == Kind.SOURCE);
     }
 
     private CompletableFuture<Void> close(Predicate<Entry> which) {

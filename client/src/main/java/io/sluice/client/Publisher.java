@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Interchange;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
@@ -114,12 +115,12 @@ public final class Publisher implements AutoCloseable {
     private CompletableFuture<List<ReplyMessage>> ask(
             Message message, int count, long timeoutMs, boolean patient, BiConsumer<Message, PublishCallback> publish) {
         Message toSend = compressed(message);
-        return session.replies()
-                .ask(
-                        count,
-                        timeoutMs,
-                        patient,
-                        (address, callback) -> publish.accept(toSend.withHeader(SendReply.HEADER, address), callback));
+        boolean wantsOutcome = "true".equals(message.headers().get(Interchange.OUTCOME_TO));
+        return session.replies().ask(count, timeoutMs, patient, (address, callback) -> {
+            Message request = toSend.withHeader(SendReply.HEADER, address);
+            publish.accept(
+                    wantsOutcome ? Interchange.wantingOutcome(request, session.maxMessageBytes()) : request, callback);
+        });
     }
 
     /** As {@link #requestMany}, with all replies that come in the time, up to 10,000. */

@@ -29,6 +29,8 @@ final class QueueToAddress {
     private static final long MAX_RETRY_MS = 80;
     private static final long MIN_REST_MS = 100;
     private static final long MAX_REST_MS = 5_000;
+    /** How long other consumers have to take a request, before its sender hears of the missing handler. */
+    private static final long NO_HANDLER_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final CallerContext owner;
     private final CallerContext loop;
@@ -39,8 +41,11 @@ final class QueueToAddress {
     private final JitteredBackoff rests = new JitteredBackoff(MIN_REST_MS, MAX_REST_MS, Math::random);
     private State state = State.FLOWING;
     private int requestCount;
-    /** The reply address that was last told of the missing handler. Each try meets the same message. */
-    private @Nullable String toldOfNoHandler;
+    /** The reply address of the message that the last try met. Each try meets the same, until another takes it. */
+    private @Nullable String unserved;
+
+    private long unservedSinceNs;
+    private boolean unservedTold;
 
     private enum State {
         FLOWING,
@@ -85,6 +90,7 @@ final class QueueToAddress {
             }
             if (state == State.TRYING) {
                 state = State.FLOWING;
+                unserved = null;
                 rests.reset();
                 consumer.limit(Integer.MAX_VALUE);
             }
@@ -104,6 +110,7 @@ final class QueueToAddress {
                 new DeliveryOptions().setSendTimeout(options.timeoutMs()).setLocalOnly(options.localOnly());
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().addAll(message.headers());
         headers.remove(DurableAddress.KEY)
+                .remove(Interchange.OUTCOME_TO)
                 .set(DurableAddress.DELIVERY_COUNT, Integer.toString(message.deliveryCount()));
         if (!message.key().isEmpty()) {
             headers.set(DurableAddress.KEY, message.key());
@@ -124,11 +131,8 @@ final class QueueToAddress {
         if (state == State.FLOWING) {
             LOG.warn("The address {} has no handler. Its messages stay in their queue until it has one.", address);
         }
-        // Not at its first delivery: another consumer may have a handler, and answer it.
-        String sender = message.headers().get(Interchange.REPLY_TO);
-        if (state == State.TRYING && message.deliveryCount() > 1 && !Objects.equals(sender, toldOfNoHandler)) {
-            toldOfNoHandler = sender;
-            fail(message, failure);
+        if (state == State.TRYING) {
+            failIfNobodyTakes(message, failure);
         }
         if (state == State.RESTING) {
             message.release();
@@ -139,6 +143,19 @@ final class QueueToAddress {
             message.release().onComplete(applied -> rest());
         }
         settled.complete();
+    }
+
+    /** The delivery count cannot tell whether another consumer has a handler, since each try raises it. */
+    private void failIfNobodyTakes(VertxDelivery message, ReplyException failure) {
+        String sender = message.headers().get(Interchange.REPLY_TO);
+        if (!Objects.equals(sender, unserved)) {
+            unserved = sender;
+            unservedSinceNs = System.nanoTime();
+            unservedTold = false;
+        } else if (!unservedTold && System.nanoTime() - unservedSinceNs >= NO_HANDLER_NS) {
+            unservedTold = true;
+            fail(message, failure);
+        }
     }
 
     private void rest() {
@@ -168,17 +185,22 @@ final class QueueToAddress {
 
     /** A reply that cannot be passed on, for its type or its size, reaches the sender as a failure. */
     private void answer(VertxDelivery message, io.vertx.core.eventbus.Message<Object> reply) {
+        // For other senders an empty reply is only an ack, and they may wait for the answer of another subscription.
+        if (reply.body() == null && !Interchange.wantsOutcome(message.headers())) {
+            return;
+        }
         try {
-            reply(message, () -> VertxBodies.encode(reply.body(), reply.headers()));
+            reply(message, () -> VertxBodies.encodeReply(reply.body(), reply.headers()));
         } catch (RuntimeException refused) {
             handle.report(refused);
             fail(message, refused);
         }
     }
 
+    /** A sender that has not asked for the outcome would take a failure for the answer. */
     private void fail(VertxDelivery message, Throwable failure) {
         // While it closes, the message returns without a failure, and another consumer may answer it.
-        if (!consumer.isStopped()) {
+        if (!consumer.isStopped() && Interchange.wantsOutcome(message.headers())) {
             try {
                 reply(message, () -> VertxFailures.encode(failure));
             } catch (RuntimeException refused) {

@@ -1,5 +1,7 @@
 package io.sluice.client;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
@@ -48,6 +50,7 @@ public final class SluiceClient implements AutoCloseable {
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile boolean consumersClosed;
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     /** Reads the files for TLS, and does not connect yet. */
@@ -206,6 +209,9 @@ public final class SluiceClient implements AutoCloseable {
     private Consumer subscribe(String queue, ConsumerOptions consumerOptions, HandlerRunner.Handlers handlers) {
         String address = QueueAddress.of(queue).toString();
         requireOtherThread();
+        if (consumersClosed) {
+            throw CallerContext.ended();
+        }
         Consumer consumer = new Consumer(session, address, consumerOptions, handlers, null);
         try {
             await(subscribing(consumer));
@@ -377,18 +383,41 @@ public final class SluiceClient implements AutoCloseable {
         return released();
     }
 
+    /** Closes the consumers on a thread of its own, and refuses new ones. The rest stays usable. Never fails. */
+    CompletableFuture<Void> closeConsumersInBackground() {
+        consumersClosed = true;
+        CompletableFuture<Void> closed = released();
+        if (!closing.get()) {
+            callbacks.serial(false).execute(() -> {
+                try {
+                    beginClosingConsumers().forEach(Consumer::close);
+                } finally {
+                    closed.complete(null);
+                }
+            });
+        }
+        return closed;
+    }
+
+    /** All at once: without a connection each waits for the next one. */
+    private List<Consumer> beginClosingConsumers() {
+        List<Consumer> consumers = new ArrayList<>();
+        for (AutoCloseable each : open) {
+            if (each instanceof Consumer consumer) {
+                var unused = consumer.beginClose();
+                consumers.add(consumer);
+            }
+        }
+        return consumers;
+    }
+
     /** Done when the client is closed. */
     CompletableFuture<Void> released() {
         return released.copy();
     }
 
     private void closeAll() {
-        for (AutoCloseable each : open) {
-            if (each instanceof Consumer consumer) {
-                // All at once: without a connection each waits for the next one.
-                var unused = consumer.beginClose();
-            }
-        }
+        beginClosingConsumers();
         for (AutoCloseable each : open) {
             try {
                 each.close();

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.vertx.core.MultiMap;
@@ -66,6 +67,24 @@ final class VertxBodies {
             }
         }
         return message.withHeaders(headers);
+    }
+
+    /**
+     * A reply of the event bus. Its handler may have echoed the headers of the request, so those that would change the
+     * meaning of the reply are dropped. All are dropped if they exceed the bounds of a message.
+     */
+    static Message encodeReply(@Nullable Object body, MultiMap given) {
+        MultiMap kept = MultiMap.caseInsensitiveMultiMap()
+                .addAll(given)
+                .remove(Interchange.REPLY_TO)
+                .remove(Interchange.FAIL)
+                .remove(Interchange.FAIL_CODE)
+                .remove(Interchange.FAIL_TYPE);
+        if (!(body instanceof Buffer || body instanceof byte[])) {
+            kept.remove(Interchange.CONTENT_TYPE).remove(Interchange.CONTENT_ENCODING);
+        }
+        Message reply = encode(body, kept);
+        return MessageWriter.problem(reply) == null ? reply : encode(body);
     }
 
     private static Message typed(byte[] body, String contentType) {

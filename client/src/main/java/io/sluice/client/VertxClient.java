@@ -31,7 +31,9 @@ public final class VertxClient {
         return caller.call(() -> {
             CompletableFuture<VertxClient> made = new CompletableFuture<>();
             Runnable removeHook =
-                    caller.atEnd(() -> made.thenCompose(VertxClient::closing).exceptionally(never -> null));
+                    caller.atEnd(
+                    () -> made.thenCompose(VertxClient::closingSources).exceptionally(never -> null),
+                    () -> made.thenCompose(VertxClient::closing).exceptionally(never -> null));
             if (removeHook == null) {
                 throw CallerContext.ended();
             }
@@ -148,7 +150,8 @@ public final class VertxClient {
      * Sends the messages of a queue to an address of the event bus, as requests. A reply acks the message. After a
      * failure or a timeout it has failed, and comes again. While the address has no handler, messages stay in the
      * queue. Later messages overtake a failed one, except those of its key in a queue with {@code orderByKey}.
-     * If the message is a request itself, its sender gets the reply or the failure.
+     * If the message is a request itself, its sender gets the reply, or the failure if it has
+     * {@linkplain io.sluice.protocol.Interchange#OUTCOME_TO asked for that}.
      */
     public Future<DurableAddress> queueToAddress(String queue, String address, AddressOptions options) {
         CallerContext caller = CallerContext.of(vertx);
@@ -173,5 +176,9 @@ public final class VertxClient {
 
     private CompletableFuture<Void> closing() {
         return streams.close().thenCompose(closed -> client.closeInBackground());
+    }
+
+    private CompletableFuture<Void> closingSources() {
+        return CompletableFuture.allOf(streams.closeSources(), client.closeConsumersInBackground());
     }
 }

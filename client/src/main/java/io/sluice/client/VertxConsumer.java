@@ -212,9 +212,7 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     OpenStreams.Closer closer() {
-        // After it has drained, closing does not wait a second time.
-        return new OpenStreams.Closer(
-                () -> drain(closeWaitMs).thenRun(() -> closeWaitMs = 0), () -> closing(closeWaitMs), ended);
+        return new OpenStreams.Closer(() -> closing(closeWaitMs), ended);
     }
 
     /** As {@link DeliveryFlow#limit}. */

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Interchange;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.frame.Nack.Outcome;
 import io.vertx.core.Future;
@@ -99,13 +100,18 @@ public final class VertxDelivery implements VertxMessage {
     /**
      * Answers a request, at most once. This does not ack it.
      *
-     * @param body as for {@link VertxPublisher#write}; a {@link ReplyException} fails the request for its sender
+     * @param body as for {@link VertxPublisher#write}; a {@link ReplyException} fails the request for a sender
+     *     that {@linkplain Interchange#OUTCOME_TO understands failures}, and another sender gets nothing
      * @return completes when the client has taken the reply; fails if this message is no request
      */
     public Future<Void> reply(Object body) {
         return CallerContext.of(vertx).call(() -> {
-            delivery.reply(
-                    body instanceof ReplyException failure ? VertxFailures.encode(failure) : VertxBodies.encode(body));
+            if (!(body instanceof ReplyException failure)) {
+                delivery.reply(VertxBodies.encode(body));
+            } else if (Interchange.wantsOutcome(headers()) || !headers().containsKey(Interchange.REPLY_TO)) {
+                // For what is no request, this throws.
+                delivery.reply(VertxFailures.encode(failure));
+            }
             return CompletableFuture.<Void>completedFuture(null);
         });
     }

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -108,7 +109,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
      */
     public Future<VertxMessage> request(T body, long timeoutMs) {
         return CallerContext.of(vertx).call(() -> {
-            Message message = VertxBodies.encode(Objects.requireNonNull(body, "body"));
+            Message message = VertxBodies.encode(Objects.requireNonNull(body, "body")).withHeader(Interchange.OUTCOME_TO, "true");
             WriteQueue.Announced write = writes.announce();
             return CompletableFuture.completedFuture(message)
                     .thenCompose(ready -> publisher.request(queue, ready, timeoutMs, write::add))

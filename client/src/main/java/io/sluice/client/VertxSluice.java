@@ -22,7 +22,8 @@ public final class VertxSluice {
 
     /**
      * Connects without blocking. The client is closed when the calling verticle is undeployed, or else with Vert.x,
-     * after its verticles have stopped. The options' listener is called on the caller's context.
+     * after its verticles have stopped or have had 10 s for that. Its consumers end before they stop.
+     * The options' listener is called on the caller's context.
      *
      * @return fails as {@link SluiceClient#connect} does
      */
@@ -37,7 +38,8 @@ public final class VertxSluice {
 
     /**
      * As {@link SluiceClient#connect}, on one event loop of this Vert.x. The client is closed when the calling verticle
-     * is undeployed, or else with Vert.x. Its handlers run on threads of its own.
+     * is undeployed, or else with Vert.x, as for {@link #connectAsync(Vertx, ClientOptions)}. Its handlers run on
+     * threads of its own.
      *
      * @throws IllegalStateException on an event loop, since this blocks
      */
@@ -49,7 +51,7 @@ public final class VertxSluice {
         }
         CallerContext caller = CallerContext.of(vertx);
         SluiceClient client = new SluiceClient(options, options.listener(), vertx, false);
-        Runnable removeHook = caller.atEnd(client::closeInBackground);
+        Runnable removeHook = caller.atEnd(client::closeConsumersInBackground, client::closeInBackground);
         if (removeHook == null) {
             throw CallerContext.ended();
         }

@@ -1,5 +1,6 @@
 package io.sluice.protocol;
 
+import java.util.LinkedHashMap;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -30,10 +31,35 @@ public final class Interchange {
     /** Its type, as Vert.x names it: {@code TIMEOUT}, {@code NO_HANDLERS}, {@code ERROR}, or else the recipient's. */
     public static final String FAIL_TYPE = "fail-type";
 
+    /**
+     * Says that the sender of a request understands failures and empty replies. It counts only if it repeats
+     * {@link #REPLY_TO}, so a program that copies it into a request of its own has not asked for them. A Java
+     * publisher's request replaces the value {@code true} by its address.
+     */
+    public static final String OUTCOME_TO = "sluice-outcome-to";
+
     /** Longer names stay in the origin section only. So do longer values, within {@link MessageBounds#NARROW}. */
     public static final int MAX_VALUE_BYTES = 1024;
 
     private Interchange() {}
+
+    /** Whether a message with these headers is a request that has {@link #OUTCOME_TO}. */
+    public static boolean wantsOutcome(Map<String, String> headers) {
+        String sender = headers.get(REPLY_TO);
+        return sender != null && sender.equals(headers.get(OUTCOME_TO));
+    }
+
+    /** The request with {@link #OUTCOME_TO}, or without it if the header would make it exceed a bound. */
+    public static Message wantingOutcome(Message request, int maxBytes) {
+        Map<String, String> headers = new LinkedHashMap<>(request.headers());
+        headers.put(OUTCOME_TO, headers.getOrDefault(REPLY_TO, ""));
+        Message marked = request.withHeaders(headers);
+        if (MessageWriter.problem(marked) == null && MessageWriter.sizeBytes(marked) <= maxBytes) {
+            return marked;
+        }
+        headers.remove(OUTCOME_TO);
+        return request.withHeaders(headers);
+    }
 
     /**
      * Adds a header if the value is text, a number, a boolean, a UUID or bytes in UTF-8, and is short enough. Ignores

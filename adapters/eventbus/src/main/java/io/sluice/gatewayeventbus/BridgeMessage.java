@@ -41,8 +41,13 @@ record BridgeMessage(
     /** SockJS escapes each escape once more. */
     private static final int MOST_GROWTH = EscapedText.MOST_GROWTH + 1;
 
-    /** The wire form of a frame's message. @throws Refusal if it exceeds a bound */
-    static ByteBuffer store(BridgeFrame frame, int maxBytes) {
+    /**
+     * The wire form of a frame's message.
+     *
+     * @param asks whether the client waits for a reply to it
+     * @throws Refusal if it exceeds a bound
+     */
+    static ByteBuffer store(BridgeFrame frame, int maxBytes, boolean asks) {
         Map<String, String> headers = frame.headers;
         String type = headers.getOrDefault(Interchange.CONTENT_TYPE, JSON);
         String plain = isJson(type) ? null : JsonText.unquoted(frame.body);
@@ -61,7 +66,7 @@ record BridgeMessage(
                     ErrorCode.TOO_LARGE,
                     "the message has " + bytes + " bytes, at most " + maxBytes + " are allowed: send smaller ones");
         }
-        return MessageWriter.toBuffer(message);
+        return MessageWriter.toBuffer(asks ? Interchange.wantingOutcome(message, maxBytes) : message);
     }
 
     private static boolean isJson(String contentType) {
@@ -89,6 +94,7 @@ record BridgeMessage(
         if (stored.run().deliveryCount() > 1) {
             headers.put("delivery-count", Integer.toString(stored.run().deliveryCount()));
         }
+        headers.remove(Interchange.OUTCOME_TO);
         boolean asks = headers.getOrDefault(Interchange.REPLY_TO, "").startsWith(REPLY_PREFIX);
         String replyTo = asks ? headers.remove(Interchange.REPLY_TO) : null;
         return new BridgeMessage(headers, body(plain, headers), replyTo, headers.remove(SEND_HEADER) != null);

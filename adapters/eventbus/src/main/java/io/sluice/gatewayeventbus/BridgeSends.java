@@ -48,10 +48,11 @@ final class BridgeSends {
     }
 
     private ByteBuffer message(BridgeFrame frame, Outcome outcome) {
-        if (outcome.request != NO_REQUEST && !outcome.confirms) {
+        boolean asks = outcome.request != NO_REQUEST && !outcome.confirms;
+        if (asks) {
             frame.headers.put(Interchange.REPLY_TO, awaited.replyTo(outcome.request));
         }
-        return BridgeMessage.store(frame, client.core.maxMessageBytes());
+        return BridgeMessage.store(frame, client.core.maxMessageBytes(), asks);
     }
 
     private void publish(BridgeFrame frame, QueueAddress queue, boolean send, Outcome outcome) {
@@ -73,6 +74,9 @@ final class BridgeSends {
         String failure = frame.headers.computeIfPresent(
                 Interchange.FAIL,
                 (name, text) -> text.substring(0, Math.min(text.length(), Interchange.MAX_VALUE_BYTES)));
+        if (failure != null) {
+            frame.headers.putIfAbsent(Interchange.FAIL_CODE, "-1");
+        }
         if (to.correlationId() != null) {
             frame.headers.putIfAbsent(Interchange.CORRELATION_ID, to.correlationId());
         }

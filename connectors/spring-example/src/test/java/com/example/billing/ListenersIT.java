@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.sluice.protocol.Interchange;
 import io.sluice.client.Delivery;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
@@ -125,9 +126,9 @@ class ListenersIT {
     void aReplyThatIsAFailureIsThrown() {
         SluiceTemplate template = start(new Object() {
             @SluiceListener("g/in")
-            public Message<String> price(String order) {
+            public Message<String> price(String order, Delivery request) {
                 return MessageBuilder.withPayload("null")
-                        .setHeader("fail", "no such order")
+                        .setHeader("fail", Interchange.wantsOutcome(request.headers()) ? "no such order" : "unasked")
                         .setHeader("fail-code", 404)
                         .build();
             }

@@ -1,5 +1,7 @@
 package io.sluice.spring;
 
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,17 +20,22 @@ sealed interface JsonMapping {
     byte[] write(Object value);
 
     static JsonMapping byDefault() {
-        return new Jackson3(JsonMapper.shared());
+        return takesJackson2() ? Jackson2.byDefault() : new Jackson3(JsonMapper.shared());
     }
 
     /** The application's mapper if it has one. */
     static JsonMapping of(BeanFactory beans) {
-        boolean jackson2 = SpringBootVersion.getVersion().startsWith("3.")
-                && ClassUtils.isPresent(
-                        "com.fasterxml.jackson.databind.ObjectMapper", JsonMapping.class.getClassLoader());
-        return jackson2
+        return takesJackson2()
                 ? Jackson2.of(beans)
                 : new Jackson3(beans.getBeanProvider(JsonMapper.class).getIfUnique(JsonMapper::shared));
+    }
+
+    /** Jackson 3 needs newer annotations than most releases of Spring Boot 3 have. */
+    private static boolean takesJackson2() {
+        ClassLoader loader = JsonMapping.class.getClassLoader();
+        return ClassUtils.isPresent("org.springframework.boot.SpringBootVersion", loader)
+                && SpringBootVersion.getVersion().startsWith("3.")
+                && ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", loader);
     }
 
     record Jackson3(JsonMapper mapper) implements JsonMapping {
@@ -45,9 +52,20 @@ sealed interface JsonMapping {
 
     /** A class of its own, which an application without Jackson 2 never loads. */
     record Jackson2(ObjectMapper mapper) implements JsonMapping {
+        static JsonMapping byDefault() {
+            return new Jackson2(defaultMapper());
+        }
+
         static JsonMapping of(BeanFactory beans) {
-            return new Jackson2(beans.getBeanProvider(ObjectMapper.class)
-                    .getIfUnique(() -> new ObjectMapper().findAndRegisterModules()));
+            return new Jackson2(beans.getBeanProvider(ObjectMapper.class).getIfUnique(Jackson2::defaultMapper));
+        }
+
+        /** Treats unknown fields and dates as Jackson 3 and Spring Boot do. */
+        private static ObjectMapper defaultMapper() {
+            return new ObjectMapper()
+                    .findAndRegisterModules()
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
         }
 
         @Override

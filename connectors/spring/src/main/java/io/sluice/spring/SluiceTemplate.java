@@ -81,10 +81,11 @@ public final class SluiceTemplate {
      */
     public <T> @Nullable T request(String queue, Object body, Class<T> replyType) {
         QueueAddress address = QueueAddress.of(queue);
+        Message request = convert(body).withHeader(Interchange.OUTCOME_TO, "true");
         List<ReplyMessage> replies;
         try {
             replies = publisher(address)
-                    .requestPatiently(address.queue(), convert(body), 1, timeout.toMillis())
+                    .requestPatiently(address.queue(), request, 1, timeout.toMillis())
                     .join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException refusal ? refusal : e;

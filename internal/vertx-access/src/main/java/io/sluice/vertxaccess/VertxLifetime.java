@@ -33,21 +33,23 @@ public final class VertxLifetime {
 
     /**
      * Has Vert.x call the hook at the end, and wait for its future. Vert.x calls all hooks at once, in any order.
-     * Its own life ends after that of its verticles.
+     * Its own life ends after that of its verticles, or 10 s after they began to stop.
      *
-     * @return removes the hook; null if the end has begun already
+     * @param beforeVerticlesStop called when Vert.x begins to close, and awaited before its verticles stop; never in
+     *     the life of a verticle, or if Vert.x is closing already
+     * @return removes both hooks; null if the end has begun already
      */
-    public @Nullable Runnable atEnd(Supplier<Future<Void>> hook) {
-        return add(end, hook);
-    }
-
-    /**
-     * In the life of Vert.x itself, has it call the hook when it begins to close. Verticles stop after the hook.
-     *
-     * @return removes the hook; null for a verticle, or if Vert.x is closing already
-     */
-    public @Nullable Runnable beforeVerticlesStop(Supplier<Future<Void>> hook) {
-        return beforeVerticles == null ? null : add(beforeVerticles, hook);
+    public @Nullable Runnable atEnd(Supplier<Future<Void>> beforeVerticlesStop, Supplier<Future<Void>> hook) {
+        Runnable removeHook = add(end, hook);
+        Runnable removeEarly =
+                removeHook == null || beforeVerticles == null ? null : add(beforeVerticles, beforeVerticlesStop);
+        if (removeHook == null || removeEarly == null) {
+            return removeHook;
+        }
+        return () -> {
+            removeEarly.run();
+            removeHook.run();
+        };
     }
 
     private static @Nullable Runnable add(CloseFuture hooks, Supplier<Future<Void>> hook) {

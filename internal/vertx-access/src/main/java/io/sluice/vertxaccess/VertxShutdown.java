@@ -1,5 +1,8 @@
 package io.sluice.vertxaccess;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import io.vertx.core.Future;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.internal.CloseFuture;
@@ -14,6 +17,8 @@ import io.vertx.core.shareddata.Shareable;
  */
 final class VertxShutdown implements Closeable, Shareable {
     private static final String MAP = "__sluice";
+    /** A verticle's {@code stop} may wait for something that only the later hooks end. */
+    private static final long STOP_WAIT_MS = 10_000;
 
     final CloseFuture beforeVerticles = new CloseFuture();
     final CloseFuture afterVerticles = new CloseFuture();
@@ -40,10 +45,17 @@ final class VertxShutdown implements Closeable, Shareable {
 
     @Override
     public void close(Completable<Void> done) {
-        beforeVerticles
-                .close()
-                .transform(ready -> vertx.deploymentManager().undeployAll())
-                .transform(undeployed -> afterVerticles.close())
-                .onComplete(done);
+        beforeVerticles.close().transform(ready -> undeployAndClose())                .onComplete(done);
+    }
+
+    private Future<Void> undeployAndClose() {
+        Future<Void> undeployed = vertx.deploymentManager().undeployAll();
+        // No timer of Vert.x, which cancels its timers when it closes.
+        CompletableFuture<Void> waited =
+                new CompletableFuture<Void>().completeOnTimeout(null, STOP_WAIT_MS, TimeUnit.MILLISECONDS);
+        undeployed.onComplete(stopped -> waited.complete(null));
+        return Future.fromCompletionStage(waited)
+                .compose(over -> afterVerticles.close())
+                .eventually(() -> undeployed);
     }
 }

@@ -5,6 +5,17 @@ import static io.sluice.testkit.VertxRig.failure;
 import static io.sluice.testkit.VertxRig.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.MessageBounds;
+import io.vertx.core.Promise;
+import io.vertx.core.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.HashMap;
+import java.util.Map;
+import io.sluice.protocol.Interchange;
+import io.sluice.client.VertxDelivery;
+import io.sluice.client.ReplyMessage;
+import io.sluice.client.Publisher;
 import io.sluice.client.AddressOptions;
 import io.sluice.client.DurableAddress;
 import io.sluice.client.VertxMessage;
@@ -125,6 +136,99 @@ final class VertxRepliesIT {
         await(rig.client.queueToAddress("g/one", "service"));
         VertxPublisher<String> one = await(rig.client.publisher("g/one"));
         assertThat(await(one.request("order", TIMEOUT_MS)).body()).isEqualTo("done");
+    }
+
+    @Test
+    void anInstanceWithoutAHandlerWaitsForAnotherOfASharedQueue() throws Exception {
+        Promise<Void> triedTwice = Promise.promise();
+        rig.vertx.eventBus().addOutboundInterceptor(sent -> {
+            if ("3".equals(sent.message().headers().get(DurableAddress.DELIVERY_COUNT))) {
+                triedTwice.tryComplete();
+            }
+            sent.next();
+        });
+        await(rig.client.queueToAddress("g/in", "nobody"));
+        Future<VertxMessage> reply = asking.request("order", TIMEOUT_MS);
+        await(triedTwice.future());
+        serve(request -> request.reply("done"));
+        assertThat(await(reply).body()).isEqualTo("done");
+    }
+
+    @Test
+    void aSenderThatHasNotAskedForTheOutcomeGetsOnlyTheAnswer() throws Exception {
+        rig.tenant.createQueue("g/again", "{\"redeliveryDelayMs\": 1}");
+        rig.vertx.eventBus().consumer("service", request -> {
+            if (request.headers().get(DurableAddress.DELIVERY_COUNT).equals("1")) {
+                request.fail(503, "later");
+            } else {
+                request.reply("done");
+            }
+        });
+        await(rig.client.queueToAddress("g/again", "service"));
+        Publisher plain = rig.client.unwrap().publisher("g");
+        Message copied = Message.of("?").withHeader(Interchange.OUTCOME_TO, "reply:of-another-request");
+        for (Message request : List.of(Message.of("?"), copied)) {
+            assertThat(plain.request("again", request, TIMEOUT_MS).get().text()).isEqualTo("done");
+        }
+        Message asks = Message.of("?").withHeader(Interchange.OUTCOME_TO, "true");
+        assertThat(plain.request("again", asks, TIMEOUT_MS).get().isFailure()).isTrue();
+    }
+
+    @Test
+    void anEmptyReplyIsOnlyAnAckForASenderThatHasNotAsked() throws Exception {
+        serve(request -> request.reply(request.body().equals("first") ? null : "done"));
+        Publisher plain = rig.client.unwrap().publisher("g");
+        var first = plain.request("in", VertxSluice.message("first"), TIMEOUT_MS);
+        assertThat(plain.request("in", VertxSluice.message("second"), TIMEOUT_MS).get().text()).isEqualTo("done");
+        assertThat(first).isNotDone();
+    }
+
+    @Test
+    void aConsumerSendsItsExceptionOnlyToASenderThatHasAsked() throws Exception {
+        await(rig.client.consumer("g/in"))
+                .process(request -> request.reply(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 7, "no"))
+                        .compose(sent -> request.reply("done")));
+        ReplyMessage reply = rig.client.unwrap().publisher("g").request("in", Message.of("?"), TIMEOUT_MS).get();
+        assertThat(reply.text()).isEqualTo("done");
+    }
+
+    @Test
+    void aRequestWithoutRoomForTheHeaderIsSentWithoutIt() throws Exception {
+        BlockingQueue<VertxDelivery> got = new LinkedBlockingQueue<>();
+        await(rig.client.consumer("g/in")).handler(request -> {
+            got.add(request);
+            request.ack().compose(acked -> request.reply("done"));
+        });
+        Map<String, String> headers = new HashMap<>();
+        while (headers.size() < MessageBounds.NARROW.maxHeaders() - 1) {
+            headers.put("h" + headers.size(), "");
+        }
+        await(asking.request(Message.of("?").withHeaders(headers), TIMEOUT_MS));
+        assertThat(next(got).headers()).containsKey(Interchange.REPLY_TO).doesNotContainKey(Interchange.OUTCOME_TO);
+    }
+
+    @Test
+    void echoedHeadersDoNotChangeTheMeaningOfAReply() throws Exception {
+        serve(request -> request.reply("done", new DeliveryOptions().setHeaders(request.headers())));
+        Map<String, String> headers = Map.of(
+                "content-type", "application/json", "content-encoding", "identity", "fail", "no", "fail-code", "1", "region", "eu");
+        VertxMessage reply = await(asking.request(Message.of("{}").withHeaders(headers), TIMEOUT_MS));
+        assertThat(reply.body()).isEqualTo("done");
+        assertThat(reply.headers()).containsOnlyKeys("content-type", "region");
+    }
+
+    @Test
+    void aReplyOfBytesNamesItsContentType() throws Exception {
+        serve(request -> request.reply(Buffer.buffer("[1]"), new DeliveryOptions().addHeader("Content-Type", "application/json")));
+        assertThat(await(asking.request("?", TIMEOUT_MS)).body()).isEqualTo(JsonArray.of(1));
+    }
+
+    @Test
+    void aReplyWithTooLargeHeadersArrivesWithoutThem() throws Exception {
+        serve(request -> request.reply("done", new DeliveryOptions().addHeader("trace", "x".repeat(1 << 20))));
+        VertxMessage reply = await(asking.request("?", TIMEOUT_MS));
+        assertThat(reply.body()).isEqualTo("done");
+        assertThat(reply.headers()).containsOnlyKeys("content-type");
     }
 
     @Test

@@ -1,9 +1,14 @@
 package io.sluice.testkit;
 
 import static io.sluice.testkit.VertxRig.await;
+import static io.sluice.testkit.VertxRig.failure;
 import static io.sluice.testkit.VertxRig.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.client.VertxConsumer;
+import io.sluice.client.SluiceException;
+import io.sluice.client.ConsumerOptions;
+import io.sluice.client.Consumer;
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientState;
 import io.sluice.client.SluiceClient;
@@ -97,14 +102,68 @@ final class VertxShutdownIT {
     }
 
     @Test
-    void aVerticleAcksInStopWhatItStillHas() throws Exception {
+    void aConsumerOfMainHasEndedWhenVerticlesStopAndItsMessageHasNotFailed() throws Exception {
         rig.publish("g/in", List.of("0"));
         BlockingQueue<VertxDelivery> got = new LinkedBlockingQueue<>();
-        await(client.consumer("g/in")).setCloseWaitMs(10).handler(got::add);
-        Future<?> stopped = onStop(next(got)::ack);
+        Promise<Void> ended = Promise.promise();
+        await(client.consumer("g/in")).setCloseWaitMs(10).endHandler(ended::complete).handler(got::add);
+        next(got);
+        Future<?> stopped = onStop(() -> require(ended.future().isComplete()));
         await(vertx.close());
         await(stopped);
-        assertThat(rig.rest("g/in", 0)).isEmpty();
+        assertThat(rig.rest("g/in", 1)).containsExactly("0");
+    }
+
+    private static Future<?> require(boolean ended) {
+        return ended ? Future.succeededFuture() : Future.failedFuture("a consumer has not ended");
+    }
+
+    @Test
+    void aVerticlesConsumerTakesNoMessageWhileItStops() throws Exception {
+        Promise<Void> ended = Promise.promise();
+        await(vertx.deployVerticle(new VerticleBase() {
+            @Override
+            public Future<VertxConsumer> start() {
+                return client.consumer("g/in").map(consumer -> consumer.endHandler(ended::complete)
+                        .process(message -> Future.failedFuture("its database is closed")));
+            }
+
+            @Override
+            public Future<?> stop() {
+                return ended.future().isComplete()
+                        ? client.publisher("g/in").compose(publisher -> publisher.write("healthy"))
+                        : require(false);
+            }
+        }));
+        await(vertx.close());
+        rig.publish("g/in", List.of("next"));
+        assertThat(rig.texts("g/in", 1)).containsExactly("healthy");
+    }
+
+    @Test
+    void blockingConsumersHaveEndedWhenVerticlesStop() throws Exception {
+        SluiceClient blocking = VertxSluice.connect(vertx, rig.tenant.options().build());
+        Consumer own = blocking.consumer("g/in", ConsumerOptions.DEFAULT, message -> {});
+        Consumer unwrapped = client.unwrap().consumer("g/in", ConsumerOptions.DEFAULT, message -> {});
+        Future<?> stopped = onStop(() -> require(own.ended().isDone() && unwrapped.ended().isDone()));
+        await(vertx.close());
+        await(stopped);
+    }
+
+    @Test
+    void noConsumerOpensWhileVerticlesStop() throws Exception {
+        Future<?> opened = onStop(() -> client.consumer("g/in"));
+        Future<?> blocking = onStop(() -> vertx.executeBlocking(() -> client.unwrap().consumer("g/in", ConsumerOptions.DEFAULT, message -> {})));
+        await(vertx.close());
+        assertThat(List.of(failure(opened), failure(blocking))).hasOnlyElementsOfType(SluiceException.class);
+    }
+
+    @Test
+    void aStopThatWaitsForTheClientEndsWhenTheClientIsClosedAtTheLimit() throws Exception {
+        VertxPublisher<String> publisher = await(client.publisher("g/in"));
+        Future<?> stopped = onStop(() -> publisher.request("nobody answers", 3_600_000));
+        await(vertx.close());
+        assertThat(failure(stopped)).isInstanceOf(SluiceException.class);
     }
 
     @Test

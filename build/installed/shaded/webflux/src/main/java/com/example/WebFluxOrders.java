@@ -1,9 +1,13 @@
 package com.example;
 
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.sluice.client.Delivery;
+import io.sluice.client.SluiceClient;
 import io.sluice.spring.SluiceListener;
 import io.sluice.spring.SluiceTemplate;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -20,8 +24,14 @@ public class WebFluxOrders {
 
     record Order(int orderId) {}
 
-    WebFluxOrders(SluiceTemplate template) {
+    /** Only Jackson 2 knows this annotation. */
+    @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)
+    record Bill(int billId) {}
+
+    WebFluxOrders(SluiceTemplate template, SluiceClient client) {
         this.template = template;
+        byte[] bill = new SluiceTemplate(client, Duration.ofSeconds(1)).convert(new Bill(1)).body();
+        System.out.println("own template writes " + new String(bill, StandardCharsets.UTF_8));
     }
 
     public static void main(String[] args) {
