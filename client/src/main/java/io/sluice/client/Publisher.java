@@ -1,7 +1,7 @@
 package io.sluice.client;
 
-import io.sluice.protocol.Interchange;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;

@@ -1,7 +1,5 @@
 package io.sluice.client;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
@@ -16,8 +14,10 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;

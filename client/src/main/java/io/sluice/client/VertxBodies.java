@@ -1,8 +1,8 @@
 package io.sluice.client;
 
-import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;

@@ -30,8 +30,7 @@ public final class VertxClient {
         CallerContext caller = CallerContext.of(vertx);
         return caller.call(() -> {
             CompletableFuture<VertxClient> made = new CompletableFuture<>();
-            Runnable removeHook =
-                    caller.atEnd(
+            Runnable removeHook = caller.atEnd(
                     () -> made.thenCompose(VertxClient::closingSources).exceptionally(never -> null),
                     () -> made.thenCompose(VertxClient::closing).exceptionally(never -> null));
             if (removeHook == null) {

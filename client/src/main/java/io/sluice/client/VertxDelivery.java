@@ -1,7 +1,7 @@
 package io.sluice.client;
 
-import io.sluice.protocol.Interchange;
 import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.Interchange;
 import io.sluice.protocol.frame.Nack.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -109,7 +109,8 @@ public final class VertxPublisher<T> implements WriteStream<T> {
      */
     public Future<VertxMessage> request(T body, long timeoutMs) {
         return CallerContext.of(vertx).call(() -> {
-            Message message = VertxBodies.encode(Objects.requireNonNull(body, "body")).withHeader(Interchange.OUTCOME_TO, "true");
+            Message message =
+                    VertxBodies.encode(Objects.requireNonNull(body, "body")).withHeader(Interchange.OUTCOME_TO, "true");
             WriteQueue.Announced write = writes.announce();
             return CompletableFuture.completedFuture(message)
                     .thenCompose(ready -> publisher.request(queue, ready, timeoutMs, write::add))

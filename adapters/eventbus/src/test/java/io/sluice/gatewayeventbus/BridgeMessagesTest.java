@@ -114,10 +114,14 @@ final class BridgeMessagesTest {
     void failureWithoutACodeGetsOneForAnotherProtocol() {
         FakeLink asker = new FakeLink("10.0.0.9");
         RigBridgeClient handler = client().register("work");
-        rig.publish("eventbus/work", MessageWriter.toBuffer(Message.of("?").withHeader("reply-to", rig.awaitReplies(asker))));
+        rig.publish(
+                "eventbus/work",
+                MessageWriter.toBuffer(Message.of("?").withHeader("reply-to", rig.awaitReplies(asker))));
         handler.reply(handler.one(), "'headers':{'fail':'why'}");
         ByteBuffer reply = asker.last(Replied.class).messages();
-        assertThat(MessageReader.headers(reply, reply.position())).containsEntry("fail", "why").containsEntry("fail-code", "-1");
+        assertThat(MessageReader.headers(reply, reply.position()))
+                .containsEntry("fail", "why")
+                .containsEntry("fail-code", "-1");
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.sluice.vertxaccess;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import io.vertx.core.Future;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Future;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.Shareable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs hooks before and after the verticles of a closing Vert.x are undeployed.
@@ -45,7 +45,7 @@ final class VertxShutdown implements Closeable, Shareable {
 
     @Override
     public void close(Completable<Void> done) {
-        beforeVerticles.close().transform(ready -> undeployAndClose())                .onComplete(done);
+        beforeVerticles.close().transform(ready -> undeployAndClose()).onComplete(done);
     }
 
     private Future<Void> undeployAndClose() {

@@ -5,24 +5,20 @@ import static io.sluice.testkit.VertxRig.failure;
 import static io.sluice.testkit.VertxRig.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocol.MessageBounds;
-import io.vertx.core.Promise;
-import io.vertx.core.Future;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.HashMap;
-import java.util.Map;
-import io.sluice.protocol.Interchange;
-import io.sluice.client.VertxDelivery;
-import io.sluice.client.ReplyMessage;
-import io.sluice.client.Publisher;
 import io.sluice.client.AddressOptions;
 import io.sluice.client.DurableAddress;
+import io.sluice.client.Publisher;
+import io.sluice.client.ReplyMessage;
+import io.sluice.client.VertxDelivery;
 import io.sluice.client.VertxMessage;
 import io.sluice.client.VertxPublisher;
 import io.sluice.client.VertxSluice;
+import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageBounds;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
@@ -32,7 +28,11 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -179,7 +179,10 @@ final class VertxRepliesIT {
         serve(request -> request.reply(request.body().equals("first") ? null : "done"));
         Publisher plain = rig.client.unwrap().publisher("g");
         var first = plain.request("in", VertxSluice.message("first"), TIMEOUT_MS);
-        assertThat(plain.request("in", VertxSluice.message("second"), TIMEOUT_MS).get().text()).isEqualTo("done");
+        assertThat(plain.request("in", VertxSluice.message("second"), TIMEOUT_MS)
+                        .get()
+                        .text())
+                .isEqualTo("done");
         assertThat(first).isNotDone();
     }
 
@@ -188,7 +191,11 @@ final class VertxRepliesIT {
         await(rig.client.consumer("g/in"))
                 .process(request -> request.reply(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 7, "no"))
                         .compose(sent -> request.reply("done")));
-        ReplyMessage reply = rig.client.unwrap().publisher("g").request("in", Message.of("?"), TIMEOUT_MS).get();
+        ReplyMessage reply = rig.client
+                .unwrap()
+                .publisher("g")
+                .request("in", Message.of("?"), TIMEOUT_MS)
+                .get();
         assertThat(reply.text()).isEqualTo("done");
     }
 
@@ -211,7 +218,16 @@ final class VertxRepliesIT {
     void echoedHeadersDoNotChangeTheMeaningOfAReply() throws Exception {
         serve(request -> request.reply("done", new DeliveryOptions().setHeaders(request.headers())));
         Map<String, String> headers = Map.of(
-                "content-type", "application/json", "content-encoding", "identity", "fail", "no", "fail-code", "1", "region", "eu");
+                "content-type",
+                "application/json",
+                "content-encoding",
+                "identity",
+                "fail",
+                "no",
+                "fail-code",
+                "1",
+                "region",
+                "eu");
         VertxMessage reply = await(asking.request(Message.of("{}").withHeaders(headers), TIMEOUT_MS));
         assertThat(reply.body()).isEqualTo("done");
         assertThat(reply.headers()).containsOnlyKeys("content-type", "region");
@@ -219,7 +235,8 @@ final class VertxRepliesIT {
 
     @Test
     void aReplyOfBytesNamesItsContentType() throws Exception {
-        serve(request -> request.reply(Buffer.buffer("[1]"), new DeliveryOptions().addHeader("Content-Type", "application/json")));
+        serve(request -> request.reply(
+                Buffer.buffer("[1]"), new DeliveryOptions().addHeader("Content-Type", "application/json")));
         assertThat(await(asking.request("?", TIMEOUT_MS)).body()).isEqualTo(JsonArray.of(1));
     }
 

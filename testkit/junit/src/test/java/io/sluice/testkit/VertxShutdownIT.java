@@ -5,14 +5,14 @@ import static io.sluice.testkit.VertxRig.failure;
 import static io.sluice.testkit.VertxRig.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.client.VertxConsumer;
-import io.sluice.client.SluiceException;
-import io.sluice.client.ConsumerOptions;
-import io.sluice.client.Consumer;
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientState;
+import io.sluice.client.Consumer;
+import io.sluice.client.ConsumerOptions;
 import io.sluice.client.SluiceClient;
+import io.sluice.client.SluiceException;
 import io.sluice.client.VertxClient;
+import io.sluice.client.VertxConsumer;
 import io.sluice.client.VertxDelivery;
 import io.sluice.client.VertxPublisher;
 import io.sluice.client.VertxSluice;
@@ -106,7 +106,10 @@ final class VertxShutdownIT {
         rig.publish("g/in", List.of("0"));
         BlockingQueue<VertxDelivery> got = new LinkedBlockingQueue<>();
         Promise<Void> ended = Promise.promise();
-        await(client.consumer("g/in")).setCloseWaitMs(10).endHandler(ended::complete).handler(got::add);
+        await(client.consumer("g/in"))
+                .setCloseWaitMs(10)
+                .endHandler(ended::complete)
+                .handler(got::add);
         next(got);
         Future<?> stopped = onStop(() -> require(ended.future().isComplete()));
         await(vertx.close());
@@ -124,8 +127,9 @@ final class VertxShutdownIT {
         await(vertx.deployVerticle(new VerticleBase() {
             @Override
             public Future<VertxConsumer> start() {
-                return client.consumer("g/in").map(consumer -> consumer.endHandler(ended::complete)
-                        .process(message -> Future.failedFuture("its database is closed")));
+                return client.consumer("g/in")
+                        .map(consumer -> consumer.endHandler(ended::complete)
+                                .process(message -> Future.failedFuture("its database is closed")));
             }
 
             @Override
@@ -145,7 +149,8 @@ final class VertxShutdownIT {
         SluiceClient blocking = VertxSluice.connect(vertx, rig.tenant.options().build());
         Consumer own = blocking.consumer("g/in", ConsumerOptions.DEFAULT, message -> {});
         Consumer unwrapped = client.unwrap().consumer("g/in", ConsumerOptions.DEFAULT, message -> {});
-        Future<?> stopped = onStop(() -> require(own.ended().isDone() && unwrapped.ended().isDone()));
+        Future<?> stopped =
+                onStop(() -> require(own.ended().isDone() && unwrapped.ended().isDone()));
         await(vertx.close());
         await(stopped);
     }
@@ -153,7 +158,8 @@ final class VertxShutdownIT {
     @Test
     void noConsumerOpensWhileVerticlesStop() throws Exception {
         Future<?> opened = onStop(() -> client.consumer("g/in"));
-        Future<?> blocking = onStop(() -> vertx.executeBlocking(() -> client.unwrap().consumer("g/in", ConsumerOptions.DEFAULT, message -> {})));
+        Future<?> blocking = onStop(() ->
+                vertx.executeBlocking(() -> client.unwrap().consumer("g/in", ConsumerOptions.DEFAULT, message -> {})));
         await(vertx.close());
         assertThat(List.of(failure(opened), failure(blocking))).hasOnlyElementsOfType(SluiceException.class);
     }
