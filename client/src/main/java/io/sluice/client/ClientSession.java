@@ -366,7 +366,9 @@ final class ClientSession {
         if (request != null) {
             request.refused().accept(failure);
         } else {
-            callbacks.error(new SluiceException(failure.code(), failure.message()));
+            SluiceException refusal = new SluiceException(failure.code(), failure.message());
+            replies().refused(failure.requestId(), refusal);
+            callbacks.error(refusal);
         }
     }
 

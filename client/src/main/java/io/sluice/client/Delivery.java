@@ -126,6 +126,10 @@ public final class Delivery {
         consumer.replies().reply(headers().get(SendReply.HEADER), reply);
     }
 
+    ReplyChannel replies() {
+        return consumer.replies();
+    }
+
     /** The message is done. */
     public void ack() {
         decided = true;

@@ -22,7 +22,11 @@ import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one connection: TCP, TLS, CONNECT and its answer. <em>Confined to:</em> the client's event loop. */
@@ -118,7 +122,7 @@ final class Dialer {
     }
 
     /** With the cause, which alone says what a TLS handshake failed for. */
-    private static String reason(Throwable failure) {
+    private String reason(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
@@ -132,9 +136,29 @@ final class Dialer {
                 && String.valueOf(root.getMessage()).contains("refused")) {
             return "nothing listens there: is the node running?";
         }
-        return root == failure
+        String text = root == failure
                 ? String.valueOf(failure.getMessage())
                 : failure.getMessage() + " (" + root.getMessage() + ")";
+        return text + tlsRemedy(root);
+    }
+
+    private String tlsRemedy(Throwable root) {
+        Path trusted = options.trustPem();
+        if (root instanceof CertPathBuilderException) {
+            return trusted == null
+                    ? ": the JVM does not trust the server's CA; give its PEM file to ClientOptions.Builder.tls"
+                    : ": the server's certificate is of no CA in " + trusted;
+        }
+        boolean noCertificate = String.valueOf(root.getMessage()).contains("BEGIN CERTIFICATE");
+        ClientOptions.Certificate own = options.certificate();
+        return noCertificate
+                ? ": "
+                        + Stream.of(trusted, own == null ? null : own.chain())
+                                .filter(Objects::nonNull)
+                                .map(String::valueOf)
+                                .collect(Collectors.joining(" and "))
+                        + " must have PEM certificates"
+                : "";
     }
 
     private Future<Dialed> greet(NetSocket socket, NodeAddress endpoint, String key, byte[] resumeToken) {

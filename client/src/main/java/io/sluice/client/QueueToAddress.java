@@ -210,15 +210,27 @@ final class QueueToAddress {
     }
 
     /** Does nothing unless the message is a request. */
-    private static void reply(VertxDelivery message, Supplier<Message> reply) {
+    private void reply(VertxDelivery message, Supplier<Message> reply) {
         Map<String, String> asked = message.headers();
-        if (asked.containsKey(Interchange.REPLY_TO)) {
-            Message made = reply.get();
-            String id = asked.get(Interchange.CORRELATION_ID);
-            if (id != null && !made.headers().containsKey(Interchange.CORRELATION_ID)) {
-                made = made.withHeader(Interchange.CORRELATION_ID, id);
-            }
-            message.delivery().reply(made);
+        String sender = asked.get(Interchange.REPLY_TO);
+        if (sender == null) {
+            return;
         }
+        String id = asked.get(Interchange.CORRELATION_ID);
+        boolean wantsOutcome = Interchange.wantsOutcome(asked);
+        ReplyChannel replies = message.delivery().replies();
+        // Only the server knows the tenant's limit, which can be below that of a frame.
+        replies.reply(sender, correlated(reply.get(), id), refusal -> {
+            handle.inform(refusal);
+            if (wantsOutcome) {
+                replies.reply(sender, correlated(VertxFailures.encode(refusal), id));
+            }
+        });
+    }
+
+    private static Message correlated(Message reply, @Nullable String id) {
+        return id == null || reply.headers().containsKey(Interchange.CORRELATION_ID)
+                ? reply
+                : reply.withHeader(Interchange.CORRELATION_ID, id);
     }
 }

@@ -35,7 +35,12 @@ final class ReplyChannel implements Channel {
     /** No pending request has this number, so the refusal of a reply goes to the client's listener. */
     private static final int UNTRACKED = Integer.MAX_VALUE;
 
+    private static final int MAX_WATCHED = 1_024;
+    /** So many numbers below {@link #UNTRACKED} are used in turn. */
+    private static final int WATCHED_IDS = 1 << 20;
+
     private final ClientSession session;
+    private final Map<Integer, OversizeHandler> watched = new LinkedHashMap<>();
     private final Map<Long, Question> questions = new LinkedHashMap<>();
     private final MessageValidator validator = new MessageValidator(Integer.MAX_VALUE, MessageBounds.WIDE);
     private @Nullable Link link;
@@ -43,6 +48,12 @@ final class ReplyChannel implements Channel {
     private @Nullable SluiceException end;
     private boolean opening;
     private long lastNumber;
+    private long watchCount;
+
+    /** Must not hold on to a message's body, since it is kept long after its reply. */
+    interface OversizeHandler {
+        void refused(SluiceException refusal);
+    }
 
     private static final class Question {
         final CompletableFuture<List<ReplyMessage>> result = new CompletableFuture<>();
@@ -221,6 +232,11 @@ final class ReplyChannel implements Channel {
 
     /** Any thread. */
     void reply(@Nullable String to, Message message) {
+        reply(to, message, null);
+    }
+
+    /** Any thread. @param tooLarge is told on the event loop if the tenant's limit refuses the reply */
+    void reply(@Nullable String to, Message message, @Nullable OversizeHandler tooLarge) {
         if (to == null || to.length() > SendReply.MAX_ADDRESS_CHARS) {
             throw new IllegalArgumentException("the message is no request: it has no address in its header reply-to");
         }
@@ -243,9 +259,26 @@ final class ReplyChannel implements Channel {
                         .error(new SluiceException(
                                 ErrorCode.UNAVAILABLE, "a reply was dropped: there is no connection"));
             } else {
-                link.send(new SendReply(UNTRACKED, to, bytes));
+                link.send(new SendReply(tooLarge == null ? UNTRACKED : watch(tooLarge), to, bytes));
             }
         });
+    }
+
+    /** The server confirms no reply, so only the latest ones are remembered. */
+    private int watch(OversizeHandler tooLarge) {
+        int id = UNTRACKED - 1 - (int) (watchCount++ % WATCHED_IDS);
+        watched.put(id, tooLarge);
+        if (watched.size() > MAX_WATCHED) {
+            watched.remove(watched.keySet().iterator().next());
+        }
+        return id;
+    }
+
+    void refused(int requestId, SluiceException refusal) {
+        OversizeHandler tooLarge = watched.remove(requestId);
+        if (tooLarge != null && refusal.code() == ErrorCode.TOO_LARGE) {
+            tooLarge.refused(refusal);
+        }
     }
 
     @Override

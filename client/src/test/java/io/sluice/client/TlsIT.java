@@ -111,6 +111,9 @@ final class TlsIT {
     void refusesAnAuthorityThatTheJvmDoesNotTrustUnlessItIsNamed() throws Exception {
         try (FakeServer server = server(loopback(), ca)) {
             assertRefuses(server, options(server.address()).tls().build(), "certification path");
+            assertRefuses(server, options(server.address()).tls().build(), "ClientOptions.Builder.tls");
+            Path key = Files.writeString(trusted.resolveSibling("wrong.pem"), "no certificate");
+            assertRefuses(server, options(server.address()).tls(key).build(), key + " must have PEM certificates");
         }
     }
 

@@ -2068,9 +2068,7 @@ paths:
                   fingerprint:
                     type: string
                   changes:
-                    type: array
-                    items:
-                      type: object
+                    $ref: "#/components/schemas/Changes"
                   nodesNotReached:
                     $ref: "#/components/schemas/NodesNotReached"
         default:

@@ -55,6 +55,7 @@ class DescriptionIT {
             "GET /identity",
             "PUT /encryption {'enabled':false}",
             "GET /encryption",
+            "POST /cluster/revoked-certificates?force=true {'fingerprint':'" + "ab".repeat(32) + "'}",
             "PUT /tenants/acme/logins {}",
             "POST /tenants/acme/logins/revoke {'claim':'sub=ann'}",
             "GET /tenants/acme/logins",

@@ -259,6 +259,14 @@ final class VertxRepliesIT {
     }
 
     @Test
+    void aReplyBeyondTheTenantsLimitArrivesAsAnError() throws Exception {
+        rig.tenant.node().admin("PATCH", "/v1/tenants/" + rig.tenant.name(), "{\"limits\": {\"messageBytes\": 10000}}");
+        serve(request -> request.reply(new byte[20_000]));
+        assertThat(fails("large", ReplyFailure.ERROR)).hasMessageContaining("TOO_LARGE");
+        assertThat(next(rig.reported)).hasMessageContaining("TOO_LARGE");
+    }
+
+    @Test
     void aConsumerFailsARequestByReplyingWithAnException() throws Exception {
         await(rig.client.consumer("g/in"))
                 .process(request -> request.reply(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 7, "no")));
