@@ -2068,7 +2068,9 @@ paths:
                   fingerprint:
                     type: string
                   changes:
-                    $ref: "#/components/schemas/Changes"
+                    type: array
+                    items:
+                      $ref: "#/components/schemas/Change"
                   nodesNotReached:
                     $ref: "#/components/schemas/NodesNotReached"
         default:
