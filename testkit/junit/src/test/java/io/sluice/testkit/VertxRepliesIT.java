@@ -13,6 +13,7 @@ import io.sluice.client.VertxDelivery;
 import io.sluice.client.VertxMessage;
 import io.sluice.client.VertxPublisher;
 import io.sluice.client.VertxSluice;
+import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageBounds;
@@ -259,8 +260,8 @@ final class VertxRepliesIT {
     }
 
     @Test
-    void aReplyBeyondTheTenantsLimitArrivesAsAnError() throws Exception {
-        rig.tenant.node().admin("PATCH", "/v1/tenants/" + rig.tenant.name(), "{\"limits\": {\"messageBytes\": 10000}}");
+    void aReplyBeyondTheTenantsLimitArrivesAsAnError(LocalCluster cluster) throws Exception {
+        cluster.node(0).admin("PATCH", "/v1/tenants/" + rig.tenant.name(), "{\"limits\": {\"messageBytes\": 10000}}");
         serve(request -> request.reply(new byte[20_000]));
         assertThat(fails("large", ReplyFailure.ERROR)).hasMessageContaining("TOO_LARGE");
         assertThat(next(rig.reported)).hasMessageContaining("TOO_LARGE");
