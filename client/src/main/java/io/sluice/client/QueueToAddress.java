@@ -221,7 +221,7 @@ final class QueueToAddress {
         ReplyChannel replies = message.delivery().replies();
         // Only the server knows the tenant's limit, which can be below that of a frame.
         replies.reply(sender, correlated(reply.get(), id), refusal -> {
-            handle.inform(refusal);
+            handle.report(refusal);
             if (wantsOutcome) {
                 replies.reply(sender, correlated(VertxFailures.encode(refusal), id));
             }
