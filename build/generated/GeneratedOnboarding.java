@@ -60,8 +60,8 @@ public final class GeneratedOnboarding {
     private void onboard() throws Exception {
         Limits limits = new Limits()
                 .storageBytes(new Quota(LARGE))
-                .connections(new Quota("unlimited"))
-                .deliverBytesPerSecond(new Rate("unlimited"))
+                .connections(new Quota(Unlimited.UNLIMITED))
+                .deliverBytesPerSecond(new Rate(Unlimited.UNLIMITED))
                 .publishBytesPerSecond(new Rate(new RateWithBurst().rate(1_000_000L).burst(LARGE)));
         api.putPlan("java", new PlanPut().limits(limits), null, null);
         Queue news = new Queue().name("news").form("topic").ttlMs(LARGE).subscriptions(Map.of("big", "#"));

@@ -4215,10 +4215,9 @@ components:
           $ref: "#/components/schemas/Quota"
         overRate:
           description: What happens to a publish over a rate. Null, from format version 5 on, for what the plan says.
-          oneOf:
-            - type: string
-              x-extensible-enum: [pace, reject]
-            - type: "null"
+          type: string
+          x-extensible-enum: [pace, reject]
+          x-accepts-null: true
     Rate:
       description: A number (its burst is one second's worth), or rate and burst, or `unlimited`, or null for what the
         plan says.
@@ -4229,7 +4228,7 @@ components:
           maximum: 1000000000
         - $ref: "#/components/schemas/RateWithBurst"
         - $ref: "#/components/schemas/Unlimited"
-        - type: "null"
+      x-accepts-null: true
     RateWithBurst:
       type: object
       additionalProperties: true
@@ -4247,7 +4246,7 @@ components:
           maximum: 10000000000
     Unlimited:
       type: string
-      x-extensible-enum: [unlimited]
+      enum: [unlimited]
     Quota:
       description: A number, or `unlimited`, or null for what the plan says.
       oneOf:
@@ -4256,7 +4255,7 @@ components:
           minimum: 0
           maximum: 1000000000000000
         - $ref: "#/components/schemas/Unlimited"
-        - type: "null"
+      x-accepts-null: true
     LimitValue:
       description: A number, or rate and burst, or `unlimited`, or null to remove the rule.
       oneOf:
@@ -4266,7 +4265,7 @@ components:
           maximum: 1000000000000000
         - $ref: "#/components/schemas/RateWithBurst"
         - $ref: "#/components/schemas/Unlimited"
-        - type: "null"
+      x-accepts-null: true
     Group:
       type: object
       additionalProperties: true
@@ -4792,10 +4791,10 @@ components:
           additionalProperties:
             $ref: "#/components/schemas/PolicyValue"
     PolicyValue:
-      oneOf:
-        - type: string
+      anyOf:
         - type: integer
           format: int64
+        - type: string
     PolicyDeletion:
       type: object
       additionalProperties: false

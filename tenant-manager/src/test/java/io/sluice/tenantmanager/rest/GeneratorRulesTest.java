@@ -77,9 +77,14 @@ class GeneratorRulesTest {
 
     @Test
     void everyEnumerationOfAResponseMayGrow() {
-        assertThat(places(responses, schema -> schema.containsKey("enum")))
+        assertThat(places(responses, schema -> schema.containsKey("enum") && !isUnlimited(schema)))
                 .as("write `x-extensible-enum`")
                 .isEmpty();
+    }
+
+    /** A constant among numbers, which never gets a second word. */
+    private static boolean isUnlimited(JsonObject schema) {
+        return JsonArray.of("unlimited").equals(schema.getValue("enum"));
     }
 
     @Test
@@ -109,9 +114,55 @@ class GeneratorRulesTest {
                 .isEmpty();
     }
 
+    /** Python's {@code from_dict} sends null for each unset field that may be null or has no type. */
+    @Test
+    void aRequestMayHaveNullOnlyWhereItHasNoEffect() {
+        List<String> sentAsNull = new ArrayList<>();
+        requests.forEach((place, schema) -> fields(schema).forEach((name, field) -> {
+            boolean collection = types(field).contains("array") || types(field).contains("object");
+            if (!collection && !field.getBoolean("readOnly", false) && mayBeNull(field) && !isIgnored(place)) {
+                sentAsNull.add(place + "." + name);
+            }
+        }));
+        assertThat(sentAsNull).as("give it a type without null, and `x-accepts-null: true`").isEmpty();
+    }
+
+    private boolean isIgnored(String place) {
+        return requests.entrySet().stream()
+                .anyMatch(outer -> outer.getValue().getBoolean("readOnly", false)
+                        && (place + ".").replaceAll("[\\[/]", ".").startsWith(
+                                outer.getKey().replaceAll("[\\[/]", ".") + "."));
+    }
+
+    private boolean mayBeNull(JsonObject field) {
+        return types(field).contains("null")
+                || Stream.of("type", "oneOf", "anyOf", "allOf").noneMatch(field::containsKey)
+                || branches(field, "oneOf").stream().anyMatch(this::mayBeNull);
+    }
+
+    /** Jackson, which the Java library {@code native} uses, also reads a number as a text. */
+    @Test
+    void noNumberMatchesATextOfItsChoice() {
+        assertNone(
+                "give the text an `enum`, or write `anyOf` with the number first",
+                schema -> branches(schema, "oneOf").stream()
+                        .anyMatch(branch -> types(branch).contains("string") && !branch.containsKey("enum")));
+    }
+
+    private List<JsonObject> branches(JsonObject choice, String word) {
+        return objects(choice, word).stream().map(this::resolved).toList();
+    }
+
+    private boolean isNumberOrText(JsonObject choice) {
+        return branches(choice, "anyOf").stream()
+                .flatMap(branch -> types(branch).stream())
+                .toList()
+                .equals(List.of("integer", "string"));
+    }
+
     @Test
     void everyValueMatchesOneBranchOfAChoice() {
-        assertNone("write `oneOf`", schema -> schema.containsKey("anyOf"));
+        assertNone("write `oneOf`", schema -> schema.containsKey("anyOf") && !isNumberOrText(schema));
         assertNone(
                 "write `oneOf`",
                 schema -> types(schema).stream()
@@ -122,8 +173,7 @@ class GeneratorRulesTest {
     }
 
     private boolean isAmbiguous(JsonObject choice) {
-        List<JsonObject> branches =
-                objects(choice, "oneOf").stream().map(this::resolved).toList();
+        List<JsonObject> branches = branches(choice, "oneOf");
         for (int i = 0; i < branches.size(); i++) {
             for (int j = 0; j < branches.size(); j++) {
                 if (i != j && mayTake(branches.get(i), branches.get(j))) {

@@ -11,6 +11,7 @@ import java.util.Set;
  */
 public final class RequestSchemas {
     private static final String PROPERTIES = "properties";
+    private static final String CHOICE = "oneOf";
     private static final String OTHER_FIELDS = "additionalProperties";
     /** They choose a generator's types. The library would refuse 5.0 as an int64, which requests may send. */
     private static final Set<String> TYPE_HINTS = Set.of("int32", "int64", "double", "password");
@@ -70,6 +71,12 @@ public final class RequestSchemas {
             // Any value will do, also one that only a later release returns.
             schema.clear();
         }
+        if (schema.getValue("anyOf") instanceof JsonArray branches) {
+            schema.put(CHOICE, branches).remove("anyOf");
+        }
+        if (schema.remove("x-accepts-null") != null) {
+            acceptNull(schema);
+        }
         if (schema.getValue("x-extensible-enum") instanceof JsonArray values) {
             schema.put("enum", values);
         }
@@ -79,5 +86,14 @@ public final class RequestSchemas {
         if (schema.getValue("format") instanceof String format && TYPE_HINTS.contains(format)) {
             schema.remove("format");
         }
+    }
+
+    /** Where null has an effect, its type is not published: a generated client would send it for an unset field. */
+    private static void acceptNull(JsonObject schema) {
+        if (!schema.containsKey(CHOICE)) {
+            JsonObject only = schema.copy();
+            schema.clear().put(CHOICE, new JsonArray().add(only));
+        }
+        schema.getJsonArray(CHOICE).add(JsonObject.of("type", "null"));
     }
 }

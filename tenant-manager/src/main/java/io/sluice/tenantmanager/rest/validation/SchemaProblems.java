@@ -146,7 +146,9 @@ final class SchemaProblems {
             }
             case "type" -> {
                 Matcher expected = EXPECTED.matcher(text);
-                yield named(field, "must be of type " + (expected.find() ? expected.group(1) : text));
+                // Null only stands for a field that is left out, so it is no remedy.
+                String type = expected.find() ? expected.group(1).replace(", null", "") : text;
+                yield named(field, "must be of type " + type);
             }
             case "pattern" -> named(field, patternRule(field));
             default -> named(field, "is not allowed: " + text);
