@@ -124,14 +124,17 @@ class GeneratorRulesTest {
                 sentAsNull.add(place + "." + name);
             }
         }));
-        assertThat(sentAsNull).as("give it a type without null, and `x-accepts-null: true`").isEmpty();
+        assertThat(sentAsNull)
+                .as("give it a type without null, and `x-accepts-null: true`")
+                .isEmpty();
     }
 
     private boolean isIgnored(String place) {
         return requests.entrySet().stream()
                 .anyMatch(outer -> outer.getValue().getBoolean("readOnly", false)
-                        && (place + ".").replaceAll("[\\[/]", ".").startsWith(
-                                outer.getKey().replaceAll("[\\[/]", ".") + "."));
+                        && (place + ".")
+                                .replaceAll("[\\[/]", ".")
+                                .startsWith(outer.getKey().replaceAll("[\\[/]", ".") + "."));
     }
 
     private boolean mayBeNull(JsonObject field) {
