@@ -95,6 +95,9 @@ final class RestSurface {
         Object type = schema.getValue("type", new JsonArray());
         (type instanceof JsonArray several ? several : JsonArray.of(type))
                 .forEach(each -> surface.add(owner, label + each));
+        if (schema.getBoolean("x-accepts-null", false)) {
+            surface.add(owner, label + "null");
+        }
         for (String list : List.of("enum", "x-extensible-enum")) {
             schema.getJsonArray(list, new JsonArray()).forEach(value -> surface.add(owner, label + '"' + value + '"'));
         }

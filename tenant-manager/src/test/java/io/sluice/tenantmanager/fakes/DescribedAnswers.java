@@ -33,6 +33,7 @@ public final class DescribedAnswers {
             "required",
             "properties",
             "items",
+            "enum",
             "x-extensible-enum",
             "title",
             "readOnly",
@@ -133,8 +134,8 @@ public final class DescribedAnswers {
 
     private void compare(JsonObject reference, @Nullable Object value, String place, List<String> problems) {
         JsonObject schema = flat(resolved(reference));
-        if (schema.containsKey("oneOf")) {
-            compareAny(schema.getJsonArray("oneOf"), value, place, problems);
+        if (schema.getValue("oneOf", schema.getValue("anyOf")) instanceof JsonArray choices) {
+            compareAny(choices, value, place, problems);
             return;
         }
         for (String word : schema.fieldNames()) {
@@ -156,6 +157,7 @@ public final class DescribedAnswers {
                                 && text.length() <= schema.getInteger("maxLength", Integer.MAX_VALUE))
                 && (!schema.containsKey("const") || schema.getValue("const").equals(value))
                 && (!(schema.getValue("x-extensible-enum") instanceof JsonArray words) || words.contains(value))
+                && (!(schema.getValue("enum") instanceof JsonArray constants) || constants.contains(value))
                 && hasFormat(schema.getString("format", ""), value)
                 && (!schema.containsKey("pattern")
                         || Pattern.matches(schema.getString("pattern"), String.valueOf(value)));
