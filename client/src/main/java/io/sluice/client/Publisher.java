@@ -118,8 +118,18 @@ public final class Publisher implements AutoCloseable {
         boolean wantsOutcome = "true".equals(message.headers().get(Interchange.OUTCOME_TO));
         return session.replies().ask(count, timeoutMs, patient, (address, callback) -> {
             Message request = toSend.withHeader(SendReply.HEADER, address);
-            publish.accept(
-                    wantsOutcome ? Interchange.wantingOutcome(request, session.maxMessageBytes()) : request, callback);
+            if (!wantsOutcome) {
+                publish.accept(request, callback);
+                return;
+            }
+            publish.accept(Interchange.wantingOutcome(request, session.maxMessageBytes()), (sequence, rejection) -> {
+                if (rejection != null && rejection.code() == ErrorCode.TOO_LARGE) {
+                    // Only the server knows the tenant's limit, which may leave no room for the header.
+                    session.onLoop(() -> publish.accept(Interchange.wantingOutcome(request, 0), callback));
+                } else {
+                    callback.onOutcome(sequence, rejection);
+                }
+            });
         });
     }
 

@@ -190,7 +190,12 @@ final class QueueToAddress {
             return;
         }
         try {
-            reply(message, () -> VertxBodies.encodeReply(reply.body(), reply.headers()));
+            try {
+                reply(message, () -> VertxBodies.encodeReply(reply.body(), reply.headers()));
+            } catch (IllegalArgumentException | SluiceException withHeaders) {
+                // The body alone may fit the bounds of a message.
+                reply(message, () -> VertxBodies.encode(reply.body()));
+            }
         } catch (RuntimeException refused) {
             handle.report(refused);
             fail(message, refused);

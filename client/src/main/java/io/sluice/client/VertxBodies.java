@@ -2,7 +2,6 @@ package io.sluice.client;
 
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
-import io.sluice.protocol.MessageWriter;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;
@@ -71,7 +70,7 @@ final class VertxBodies {
 
     /**
      * A reply of the event bus. Its handler may have echoed the headers of the request, so those that would change the
-     * meaning of the reply are dropped. All are dropped if they exceed the bounds of a message.
+     * meaning of the reply are dropped.
      */
     static Message encodeReply(@Nullable Object body, MultiMap given) {
         MultiMap kept = MultiMap.caseInsensitiveMultiMap()
@@ -83,8 +82,7 @@ final class VertxBodies {
         if (!(body instanceof Buffer || body instanceof byte[])) {
             kept.remove(Interchange.CONTENT_TYPE).remove(Interchange.CONTENT_ENCODING);
         }
-        Message reply = encode(body, kept);
-        return MessageWriter.problem(reply) == null ? reply : encode(body);
+        return encode(body, kept);
     }
 
     private static Message typed(byte[] body, String contentType) {

@@ -30,7 +30,8 @@ public final class ConsoleFiles {
     private static final Pattern FOR_READERS = Pattern.compile("(?m)^ *//.*|^ +|/\\*\\*\\s(?s:.*?)\\*/");
 
     /** Group 1 is a string, which stays. */
-    private static final Pattern STYLE_SPACES = Pattern.compile("(?m)(\"[^\"\n]*\")|^ +|(?<=[{};:,]) +| +(?=[{}])");
+    private static final Pattern STYLE_SPACES =
+            Pattern.compile("(?m)(\"[^\"\n]*\")|^ +|(?<=[{};:,]) +| +(?=[{}])|/\\*.*?\\*/|;(?= *})");
 
     private static final List<String> OWN = List.of(
             "index.html",

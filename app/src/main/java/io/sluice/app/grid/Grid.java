@@ -161,7 +161,7 @@ public final class Grid {
         return config;
     }
 
-    /** Without TLS, anyone who reaches the port can send objects. Hazelcast's defaults would accept every class of the JDK. */
+    /** Without TLS, anyone can send objects to the port. Hazelcast's defaults would accept every class of the JDK. */
     private static JavaSerializationFilterConfig classFilter() {
         JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig().setDefaultsDisabled(true);
         filter.getWhitelist()

@@ -76,7 +76,8 @@ final class AdminTokenFile {
                     + " write each token on a line of its own, and nothing else";
         } else if (inUse.stream().anyMatch(token -> token.length() >= MIN_JOINED_LENGTH && line.contains(token))) {
             // As after appending to a file without a final line end.
-            return "has a token in use and further text: write each token on a line of its own. If the token in use is the faulty one, replace it by an unrelated token first";
+            return "has a token in use and further text: write each token on a line of its own. If the"
+                    + " token in use is the faulty one, replace it by an unrelated token first";
         } else if (line.length() < MIN_LENGTH || line.length() > MAX_LENGTH) {
             return "is no token of " + MIN_LENGTH + " to " + MAX_LENGTH
                     + " characters: make one with `openssl rand -hex 32`";

@@ -56,8 +56,8 @@ final class ClusterCertificate {
         PrivateKey key = null;
         if (chain.stream().skip(1).anyMatch(link -> NodeCertificate.nodeId(link).equals(nodeId))
                 && !NodeCertificate.nodeId(chain.get(0)).equals(nodeId)) {
-            check.problems.add(
-                    "cluster.tls.cert has the wrong order: put this node's certificate first, and its intermediate CAs after it");
+            check.problems.add("cluster.tls.cert has the wrong order: put this node's certificate first, and its"
+                    + " intermediate CAs after it");
         } else if (!chain.isEmpty()) {
             check.checkDates("cluster.tls.cert", chain.get(0), now, RENEW);
             check.checkNode(chain.get(0), nodeId);
@@ -170,9 +170,9 @@ final class ClusterCertificate {
             CertPathValidator.getInstance("PKIX")
                     .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
         } catch (GeneralSecurityException e) {
-            problems.add(
-                    "cluster.tls.cert is not of the CA in cluster.tls.ca (" + e.getMessage()
-                            + "): all nodes need certificates of one CA. If an intermediate CA has issued it, append that CA to cluster.tls.cert");
+            problems.add("cluster.tls.cert is not of the CA in cluster.tls.ca (" + e.getMessage()
+                    + "): all nodes need certificates of one CA. If an intermediate CA has issued"
+                    + " it, append that CA to cluster.tls.cert");
         }
     }
 }

@@ -84,9 +84,9 @@ public final class ClusterNodeCommand extends CommandGroup {
     private static String fingerprintOf(Path file) {
         Certificate first = TrustedPem.read("--file", file).iterator().next();
         if (first instanceof X509Certificate x509 && x509.getBasicConstraints() >= 0 && !namesNode(x509)) {
-            throw new CliException(
-                    "--file: " + file
-                            + " is the certificate of a CA, which cannot be revoked: revoke the certificates of its nodes, or change the CA (docs/operations/cluster.md)");
+            throw new CliException("--file: " + file
+                    + " is the certificate of a CA, which cannot be revoked: revoke the"
+                    + " certificates of its nodes, or change the CA (docs/operations/cluster.md)");
         }
         return KeyFingerprint.of(first);
     }

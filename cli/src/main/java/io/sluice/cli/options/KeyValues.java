@@ -63,9 +63,9 @@ public final class KeyValues {
     private static JsonNode limit(String name, String value) {
         int colon = value.indexOf(':');
         if (value.matches("\\d[^/]*/.*")) {
-            throw CliException.usage(
-                    name + ": '" + value
-                            + "' has a unit of time, but rates are always for one second; expected RATE or RATE:BURST, unlimited or none");
+            throw CliException.usage(name + ": '" + value
+                    + "' has a unit of time, but rates are always for one second; expected RATE or"
+                    + " RATE:BURST, unlimited or none");
         }
         if (colon < 0) {
             return scalar(name, value);

@@ -58,6 +58,7 @@ class SentBackBodiesIT {
                     .isEmpty();
         }
         expectRefused("/logins", "{'rules':null}", "rules");
+        assertThat(server.put("/v1/identity", "{'origins':null}").status()).isEqualTo(400);
         expectRefused("/placement", "{'role':'dedicated','nodes':null}", "nodes");
     }
 
@@ -89,8 +90,10 @@ class SentBackBodiesIT {
         server.asynchronous();
         server.put(path, "{'role':'general'}");
         assertThat(server.get(path).json().getString("status")).isEqualTo("pending");
+        Object logged = server.get("/v1/audit").json();
         assertThat(server.put(path, "{'role':'general','pinned':false}").status())
                 .isEqualTo(202);
+        assertThat(server.get("/v1/audit").json()).as("no command ran").isEqualTo(logged);
     }
 
     @Test

@@ -268,6 +268,21 @@ final class VertxRepliesIT {
     }
 
     @Test
+    void aRequestWithoutRoomForTheOutcomeHeaderIsStillAnswered(LocalCluster cluster) throws Exception {
+        cluster.node(0).admin("PATCH", "/v1/tenants/" + rig.tenant.name(), "{\"limits\": {\"messageBytes\": 10000}}");
+        serve(request -> request.reply("done"));
+        Publisher released = rig.client.unwrap().publisher("g");
+        int bytes = 10_000;
+        while (released.request("in", Message.of(new byte[bytes]), 30_000)
+                .handle((reply, refused) -> refused != null)
+                .get()) {
+            bytes -= 8;
+        }
+        Message request = Message.of(new byte[bytes - 2]).withHeader(Interchange.OUTCOME_TO, "true");
+        assertThat(released.request("in", request, 30_000).get().isFailure()).isFalse();
+    }
+
+    @Test
     void aConsumerFailsARequestByReplyingWithAnException() throws Exception {
         await(rig.client.consumer("g/in"))
                 .process(request -> request.reply(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 7, "no")));

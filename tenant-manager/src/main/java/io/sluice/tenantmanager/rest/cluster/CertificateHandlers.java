@@ -93,8 +93,9 @@ public final class CertificateHandlers {
         if (cluster.certificate(cluster.self()) == null) {
             request.warn("this node has no cluster.tls, so a revocation keeps nobody out until that is set");
         } else if (users.isEmpty()) {
-            request.warn(
-                    "no node uses this key now, as is right after a renewal. If you computed the fingerprint yourself, check that it is of the public key, and not of the whole certificate");
+            request.warn("no node uses this key now, as is right after a renewal. If you computed the"
+                    + " fingerprint yourself, check that it is of the public key, and not of the"
+                    + " whole certificate");
         }
         return true;
     }

@@ -54,8 +54,8 @@ public final class PlacementHandlers {
             boolean same = body.getString("role").equals(now.getString("role"))
                     && named.equals(now.getBoolean(PINNED) ? nodesOf(now) : List.of());
             // The command would gather the groups, and so undo the operator's moves of single ones.
-            if (same && now.getString("status").equals("ready")) {
-                changes.unchanged(request, now);
+            if (same && !now.getBoolean("stalled", false)) {
+                changes.unchanged(request, now.getString("status").equals("ready") ? 200 : 202, now);
                 return;
             }
         }

@@ -74,9 +74,14 @@ public final class ChangeResponder {
     }
 
     /** Answers a request that repeats what is in force, and so needs no command. */
-    public void unchanged(Request request, JsonObject view) {
+    public void unchanged(Request request, int status, JsonObject view) {
         Done nothing = new Done(false, null, List.of(), List.of(), List.of(), 0);
-        request.answer(200, request.dryRun() ? preview(nothing, List.of()) : view.put("changes", new JsonArray()));
+        if (request.dryRun()) {
+            request.answer(200, preview(nothing, List.of()));
+        } else {
+            String see = request.ctx().request().path();
+            request.answer(status, (status == 202 ? view.put("see", see) : view).put("changes", new JsonArray()));
+        }
     }
 
     /** For a change whose success must mean that it is in force. It always waits, and answers 503 in place of 202. */

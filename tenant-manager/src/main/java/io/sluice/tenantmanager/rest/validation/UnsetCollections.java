@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Safe for any thread.
  */
 public final class UnsetCollections {
-    private static final Set<String> OF_WHOLE_DOCUMENTS = Set.of("putDefinition", "putLogins", "putPlacement");
+    private static final Set<String> OF_WHOLE_DOCUMENTS =
+            Set.of("putDefinition", "putIdentity", "putLogins", "putPlacement");
 
     private final JsonObject description;
     private final boolean wholeDocument;
