@@ -147,6 +147,8 @@ public final class ConsoleFiles {
                     .matcher(new String(body, UTF_8))
                     .replaceAll("$1")
                     .getBytes(UTF_8);
+        } else if (name.endsWith(".html")) {
+            return new String(body, UTF_8).replaceAll("(?m)^ +", "").getBytes(UTF_8);
         } else if (!name.endsWith(".js")) {
             return body;
         }

@@ -38,8 +38,8 @@ export const ownConnections = ({ tenant }, query) =>
 function list(page, path, query, whose) {
   const find = query.get("find") ?? "";
   const before = query.get("before");
-  const chosen = query.get("oldSecret") === "true" ? { find, oldSecret: "true" } : { find };
-  const wanted = new URLSearchParams({ ...chosen, ...(before ? { before } : {}) });
+  const chosen = query.get("oldSecret") === "true" ? { find, oldSecret: true } : { find };
+  const wanted = new URLSearchParams(before ? { ...chosen, before } : chosen);
   const columns = [
     ["Client", client],
     ...whose,
@@ -51,10 +51,9 @@ function list(page, path, query, whose) {
     ["Held back", heldBack],
     ...(may("manage:keys") ? [["", (row) => html`<button class="quiet" @click=${close(row)}>Close…</button>`]] : []),
   ];
-  const none = chosen.oldSecret ? "No client uses an old secret." : null;
   const empty = find
     ? `No client matches “${find}”.`
-    : none ?? html`No client is connected. A client needs the tenant's name and a key:
+    : chosen.oldSecret ? "None does." : html`No client is connected. A client needs the tenant's name and a key:
         <code>./sluice consume GROUP/QUEUE --tenant NAME --key KEY</code> is one to try.`;
   return html`${ui.filter(page, query, "Find a name, key, address or queue")}
     ${ui.trouble("connection")}
@@ -73,7 +72,7 @@ function usedKey({ key, oldSecret }) {
 function rotation(page, chosen, rows) {
   if (chosen.oldSecret) return html`<p>Only clients that use an old secret. <a href="#${page}">Show all</a></p>`;
   return rows.some((row) => "oldSecret" in row)
-    ? html`<p>A key is being rotated. <a href="#${page}?oldSecret=true">Show the clients with an old secret</a></p>`
+    ? html`<p><a href="#${page}?oldSecret=true">Show the clients with an old secret</a></p>`
     : nothing;
 }
 
