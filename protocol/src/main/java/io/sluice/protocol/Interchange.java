@@ -32,9 +32,9 @@ public final class Interchange {
     public static final String FAIL_TYPE = "fail-type";
 
     /**
-     * Says that the sender of a request understands failures and empty replies. It counts only if it repeats
-     * {@link #REPLY_TO}, so a program that copies it into a request of its own has not asked for them. A Java
-     * publisher's request replaces the value {@code true} by its address.
+     * Says that the sender of a request understands failures and empty replies. Its value is {@code true}, or repeats
+     * {@link #REPLY_TO}. Sluice's own senders write the address, so a program that copies their headers into a request
+     * of its own has not asked for them.
      */
     public static final String OUTCOME_TO = "sluice-outcome-to";
 
@@ -46,7 +46,8 @@ public final class Interchange {
     /** Whether a message with these headers is a request that has {@link #OUTCOME_TO}. */
     public static boolean wantsOutcome(Map<String, String> headers) {
         String sender = headers.get(REPLY_TO);
-        return sender != null && sender.equals(headers.get(OUTCOME_TO));
+        String asked = headers.get(OUTCOME_TO);
+        return sender != null && (sender.equals(asked) || "true".equals(asked));
     }
 
     /** The request with {@link #OUTCOME_TO}, or without it if the header would make it exceed a bound. */

@@ -55,6 +55,8 @@ public final class Grid {
             Map.entry("hazelcast.health.monitoring.level", "OFF"),
             Map.entry("hazelcast.heartbeat.interval.seconds", "2"),
             Map.entry("hazelcast.max.no.heartbeat.seconds", "12"),
+            // A stop hands the token buckets over. They are not worth waiting for a member that cannot be reached.
+            Map.entry("hazelcast.graceful.shutdown.max.wait", "10"),
             // Nodes that started apart, or were cut off, find each other again in seconds instead of minutes.
             Map.entry("hazelcast.merge.first.run.delay.seconds", "10"),
             Map.entry("hazelcast.merge.next.run.delay.seconds", "10"),

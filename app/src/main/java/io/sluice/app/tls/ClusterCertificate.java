@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterCertificate {
     private static final Pattern PKCS8 =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    private static final String RENEW = ": make a new one with `./sluice ca issue`";
+    private static final String RENEW = ": make a new one with `./sluice ca issue --renew`";
 
     private final ClusterTlsSettings settings;
     private final List<String> problems = new ArrayList<>();
@@ -137,7 +137,8 @@ final class ClusterCertificate {
             unreadable("cluster.tls.key", settings.key(), e);
             return null;
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            problems.add("cluster.tls.key can't be read as the key of cluster.tls.cert (" + e.getMessage() + ")");
+            problems.add("cluster.tls.key can't be read as the key of cluster.tls.cert (" + e.getMessage()
+                    + "): give that certificate's key, which must be RSA, EdDSA, or EC on a NIST curve");
             return null;
         }
     }

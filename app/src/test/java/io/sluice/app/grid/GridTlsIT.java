@@ -222,6 +222,18 @@ final class GridTlsIT {
     }
 
     @Test
+    void aMemberWhoseCertificateExpiresLeavesTheGridSoThatOthersCanJoin() throws Exception {
+        SecuredMember expiring = start(0, ours.issue("n1", Duration.ofDays(-1), Duration.ofSeconds(15)), 0);
+        expiring.grid();
+        SecuredMember second = start(1);
+        second.grid();
+        eventually("the expiry", () -> logged("its certificate has expired"));
+        SecuredMember third = start(2);
+        eventually("a grid of the others", () -> third.gridSize() == 2 && second.gridSize() == 2);
+        assertCallsPass(List.of(second.grid(), third.grid()));
+    }
+
+    @Test
     void aRefusedMemberDelaysNoStartAndJoinsOnceItHasOurCertificate() throws Exception {
         ClusterTlsSettings files = other.issue("n3");
         SecuredMember refused = start(2, files, 0);

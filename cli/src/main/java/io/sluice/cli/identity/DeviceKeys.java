@@ -92,7 +92,8 @@ final class DeviceKeys {
         String secret = parts.length == 2 ? parts[1].strip() : "";
         if (!Names.isValid(name)) {
             throw CliException.usage(
-                    place + " has no name: use 1 to 64 of a-z 0-9 . _ -, starting with a letter or digit");
+                    place + " has no name: use 1 to 64 of a-z 0-9 . _ -, starting with a letter or digit"
+                            + ", and a comma before a secret (NAME,SECRET)");
         } else if (parts.length == 2 && secret.isEmpty()) {
             throw CliException.usage(place + " has no secret after its comma: add it, or remove the comma");
         }

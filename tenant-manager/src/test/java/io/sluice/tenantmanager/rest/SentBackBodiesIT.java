@@ -58,7 +58,11 @@ class SentBackBodiesIT {
                     .isEmpty();
         }
         expectRefused("/logins", "{'rules':null}", "rules");
-        assertThat(server.put("/v1/identity", "{'origins':null}").status()).isEqualTo(400);
+        String signIn = "{'issuer':'https://id.test','clientId':'c','grants':[],'revoked':null}";
+        assertThat(server.put("/identity", "{'origins':['https://id.test'],'signIn':" + signIn + "}")
+                        .raw()
+                        .body())
+                .contains("revoked", "must not be null");
         expectRefused("/placement", "{'role':'dedicated','nodes':null}", "nodes");
     }
 
@@ -90,10 +94,11 @@ class SentBackBodiesIT {
         server.asynchronous();
         server.put(path, "{'role':'general'}");
         assertThat(server.get(path).json().getString("status")).isEqualTo("pending");
-        Object logged = server.get("/v1/audit").json();
+        Object logged = server.get("/audit").json();
+        assertThat(logged.toString()).contains("general");
         assertThat(server.put(path, "{'role':'general','pinned':false}").status())
                 .isEqualTo(202);
-        assertThat(server.get("/v1/audit").json()).as("no command ran").isEqualTo(logged);
+        assertThat(server.get("/audit").json()).as("no command ran").isEqualTo(logged);
     }
 
     @Test

@@ -26,9 +26,15 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -280,6 +286,24 @@ final class VertxRepliesIT {
         }
         Message request = Message.of(new byte[bytes - 2]).withHeader(Interchange.OUTCOME_TO, "true");
         assertThat(released.request("in", request, 30_000).get().isFailure()).isFalse();
+    }
+
+    @Test
+    void aSenderThatCannotKnowItsReplyAddressHearsAFailure(LocalCluster cluster) throws Exception {
+        serve(request -> request.fail(42, "no"));
+        String body = """
+                {"queue": "g/in", "body": "?", "timeoutMs": 30000, "headers": {"sluice-outcome-to": "true"}}""";
+        String login = rig.tenant.name() + ":" + rig.tenant.key();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(cluster.node(0).http() + "/messages/request"))
+                .header(
+                        "Authorization",
+                        "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        assertThat(HttpClient.newHttpClient()
+                        .send(request, HttpResponse.BodyHandlers.ofString())
+                        .body())
+                .contains("\"fail-code\":\"42\"");
     }
 
     @Test

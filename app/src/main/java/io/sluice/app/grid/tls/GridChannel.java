@@ -8,6 +8,7 @@ import io.sluice.log.api.HandshakeFailure;
 import io.sluice.vertxaccess.TlsConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,6 +35,7 @@ final class GridChannel {
     private volatile @Nullable SSLEngine engine;
     private volatile boolean plain;
     private volatile boolean proven;
+    private volatile long peerNotAfterMs = Long.MAX_VALUE;
 
     GridChannel(Channel channel, ClusterTls tls, Executor handshakes) {
         this.channel = channel;
@@ -74,11 +76,20 @@ final class GridChannel {
         return proven;
     }
 
-    void prove() {
+    void prove() throws SSLException {
         if (!proven) {
+            SSLEngine established = engine;
+            if (established != null
+                    && established.getSession().getPeerCertificates()[0] instanceof X509Certificate peer) {
+                peerNotAfterMs = peer.getNotAfter().toInstant().toEpochMilli();
+            }
             proven = true;
             wakeEncoder();
         }
+    }
+
+    boolean hasExpiredPeer() {
+        return System.currentTimeMillis() > peerNotAfterMs;
     }
 
     boolean isClosed() {

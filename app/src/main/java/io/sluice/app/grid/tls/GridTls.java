@@ -133,6 +133,9 @@ public final class GridTls implements AutoCloseable {
                 open.remove(each);
             } else if (each.isPlain() && !tls.allowsPlainGrid()) {
                 each.close("the grid requires TLS from now on");
+            } else if (each.hasExpiredPeer()) {
+                // As a member that only some nodes can reach, it would keep a node that restarts from joining.
+                each.refuse("its certificate has expired");
             } else if (!each.isProven() && nowNs - each.openedNs() > HANDSHAKE_NS) {
                 each.refuse("it sent no message within " + ClusterTls.HANDSHAKE_S + " s");
             }

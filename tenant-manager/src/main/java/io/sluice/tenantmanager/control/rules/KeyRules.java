@@ -92,8 +92,13 @@ public final class KeyRules {
             Key known = tenant.keys().get(spec.name());
             if (known == null) {
                 missing.add(spec);
-            } else if (!known.isOfDevice() || !SuppliedSecretRules.repeats(known, spec)) {
+            } else if (!known.isOfDevice() || !spec.isSupplied()) {
                 return taken("names", tenant, spec.name());
+            } else if (!SuppliedSecretRules.repeats(known, spec)) {
+                return Refused.conflict(
+                        "names",
+                        "tenant '" + tenant.name() + "' has a key '" + spec.name() + "' with another secret or other"
+                                + " permissions, so no key was made: leave that device out, or rotate its key");
             }
         }
         pending.tenant = tenant;
