@@ -63,6 +63,10 @@ class RoleTableIT {
                     status = server.send(words[0], words[1], body, ADMIN).status();
                 }
                 assertThat(status).as(request).isBetween(200, 201);
+                // A move is answered before its old shard has released the group, which the next change needs.
+                if (words[1].endsWith("/move")) {
+                    server.awaitPending("/pending?tenant=acme", 0);
+                }
             }
             assertThat(server.described.answered()).containsExactlyElementsOf(server.described.operations());
         }
