@@ -46,6 +46,9 @@ public final class ClusterTls {
     /** In TLS 1.2, the JDK issues a ticket even for an invalidated session. A revoked peer could resume with it. */
     private static final String PROTOCOL = "TLSv1.3";
 
+    /** Nodes switch to TLS a moment apart. Hazelcast would drop a member whose calls it refuses meanwhile. */
+    private static final long SWITCH_NS = TimeUnit.SECONDS.toNanos(15);
+
     private final ClusterTlsSettings files;
     private final String nodeId;
     private final NodeKeyManager keys;
@@ -55,6 +58,7 @@ public final class ClusterTls {
     private final PeerRefusals busRefusals;
     private final PeerRefusals gridRefusals;
     private volatile GridPort gridPort;
+    private volatile long plainUntilNs = System.nanoTime();
 
     /** @throws StartRefused when the files cannot serve this node */
     public ClusterTls(ClusterTlsSettings files, String nodeId, PeerTrustFile decided, Meters meters)
@@ -122,6 +126,9 @@ public final class ClusterTls {
 
     void follow(PeerTrustFile decided) {
         trust.revoke(decided.revoked());
+        if (dialsPlainGrid()) {
+            plainUntilNs = System.nanoTime() + SWITCH_NS;
+        }
         gridPort = decided.grid();
     }
 
@@ -200,9 +207,14 @@ public final class ClusterTls {
         return engine;
     }
 
-    /** Whether the grid dials without TLS and accepts callers without it, for the nodes of an earlier release. */
-    public boolean allowsPlainGrid() {
+    /** Whether the grid dials without TLS, for the nodes of an earlier release. */
+    public boolean dialsPlainGrid() {
         return gridPort == GridPort.OPEN;
+    }
+
+    /** Whether it accepts and keeps connections without TLS. It does so a little longer than it makes them. */
+    public boolean allowsPlainGrid() {
+        return dialsPlainGrid() || System.nanoTime() - plainUntilNs < 0;
     }
 
     public PeerRefusals gridRefusals() {

@@ -103,7 +103,7 @@ public final class ClusterTlsWatch implements AutoCloseable {
                 credentials.expiry().toEpochMilli(),
                 credentials.authorities().size(),
                 decided.revoked().size(),
-                !decided.plainGrid());
+                !tls.allowsPlainGrid());
     }
 
     private synchronized void tick() {
@@ -131,7 +131,7 @@ public final class ClusterTlsWatch implements AutoCloseable {
         if (now.plainGrid() && !before.plainGrid()) {
             warnOfPlainGrid();
         } else if (before.plainGrid() && !now.plainGrid()) {
-            LOG.info("the grid's port requires a node's certificate from now on");
+            LOG.info("the grid switches to TLS: in a few seconds, its port requires a node's certificate");
         }
         String own = tls.credentials().fingerprint();
         if (now.revoked().contains(own) && !before.revoked().contains(own)) {

@@ -278,6 +278,10 @@ final class GridTlsIT {
                 .started("n1", TLS_VERSION, List.of())
                 .started("n2", TLS_VERSION, List.of());
         first.map = raised;
+        eventually("the switch", () -> !PeerTrustFile.read(folder.resolve("n1")).plainGrid());
+        try (Socket late = dial(null, ports.get(1))) {
+            assertThat(isGreeted(late)).as("a node that has not switched yet").isTrue();
+        }
         second.map = raised;
         eventually("the member without TLS is gone", () -> first.gridSize() == 2 && second.gridSize() == 2);
         assertThat(second.grid().getCluster().getLocalMember().getUuid()).isEqualTo(identity);

@@ -42,7 +42,7 @@ final class GridChannel {
         this.tls = tls;
         this.handshakes = handshakes;
         if (channel.isClientMode()) {
-            plain = tls.allowsPlainGrid();
+            plain = tls.dialsPlainGrid();
             engine = plain ? null : tls.gridEngine(true);
         }
     }
