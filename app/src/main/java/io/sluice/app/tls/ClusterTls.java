@@ -34,6 +34,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Mutual TLS between nodes. One key manager and one trust manager serve Raft, the event bus and the grid, and both can
@@ -43,7 +44,7 @@ public final class ClusterTls {
     /** For a handshake on any of the three ports. */
     public static final int HANDSHAKE_S = 5;
 
-    /** In TLS 1.2, the JDK issues a ticket even for an invalidated session. A revoked peer could resume with it. */
+    /** In TLS 1.2, the JDK may issue a ticket even for an invalidated session. A revoked peer could resume with it. */
     private static final String PROTOCOL = "TLSv1.3";
 
     /** Nodes switch to TLS a moment apart. Hazelcast would drop a member whose calls it refuses meanwhile. */
@@ -108,14 +109,15 @@ public final class ClusterTls {
             return false;
         }
         X509Certificate[] chain = found.chain().toArray(X509Certificate[]::new);
+        X509TrustManager authorities = found.trust();
         try {
-            found.trust().checkClientTrusted(chain, NodeTrustManager.TLS_13_AUTH_TYPE);
-            found.trust().checkServerTrusted(chain, NodeTrustManager.TLS_13_AUTH_TYPE);
+            authorities.checkClientTrusted(chain, NodeTrustManager.TLS_13_AUTH_TYPE);
+            authorities.checkServerTrusted(chain, NodeTrustManager.TLS_13_AUTH_TYPE);
         } catch (CertificateException e) {
             throw new StartRefused("TLS between nodes: other nodes would refuse cluster.tls.cert (" + e.getMessage()
                     + "): it must serve both a client and a server");
         }
-        trust.trust(found.trust());
+        trust.trust(authorities);
         keys.use(found);
         return true;
     }
