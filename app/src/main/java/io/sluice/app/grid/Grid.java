@@ -57,6 +57,8 @@ public final class Grid {
             Map.entry("hazelcast.max.no.heartbeat.seconds", "12"),
             // A stop hands the token buckets over. They are not worth waiting for a member that cannot be reached.
             Map.entry("hazelcast.graceful.shutdown.max.wait", "10"),
+            // A closed connection can lose the response to a migration. The grid's calls stall until this timeout.
+            Map.entry("hazelcast.partition.migration.timeout", "15"),
             // Nodes that started apart, or were cut off, find each other again in seconds instead of minutes.
             Map.entry("hazelcast.merge.first.run.delay.seconds", "10"),
             Map.entry("hazelcast.merge.next.run.delay.seconds", "10"),
