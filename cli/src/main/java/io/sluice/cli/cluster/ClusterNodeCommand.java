@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +32,22 @@ public final class ClusterNodeCommand extends CommandGroup {
     @Command(description = "Show the nodes with their versions, and the shards, leaders, replicas and certificates.")
     void status(@Mixin AdminOptions admin) {
         admin.printer().print(admin.api().get("/v1/cluster"));
+    }
+
+    @Command(
+            name = "can-stop",
+            description = "Succeed if the cluster can do without this node: all other nodes respond, and have its"
+                    + " shards' data. Run it before each step of a rolling restart.")
+    void canStop(@Mixin AdminOptions admin, @Parameters(paramLabel = "NODE") String node) {
+        StopCheck check = new StopCheck(admin.api().get("/v1/cluster"));
+        if (!check.isMember(node)) {
+            throw new CliException("the cluster has no node " + node + ": `node status` lists its nodes");
+        }
+        List<String> obstacles = check.obstacles(node);
+        if (!obstacles.isEmpty()) {
+            throw new CliException(node + " must keep running for now: " + String.join("; ", obstacles));
+        }
+        admin.done(JsonNodeFactory.instance.objectNode().put("node", node).put("canStop", true), node + " can stop");
     }
 
     @Command(
