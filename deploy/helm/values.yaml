@@ -1,13 +1,23 @@
+# docs/operations/kubernetes.md has the steps for upgrades and repairs. Unknown values are rejected.
+
 # No image is published yet. Build an image with deploy/Containerfile, and push it to your cluster's registry.
 image:
+  # Put before the repository, unless it is empty.
+  registry: ""
   repository: sluice
   # Empty for the chart's appVersion.
   tag: ""
+  # For example sha256:0123….
+  digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The number of nodes: 1, or 3 or more. The first installation fixes this number.
-# docs/operations/add-nodes.md explains how to add a node later.
+# The resources are named RELEASE-sluice, or sluice in a release of that name. The first value replaces "sluice", and
+# the second value the whole name. Set them only at the first installation, because the names identify the volumes.
+nameOverride: ""
+fullnameOverride: ""
+
+# The number of nodes: 1, or 3 or more. To change it, follow "Add nodes" or "Remove a node" in the guide.
 replicas: 3
 
 # The label that names a zone. Pods are spread by this label, and a node reads node.zone from this label of its pod.
@@ -15,8 +25,8 @@ replicas: 3
 # Empty for no zones.
 zoneLabel: topology.kubernetes.io/zone
 
-# The heap of a node. Set the memory in resources to about twice the heap. A node gets one event loop for every two
-# CPUs of its limit, or of its request if it has no limit.
+# The heap of a node. Set the memory in resources to about twice the heap; a limit that the heap does not fit is
+# rejected. A node gets one event loop for every two CPUs of its limit, or of its request if it has no limit.
 heap: 1g
 resources:
   requests:
@@ -25,14 +35,33 @@ resources:
   limits:
     memory: 2Gi
 
+# The volume of each node. An upgrade cannot change these values. To grow the volumes, run `kubectl patch pvc` and
+# `kubectl delete statefulset --cascade=orphan` first: see "Grow the volumes" in the guide.
 storage:
   size: 20Gi
   # Empty for the default class.
   className: ""
+  labels: {}
+  annotations: {}
 
-# Any other setting of docs/reference/settings.md, by its environment variable.
+# Any other setting of docs/reference/settings.md, by its environment variable. It replaces the chart's own variable.
 settings: {}
   # SLUICE_LOG_SHARDS: "4"
+
+# Tenants and plans as part of the release. A job runs `sluice apply --safe` after each installation and upgrade.
+tenants:
+  # Definitions as in docs/operations/apply.md: their text, as with --set-file, or a list of documents.
+  definitions: []
+  # A ConfigMap of your own with further definitions, in keys that end with .yaml, .yml or .json.
+  configMapName: ""
+  # A secret whose keys become variables. Each new API key needs its secretEnv, since the job generates no secrets.
+  secretName: ""
+  # Whether to delete the unused queues and API keys that the definitions of a tenant omit.
+  prune: false
+  # Items that --safe lets pass, such as queue:acme/orders/created. Remove each after its upgrade.
+  allow: []
+  # Empty for 384Mi of memory.
+  resources: {}
 
 # The ports for AMQP and MQTT clients: 5672 and 1883, or with clientTls 5671 and 8883 instead.
 amqp: true
@@ -45,6 +74,26 @@ kafka: false
 # POD.NAME-nodes.NAMESPACE.svc, which saves a hop.
 kafkaAddress: ""
 
+# The service for clients. With another type than ClusterIP, it omits the operators' ports, which NAME-ready has.
+service:
+  type: ClusterIP
+  labels: {}
+  annotations: {}
+  # By port name, for example {tcp: 30610, amqp: 30672}.
+  nodePorts: {}
+  externalTrafficPolicy: ""
+  loadBalancerClass: ""
+  loadBalancerIP: ""
+  loadBalancerSourceRanges: []
+
+# An ingress for port 7611: HTTP, WebSocket, SQS and the console of tenants. With clientTls, that port speaks HTTPS.
+ingress:
+  enabled: false
+  className: ""
+  annotations: {}
+  hostname: ""
+  tlsSecretName: ""
+
 # TLS for clients: a secret with tls.crt and tls.key. Operators then get TLS too, at port 7616.
 clientTls:
   secretName: ""
@@ -52,6 +101,7 @@ clientTls:
 # TLS between the nodes: a secret with ca.pem, and for each node sluice-0.pem and sluice-0.key, which
 # `sluice ca issue sluice-0` creates. Without TLS, only the network policy protects the ports between the nodes.
 # Changes of the secret reach running pods, and each node can read only its own private key.
+# To switch clusterTls on in a running release, all nodes must stop at once: see "Switch on TLS" in the guide.
 clusterTls:
   secretName: ""
 
@@ -114,3 +164,78 @@ networkPolicy:
     - podSelector:
         matchLabels:
           sluice/operator: "true"
+
+# Resources for the Prometheus Operator. networkPolicy.operators must admit Prometheus.
+metrics:
+  # The labels by which your Prometheus selects these resources.
+  labels: {}
+  podMonitor:
+    enabled: false
+    interval: 15s
+    # A secret with the key token, for an operator with the role metrics. Empty for the admin token.
+    tokenSecretName: ""
+  # The text of a rule file, for a PrometheusRule: --set-file metrics.rules=docs/alarms.yml
+  rules: ""
+
+# A job that rejects an upgrade if it would stop a node while another node is down.
+upgradeCheck:
+  enabled: true
+# How long a terminating pod may wait for another node to return. Empty for a week in a cluster, and otherwise 90.
+terminationGracePeriodSeconds:
+podDisruptionBudget:
+  enabled: true
+
+# Pods start without a node, so that you can read and fill their volumes. All nodes must stop for this.
+diagnosticMode:
+  enabled: false
+
+# Labels and annotations for all resources, and for the pods of the nodes.
+commonLabels: {}
+commonAnnotations: {}
+podLabels: {}
+podAnnotations: {}
+# Labels and annotations for the pods of all jobs.
+jobs:
+  podLabels: {}
+  podAnnotations: {}
+
+# These fields of Kubernetes apply to the pods of nodes and of jobs.
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+runtimeClassName: ""
+schedulerName: ""
+hostAliases: []
+dnsPolicy: ""
+dnsConfig: {}
+# Their fields replace those of the chart, which satisfy the Pod Security Standard "restricted".
+podSecurityContext: {}
+containerSecurityContext: {}
+# Omits runAsUser, runAsGroup and fsGroup, for platforms that assign them, as OpenShift does.
+omitUserIds: false
+
+# The remaining values apply only to the pods of the nodes.
+affinity: {}
+# With soft, nodes prefer separate machines. With hard, they require them.
+podAntiAffinityPreset: soft
+# Empty to prefer separate zones and machines. A constraint without a labelSelector selects the nodes.
+topologySpreadConstraints: []
+# A node does not call the Kubernetes API, so its pod gets no token.
+serviceAccount:
+  create: false
+  name: ""
+  annotations: {}
+# Timing fields of the probes, such as timeoutSeconds and failureThreshold.
+startupProbe: {}
+livenessProbe: {}
+readinessProbe: {}
+# Lists as in a pod. A variable of extraEnv replaces the chart's own variable.
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+initContainers: []
+sidecars: []
+
+# Further resources of the release, as objects or as text. They may contain templates.
+extraObjects: []

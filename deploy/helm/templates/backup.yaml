@@ -4,13 +4,13 @@
 {{- if eq (empty $backup.url) (empty $backup.claimName) }}
 {{- fail "backup: give either url or claimName" }}
 {{- else if and $backup.url (not (hasPrefix "s3://" $backup.url)) }}
-{{- fail "backup.url: give s3://BUCKET/PREFIX; a folder in the pod would be lost with it" }}
+{{- fail "backup.url: give s3://BUCKET/PREFIX; a directory in the pod would be lost with it" }}
 {{- end }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: {{ $name | trunc 45 | trimSuffix "-" }}-backup
-  labels: {{- include "sluice.labels" . | nindent 4 }}
+  {{- include "sluice.metadata" (dict "root" .) | nindent 2 }}
 spec:
   schedule: {{ $backup.schedule | quote }}
   concurrencyPolicy: Forbid
@@ -19,30 +19,18 @@ spec:
       backoffLimit: 3
       activeDeadlineSeconds: {{ int $backup.deadlineSeconds }}
       template:
-        metadata:
-          labels: {{- include "sluice.backupSelector" . | nindent 12 }}
+        {{- $metadata := dict "root" . "selector" (include "sluice.backupSelector" .) }}
+        metadata: {{- include "sluice.jobPodMetadata" $metadata | nindent 10 }}
         spec:
           restartPolicy: Never
-          enableServiceLinks: false
+          {{- include "sluice.podFields" . | nindent 10 }}
           automountServiceAccountToken: false
           {{- with $backup.serviceAccountName }}
           serviceAccountName: {{ . }}
           {{- end }}
-          {{- with .Values.imagePullSecrets }}
-          imagePullSecrets: {{- toYaml . | nindent 12 }}
-          {{- end }}
-          securityContext:
-            runAsNonRoot: true
-            runAsUser: 7610
-            runAsGroup: 7610
-            fsGroup: 7610
-            fsGroupChangePolicy: OnRootMismatch
-            seccompProfile:
-              type: RuntimeDefault
           containers:
             - name: backup
-              image: "{{ .Values.image.repository }}:{{ include "sluice.tag" . }}"
-              imagePullPolicy: {{ .Values.image.pullPolicy }}
+              {{- include "sluice.containerFields" . | nindent 14 }}
               args:
                 - backup
                 - {{ $backup.url | default "/backups" | quote }}
@@ -51,23 +39,8 @@ spec:
                 {{- if $backup.full }}
                 - --full
                 {{- end }}
-              securityContext:
-                allowPrivilegeEscalation: false
-                readOnlyRootFilesystem: true
-                capabilities:
-                  drop: [ALL]
-              env:
-                - name: SLUICE_SERVER
-                  value: http://{{ $name }}.{{ .Release.Namespace }}.svc:7615
-                - name: SLUICE_ADMIN_TOKEN
-                  valueFrom:
-                    secretKeyRef:
-                      name: {{ include "sluice.tokenSecret" . }}
-                      key: token
-                {{- range $variable, $value := $backup.env }}
-                - name: {{ $variable }}
-                  value: {{ include "sluice.value" $value | quote }}
-                {{- end }}
+              {{- $variables := dict "own" (include "sluice.adminVariables" .) "settings" $backup.env }}
+              env: {{- include "sluice.variables" $variables | nindent 16 }}
               {{- with $backup.secretName }}
               envFrom:
                 - secretRef: {name: {{ . }}}

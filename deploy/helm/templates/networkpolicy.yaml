@@ -1,9 +1,4 @@
-{{- if .Values.networkPolicy.enabled }}
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: {{ include "sluice.name" . }}
-  labels: {{- include "sluice.labels" . | nindent 4 }}
+{{- define "sluice.networkPolicy" -}}
 spec:
   podSelector:
     matchLabels: {{- include "sluice.selector" . | nindent 6 }}
@@ -26,13 +21,15 @@ spec:
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
-    {{- if (.Values.backup | default dict).schedule }}
     - ports:
         - {port: 7615}
       from:
         - podSelector:
+            matchLabels: {{- include "sluice.jobSelector" . | nindent 14 }}
+        {{- if (.Values.backup).schedule }}
+        - podSelector:
             matchLabels: {{- include "sluice.backupSelector" . | nindent 14 }}
-    {{- end }}
+        {{- end }}
     {{- with .Values.networkPolicy.operators }}
     - ports:
         - {port: 7615}
@@ -41,4 +38,12 @@ spec:
         {{- end }}
       from: {{- toYaml . | nindent 8 }}
     {{- end }}
+{{- end }}
+{{- if .Values.networkPolicy.enabled }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "sluice.name" . }}
+  {{- include "sluice.metadata" (dict "root" .) | nindent 2 }}
+{{ include "sluice.networkPolicy" . }}
 {{- end }}

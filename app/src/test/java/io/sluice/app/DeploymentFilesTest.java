@@ -2,7 +2,6 @@ package io.sluice.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,11 +46,13 @@ class DeploymentFilesTest {
             {}                                       | SLUICE_NODE_EVENT_LOOPS | 1
             resources: {requests: {cpu: 4500m}}      | SLUICE_NODE_EVENT_LOOPS | 2
             resources: {limits: {cpu: 8}}            | SLUICE_NODE_EVENT_LOOPS | 4
+            settings: {SLUICE_ADMIN_HOST: localhost} | SLUICE_ADMIN_HOST       | localhost
+            extraEnv: [{name: SLUICE_X, value: 9}]   | SLUICE_X                | 9
             """)
     void theChartSetsAVariableOnce(String values, String variable, String expected) throws Exception {
         assertThat(render(values))
                 .containsOnlyOnce(variable)
-                .containsPattern(variable + "\\s+value: \"" + expected + "\"");
+                .containsPattern(variable + "\\s+value: \"?" + expected + "\"?\n");
     }
 
     @Test
@@ -68,9 +69,9 @@ class DeploymentFilesTest {
     @Test
     void theChartGivesKafkasClientsOneAddressWhenAsked() throws Exception {
         assertThat(render("{kafka: true, kafkaAddress: service}"))
-                .containsPattern("SLUICE_KAFKA_ADVERTISED_ADDRESS\\s+value: \"sluice\\.[a-z-]+\\.svc\"");
+                .containsPattern("SLUICE_KAFKA_ADVERTISED_ADDRESS\\s+value: sluice\\.[a-z-]+\\.svc\n");
         assertThat(render("{kafka: true, kafkaAddress: 'mq.example.org:443', clientTls: {secretName: tls}}"))
-                .containsPattern("SLUICE_KAFKA_TLS_ADVERTISED_ADDRESS\\s+value: \"mq.example.org:443\"");
+                .containsPattern("SLUICE_KAFKA_TLS_ADVERTISED_ADDRESS\\s+value: mq.example.org:443\n");
     }
 
     @Test
@@ -117,7 +118,7 @@ class DeploymentFilesTest {
                 .contains("- sluice-admin=token")
                 .doesNotContain("=cluster.secret");
         assertThat(render("{clusterSecretName: a, admin: {tokenSecretName: b}}"))
-                .doesNotContain("kind: Job", "kind: Role");
+                .doesNotContain("sluice-secrets", "make-secrets.sh", "kind: Role");
     }
 
     @Test
@@ -131,8 +132,6 @@ class DeploymentFilesTest {
     }
 
     private String render(String values) throws Exception {
-        Programs.require("helm", "version");
-        Path file = Files.writeString(dir.resolve("values.yaml"), values);
-        return Programs.output("helm", "template", "sluice", "../deploy/helm", "--values", file.toString());
+        return new Chart(dir).render(values);
     }
 }

@@ -1,0 +1,85 @@
+package io.sluice.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The decisions of the chart's hooks, with scripted programs. verification/kubernetes runs them live. */
+@EnabledOnOs(OS.LINUX)
+class ChartHooksIT {
+    @TempDir
+    Path dir;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3 | 012  | 0 | The last ready pod is: mq-2
+            3 | 01   | 0 | The last ready pod is: mq-1
+            5 | 012  | 0 | The last ready pod is: mq-2
+            3 | x    | 0 | The last ready pod is: none
+            3 | 12   | 1 | would stop mq-2 while these pods are not ready: mq-0.
+            4 | 02   | 1 | would stop mq-2 while these pods are not ready: mq-1.
+            3 | 0124 | 1 | sluice node remove mq-4 --yes
+            """)
+    void anUpgradeBeginsOnlyIfItStopsNoNeededNode(String replicas, String ready, int exitCode, String expected)
+            throws Exception {
+        program("curl", "[[ ${*: -1} == http://mq-[" + ready + "].nodes:7615/readyz ]]");
+
+        assertThat(run(exitCode, "check-upgrade.sh", "mq", "nodes:7615", replicas, "0"))
+                .contains(expected);
+    }
+
+    @Test
+    void aPodWaitsUntilItsNodeCanStopAndLogsWhyOnce() throws Exception {
+        program("sluice", "echo \"$*\" >>calls; echo mq-0 is down; (($(wc -l <calls) == 4))");
+        program("curl", "true");
+        program("getent", "true");
+
+        run(0, "delay-stop.sh", "mq-ready");
+
+        assertThat(Files.readAllLines(dir.resolve("calls"))).hasSize(4).containsOnly("node can-stop mq-2");
+        assertThat(dir.resolve("log"))
+                .content()
+                .containsOnlyOnce("mq-0 is down")
+                .contains("stop-now");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false", "true, touch stop-now"})
+    void aPodDoesNotWaitIfItIsNotReadyOrAllPodsStopOrAnOperatorSaysSo(String curl, String getent) throws Exception {
+        program("sluice", "echo >>calls; (($(wc -l <calls) == 4))");
+        program("curl", curl);
+        program("getent", getent);
+
+        run(0, "delay-stop.sh", "mq-ready");
+
+        assertThat(Files.readAllLines(dir.resolve("calls"))).hasSize(1);
+    }
+
+    private String run(int exitCode, String script, String... arguments) throws Exception {
+        program("sleep", "true");
+        Path file = Chart.SOURCE.resolve("files").resolve(script).toAbsolutePath();
+        ProcessBuilder bash = new ProcessBuilder("bash", file.toString()).directory(dir.toFile());
+        bash.command().addAll(List.of(arguments));
+        Map<String, String> environment = bash.environment();
+        environment.put("PATH", dir + ":" + environment.get("PATH"));
+        environment.putAll(Map.of("TMPDIR", dir.toString(), "CONTAINER_LOG", "log", "SLUICE_SERVER", "unused"));
+        environment.putAll(Map.of("POD_NAME", "mq-2", "SLUICE_NODE_ID", "mq-2"));
+        return Programs.output(bash, exitCode);
+    }
+
+    private void program(String name, String body) throws IOException {
+        Path file = Files.writeString(dir.resolve(name), "#!/usr/bin/env bash\n" + body + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+}
