@@ -4,15 +4,9 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-TOOLS=$PWD/target/tools
+. build/conda-forge.sh
 # This boto3 is old on purpose: applications do not change their SDK each month.
 CONDA_PACKAGES=(python=3.11 ruff=0.16.9 mypy=2.3.0 shellcheck=0.11.0 boto3=1.35.99 kubernetes-helm=4.2.0)
-
-need() {
-  command -v "$1" >/dev/null && return
-  echo "build/tools.sh: $1 is not on the PATH: install $2, and run this again" >&2
-  exit 1
-}
 
 # from_npm NAME FOLDER installs what the lock file in FOLDER names.
 from_npm() {
@@ -25,18 +19,6 @@ from_npm() {
   (cd "$into" && npm ci --loglevel=error --include=dev --ignore-scripts --no-audit \
     --no-fund --no-update-notifier)
   cp "$2/package-lock.json" "$into/installed"
-}
-
-# from_conda_forge NAME PACKAGE… installs them in an environment of their own.
-from_conda_forge() {
-  local into=$TOOLS/$1
-  shift
-  [ "$(cat "$into/installed" 2>/dev/null)" != "$*" ] || return 0
-  need micromamba "it (it fetches $* from conda-forge)"
-  echo "installing $*"
-  rm -rf "$into"
-  micromamba create --quiet --yes --prefix "$into" --override-channels --channel conda-forge "$@"
-  echo "$*" >"$into/installed"
 }
 
 # from_maven NAME copies the jars of that peer into target/NAME.

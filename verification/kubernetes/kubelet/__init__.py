@@ -1,0 +1,1 @@
+"""A stand-in for the kubelet and the container runtime."""

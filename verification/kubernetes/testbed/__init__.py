@@ -1,0 +1,1 @@
+"""What scenarios use to drive a release and to judge its traffic."""

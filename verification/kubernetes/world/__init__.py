@@ -1,0 +1,1 @@
+"""The control plane, and the stand-ins for images, volumes and DNS."""
