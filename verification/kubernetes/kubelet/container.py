@@ -97,7 +97,8 @@ class Container:
 
         hook = None
         if action := self._spec.get("lifecycle", {}).get("preStop"):
-            hook = process.execute(action["exec"]["command"])
+            command = action["exec"]["command"] if "exec" in action else ["sleep", str(action["sleep"]["seconds"])]
+            hook = process.execute(command)
         _wait(process, lambda: hook is None or hook.poll() is not None or is_overdue())
         process.send(signal.SIGTERM)
         earliest_kill = time.monotonic() + MIN_GRACE_SECONDS

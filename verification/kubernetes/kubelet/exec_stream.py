@@ -48,11 +48,12 @@ class ExecStream:
             self._input.put(None)
 
     def _relay(self, channels: dict[IO[bytes], int]) -> None:
+        connection = self._connection.fileno()
         while channels or self._command.poll() is None:
-            readable = select.select([self._connection, *channels], [], [], 0.05)[0]
-            if self._connection in readable or self._connection.pending():
+            readable = select.select([source.fileno() for source in channels] + [connection], [], [], 0.05)[0]
+            if connection in readable or self._connection.pending():
                 self._receive()
-            for pipe in [pipe for pipe in channels if pipe in readable]:
+            for pipe in [pipe for pipe in channels if pipe.fileno() in readable]:
                 if data := pipe.read(32768):
                     self._send(BINARY, bytes([channels[pipe]]) + data)
                 else:

@@ -78,7 +78,7 @@ class Probes:
                 return command.wait(timeout) == 0
             finally:
                 abort(command)
-        except (OSError, http.client.HTTPException, subprocess.TimeoutExpired):
+        except (OSError, ValueError, http.client.HTTPException, subprocess.TimeoutExpired):
             return False
 
     def _get(self, action: Json, timeout: int) -> bool:
@@ -95,4 +95,4 @@ class Probes:
 
     def _port(self, action: Json) -> int:
         numbers = {port.get("name"): port["containerPort"] for port in self._spec.get("ports", [])}
-        return int(numbers.get(action["port"], action["port"]))
+        return int(numbers.get(action["port"]) or action["port"])

@@ -32,6 +32,7 @@ class Process:
         self._root = layers / "root"
         reader, writer = os.pipe()
         script = [
+            "exec 2>&1",
             # /proc is still that of the world, so this is the process id outside the container.
             "read -r pid _ </proc/self/stat",
             f"echo {sandbox.hostname} >/proc/sys/kernel/hostname",
@@ -40,14 +41,15 @@ class Process:
             f"exec {shlex.join([*self._as_user, *self._command()])} {writer}>&-",
         ]
         isolate = [*sandbox.network.enter, "unshare", "--mount", "--uts", "--ipc", "--pid", "--fork"]
-        with log.open("ab") as output, open(reader) as pid:
+        # The messages of unshare do not belong in the container's log.
+        with log.open("wb") as output, (sandbox.logs / "runtime.log").open("ab") as errors, open(reader) as pid:
             self._parent = subprocess.Popen([*isolate, "bash", "-ec", "\n".join(script)], stdin=subprocess.DEVNULL,
-                                            stdout=output, stderr=output, pass_fds=[writer])
+                                            stdout=output, stderr=errors, pass_fds=[writer])
             os.close(writer)
             self._pid = int(pid.readline() or 0)
         if not self._pid:
             self._parent.wait()
-            raise Waiting("RunContainerError", log.read_text()[-500:])
+            raise Waiting("RunContainerError", log.read_text()[-500:] or f"see {errors.name}")
 
     def exit_code(self) -> int | None:
         code = self._parent.poll()

@@ -38,7 +38,7 @@ _CONTAINER = _fields(
         capabilities=_fields("drop"),
         privileged=[False],
     ),
-    lifecycle=_fields("", preStop=_fields("exec")),
+    lifecycle=_fields("", preStop=_fields("exec sleep")),
     startupProbe=_PROBE,
     livenessProbe=_PROBE,
     readinessProbe=_PROBE,

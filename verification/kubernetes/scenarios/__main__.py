@@ -5,7 +5,7 @@ import time
 import traceback
 from collections.abc import Callable
 
-from scenarios import judge, upgrade
+from scenarios import judge, stand_ins, upgrade
 from testbed.release import Release, command
 from world import layout
 from world.system import say
@@ -14,6 +14,7 @@ from world.system import say
 SCENARIOS: dict[str, Callable[[Release], object]] = {
     "upgrade": upgrade.upgrade,
     "planted-loss": judge.planted_loss,
+    "stand-ins": stand_ins.stand_ins,
 }
 
 
@@ -25,7 +26,9 @@ def run(name: str) -> tuple[bool, str]:
         traceback.print_exc()
         state = command("kubectl", "describe", "pods,statefulsets,jobs,pvc", "--all-namespaces", check=False)
         (layout.LOGS / f"{name}.failure.log").write_text(traceback.format_exc() + state.stdout)
-        return False, f"{type(error).__name__}: {error}".splitlines()[0]
+        # An assertion without a message is described by its source line.
+        reason = str(error) or traceback.extract_tb(error.__traceback__)[-1].line
+        return False, f"{type(error).__name__}: {reason}".splitlines()[0]
 
 
 def main(names: list[str]) -> int:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 import subprocess
@@ -36,12 +37,14 @@ def command(*words: str, stdin: str = "", check: bool = True) -> Result:
 
 
 class Release:
-    """The name of the release must be that of its stateful set and its client service, so it contains "sluice"."""
+    """A pod is given by its name, or by its number in the stateful set."""
 
     def __init__(self, name: str = "sluice", namespace: str = "queues") -> None:
         self.name = name
         self.namespace = namespace
-        self.host = f"{name}.{namespace}.svc"
+        # The chart gives this name to the stateful set and to the client service.
+        self.object_name = name if name == "sluice" else f"{name}-sluice"
+        self.host = f"{self.object_name}.{namespace}.svc"
 
     def helm(self, *words: str, stdin: str = "", check: bool = True) -> Result:
         return command("helm", f"--namespace={self.namespace}", *words, stdin=stdin, check=check)
@@ -59,7 +62,7 @@ class Release:
     def deploy(self, *options: str, chart: Path = CHART, values: Json | None = None, wait: bool = True,
                check: bool = True) -> Result:
         """Installs or upgrades the release, with the given values on top of SMALL."""
-        say(f"helm upgrade --install {self.name} {chart.relative_to(layout.CHECKOUT)} {shlex.join(options)}")
+        say(f"helm upgrade --install {self.name} {os.path.relpath(chart)} {shlex.join(options)}")
         small = layout.STATE / "small-values.json"
         small.write_text(json.dumps(SMALL))
         return self.helm("upgrade", "--install", self.name, str(chart), "--create-namespace", "--timeout=10m",
@@ -77,7 +80,8 @@ class Release:
 
     def admin(self, path: str, pod: int | str = 0) -> Json:
         """Reads from the admin API of a pod, which is cheaper than starting a JVM for a command."""
-        script = 'curl -sSf -H "Authorization: Bearer $(head -n 1 /etc/sluice/admin/token)" "$SLUICE_SERVER$1"'
+        script = ('token=$(head -n 1 "${SLUICE_ADMIN_TOKEN_FILE:-/dev/null}");'
+                  ' curl -sSf -H "Authorization: Bearer ${token:-$SLUICE_ADMIN_TOKEN}" "$SLUICE_SERVER$1"')
         found: Json = json.loads(self.exec(pod, "sh", "-c", script, "sh", path).stdout)
         return found
 
@@ -90,12 +94,12 @@ class Release:
         return str(re.findall(r"slk_[\w-]+", created.stdout)[0])
 
     def pod_name(self, pod: int | str) -> str:
-        return f"{self.name}-{pod}" if isinstance(pod, int) else pod
+        return f"{self.object_name}-{pod}" if isinstance(pod, int) else pod
 
     def pods(self) -> dict[str, Json]:
         """Returns the pods of the stateful set, by name."""
         pods = {pod["metadata"]["name"]: pod for pod in self.get("pods")["items"]}
-        return {name: pod for name, pod in pods.items() if re.fullmatch(rf"{self.name}-\d+", name)}
+        return {name: pod for name, pod in pods.items() if re.fullmatch(rf"{self.object_name}-\d+", name)}
 
     def uids(self) -> dict[str, str]:
         return {name: pod["metadata"]["uid"] for name, pod in self.pods().items()}

@@ -70,7 +70,7 @@ def _apply(image: Image, context: Path, instruction: str, rest: str) -> None:
         source, target = rest.split()
         shutil.copytree(context / source, image.root / target.lstrip("/"), symlinks=True)
     elif instruction == "ENV":
-        image.environment.update(pair.split("=", 1) for pair in shlex.split(rest))
+        image.environment.update(pair.partition("=")[::2] for pair in shlex.split(rest))
     elif instruction == "USER":
         image.user, image.group = map(int, rest.split(":"))
     elif instruction == "WORKDIR":
