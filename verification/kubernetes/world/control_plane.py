@@ -29,7 +29,8 @@ def start() -> Api:
     common = (f"--kubeconfig={layout.KUBECONFIG}", "--leader-elect=false", "--secure-port=0")
     _start_server("kube-controller-manager", *common, f"--controllers={CONTROLLERS}",
                   f"--root-ca-file={layout.CERTIFICATE}", f"--flex-volume-plugin-dir={layout.STATE}/flex")
-    _start_server("kube-scheduler", *common)
+    # By default, a pod whose wake-up event the scheduler has missed waits for five minutes.
+    _start_server("kube-scheduler", *common, "--pod-max-in-unschedulable-pods-duration=5s")
     for node, zone in layout.ZONES_BY_NODE.items():
         _register(api, node, zone)
     wait_until("the controllers run", lambda: _responds(api, "/api/v1/namespaces/default/serviceaccounts/default"))

@@ -24,6 +24,8 @@ class Provisioner:
             "metadata": {"name": STORAGE_CLASS, "annotations": annotations},
             "provisioner": DRIVER,
             "allowVolumeExpansion": True,
+            # With immediate binding, the scheduler can miss the binding of a claim and leave its pod pending.
+            "volumeBindingMode": "WaitForFirstConsumer",
         })
 
     def run(self) -> None:
