@@ -5,14 +5,23 @@ import time
 import traceback
 from collections.abc import Callable
 
-from scenarios import judge, stand_ins, upgrade
+from scenarios import disasters, judge, nodes, stand_ins, tenants, upgrade, volumes
 from testbed.release import Release, command
 from world import layout
 from world.system import say
 
-# The scenarios share one release. Each leaves it ready, with three nodes of this checkout.
+# The scenarios share one release. Each leaves it ready with three nodes of this checkout, or removes it.
 SCENARIOS: dict[str, Callable[[Release], object]] = {
     "upgrade": upgrade.upgrade,
+    "pod-is-down": upgrade.pod_is_down,
+    "wrong-upgrade": upgrade.wrong_upgrade,
+    "tenants": tenants.tenants,
+    "lost-volume": volumes.lost_volume,
+    "resize-volumes": volumes.resize_volumes,
+    "add-and-remove": nodes.add_and_remove,
+    "cluster-tls": nodes.cluster_tls,
+    "restore": disasters.restore,
+    "recover": disasters.recover,
     "planted-loss": judge.planted_loss,
     "stand-ins": stand_ins.stand_ins,
 }

@@ -69,6 +69,13 @@ class Release:
                          f"--values={small}", "--values=-", *(["--wait"] if wait else []), *options,
                          stdin=json.dumps(values or {}), check=check)
 
+    def assert_rejected(self, expected: str, *options: str) -> None:
+        """Checks that an upgrade fails with this text, and stops no pod."""
+        ready, uids = self.ready_pods(), self.uids()
+        result = self.deploy(*options, wait=False, check=False)
+        assert result.returncode != 0 and expected in result.stdout + result.stderr, result
+        assert (self.ready_pods(), self.uids()) == (ready, uids), "the rejected upgrade has changed a pod"
+
     def ensure_installed(self) -> None:
         """Installs this checkout's chart, unless an earlier scenario has left the release."""
         if self.helm("status", self.name, check=False).returncode != 0:
@@ -109,6 +116,9 @@ class Release:
             name: sum(container["restartCount"] for container in pod["status"].get("containerStatuses", []))
             for name, pod in self.pods().items()
         }
+
+    def log(self, pod: int | str) -> str:
+        return self.kubectl("logs", self.pod_name(pod), check=False).stdout
 
     def ready_pods(self) -> set[str]:
         return {

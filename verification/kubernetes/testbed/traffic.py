@@ -11,6 +11,8 @@ import ssl
 import threading
 import time
 from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 
 from testbed.release import Release
@@ -91,17 +93,24 @@ class Traffic:
         self._host = release.host
         self._tls = tls
         self._confirm_times: dict[int, float] = {}
+        self._numbers = itertools.count()
         self._arrivals: Counter[int] = Counter()
         self._stopping = threading.Event()
         self._threads: list[threading.Thread] = []
 
     def __enter__(self) -> Traffic:
-        self._threads = [spawn(self._publish), spawn(self._consume)]
+        self._start()
         self.wait_for_confirms()
         return self
 
     def __exit__(self, *error: object) -> None:
         self._stop()
+
+    @contextmanager
+    def paused(self) -> Iterator[None]:
+        self._stop()
+        yield
+        self._start()
 
     def client(self) -> Client:
         return Client(self._host, self._credentials, self._tls)
@@ -125,6 +134,10 @@ class Traffic:
         say(f"traffic: {verdict}")
         return verdict
 
+    def _start(self) -> None:
+        self._stopping.clear()
+        self._threads = [spawn(self._publish), spawn(self._consume)]
+
     def _stop(self) -> None:
         self._stopping.set()
         for thread in self._threads:
@@ -133,7 +146,7 @@ class Traffic:
     def _publish(self) -> None:
         """Sends each number once, so that no retry can hide a loss."""
         client = self.client()
-        for number in itertools.count():
+        for number in self._numbers:
             response = client.call("publish", {"queue": KEPT if number % 2 else LIVE, "body": str(number)})
             if response and response["confirmed"]:
                 self._confirm_times[number] = time.monotonic()
