@@ -24,7 +24,7 @@ def lost_volume(release: Release) -> Verdict:
 
 
 def resize_volumes(release: Release) -> Verdict:
-    """Grows the volumes without a restart. Then shrinks them again, so that no node keeps its first copy of the data."""
+    """Grows the volumes without a restart. Then shrinks them again, so that each node replaces its data."""
     release.deploy()
     guide = Guide(release)
     with Traffic(release) as traffic:
