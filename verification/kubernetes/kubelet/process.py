@@ -41,8 +41,11 @@ class Process:
             f"exec {shlex.join([*self._as_user, *self._command()])} {writer}>&-",
         ]
         isolate = [*sandbox.network.enter, "unshare", "--mount", "--uts", "--ipc", "--pid", "--fork"]
+        # As with runc, the container's user owns its output, so a hook can open it through /proc/1/fd.
+        log.write_bytes(b"")
+        os.chown(log, int(self._security.get("runAsUser", image.user)), -1)
         # The messages of unshare do not belong in the container's log.
-        with log.open("wb") as output, (sandbox.logs / "runtime.log").open("ab") as errors, open(reader) as pid:
+        with log.open("ab") as output, (sandbox.logs / "runtime.log").open("ab") as errors, open(reader) as pid:
             self._parent = subprocess.Popen([*isolate, "bash", "-ec", "\n".join(script)], stdin=subprocess.DEVNULL,
                                             stdout=output, stderr=errors, pass_fds=[writer])
             os.close(writer)
