@@ -20,11 +20,16 @@ tls() {
   request | timeout 2 openssl s_client -quiet -connect "127.0.0.1:$1" 2>/dev/null | is_ok
 }
 
+# Prints the port in a variable without its line end. Prints the default if the variable is empty or a service link.
+port_in() {
+  if [[ $1 =~ ^[^[:alnum:]]*([0-9]+)[[:space:]]*$ ]]; then echo "${BASH_REMATCH[1]}"; else echo "$2"; fi
+}
+
 # The operators' port never requires TLS or a PROXY protocol header.
-if [[ -n ${SLUICE_ADMIN_HOST:-} ]] && plain "${SLUICE_ADMIN_PORT:-7615}"; then
+if [[ -n ${SLUICE_ADMIN_HOST:-} ]] && plain "$(port_in "${SLUICE_ADMIN_PORT:-}" 7615)"; then
   exit 0
 fi
-port=${SLUICE_GATEWAY_HTTP_PORT:-7611}
+port=$(port_in "${SLUICE_GATEWAY_HTTP_PORT:-}" 7611)
 if [[ -n ${SLUICE_GATEWAY_TLS_CERT:-} ]]; then
   tls "$port"
 else

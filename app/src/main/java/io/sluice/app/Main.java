@@ -17,6 +17,7 @@ import io.sluice.config.ConfigPrinter;
 import io.sluice.config.LoadedConfig;
 import io.sluice.config.MisspeltVariables;
 import io.sluice.config.Resources;
+import io.sluice.config.Variables;
 import io.sluice.log.api.NameResolution;
 import io.sluice.protocol.ReleaseVersion;
 import java.io.PrintStream;
@@ -59,7 +60,7 @@ public final class Main {
         this.host = host;
         this.out = out;
         this.err = err;
-        this.environment = environment;
+        this.environment = Variables.clean(environment);
     }
 
     public static void main(String[] args) {
@@ -187,7 +188,8 @@ public final class Main {
 
     private LoadedConfig load(List<String> args, Resources resources) throws ConfigException {
         List<String> flags = new ArrayList<>(args);
-        @Nullable String file = environment.get("SLUICE_CONFIG");
+        String named = environment.getOrDefault("SLUICE_CONFIG", "");
+        @Nullable String file = named.isEmpty() ? null : named;
         for (int i = 0; i < flags.size(); i++) {
             if (flags.get(i).startsWith("--config=")) {
                 file = flags.remove(i).substring("--config=".length());

@@ -75,6 +75,8 @@ class GatewayCertificateIT {
             ProcessBuilder check = new ProcessBuilder("bash", "../deploy/healthcheck.sh");
             check.environment().put("SLUICE_GATEWAY_HTTP_PORT", String.valueOf(http));
             Programs.output(check, 0);
+            check.environment().put("SLUICE_GATEWAY_HTTP_PORT", http + "\r\n");
+            Programs.output(check, 0);
             node.close();
             Programs.output(check, 1);
         } finally {

@@ -5,6 +5,7 @@ import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.FailureText;
 import io.sluice.client.SluiceUrl;
 import io.sluice.config.MisspeltVariables;
+import io.sluice.config.Variables;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
@@ -31,7 +32,8 @@ public final class Main {
      * @param environment the variables that say which server to connect to, and as whom
      */
     public static int execute(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
-        MisspeltVariables.warnings(environment.keySet()).forEach(warning -> err.println("sluice: warning: " + warning));
+        MisspeltVariables.warnings(Variables.clean(environment).keySet())
+                .forEach(warning -> err.println("sluice: warning: " + warning));
         return commandLine(environment, args).setOut(out).setErr(err).execute(args);
     }
 

@@ -23,6 +23,7 @@ public final class ConfigLoader {
     private final Map<String, SettingSpec> specs = new LinkedHashMap<>();
     private final Map<String, Raw> raws = new LinkedHashMap<>();
     private final List<ConfigProblem> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     public ConfigLoader() {
         SettingSpec.all().forEach(this::declare);
@@ -47,11 +48,11 @@ public final class ConfigLoader {
         if (file != null) {
             new YamlSource(file, specs, raws, problems).read();
         }
-        new EnvironmentSource(specs.values(), raws, problems).read(environment);
+        new EnvironmentSource(specs.values(), raws, problems, warnings).read(environment);
         readFlags(flags);
         Map<String, Object> values = parseAll();
         refuseIfWrong();
-        List<String> warnings = dropIgnored();
+        dropIgnored();
         resources.chooseConnections(values, raws, warnings);
         SluiceConfig config = bind(SluiceConfig.class, "", values);
         problems.addAll(new Relations(config, raws, resources).check());
@@ -61,9 +62,8 @@ public final class ConfigLoader {
         return new LoadedConfig(config, Map.copyOf(sources), List.copyOf(warnings));
     }
 
-    /** Returns a warning for each setting without effect that was given. */
-    private List<String> dropIgnored() {
-        List<String> warnings = new ArrayList<>();
+    /** Adds a warning for each setting without effect that was given. */
+    private void dropIgnored() {
         for (SettingSpec spec : SettingSpec.ignored()) {
             String source = Objects.requireNonNull(raws.remove(spec.path())).source();
             if (!source.equals(DEFAULT)) {
@@ -71,7 +71,6 @@ public final class ConfigLoader {
                         .formatted(spec.path(), source, spec.rule().doc()));
             }
         }
-        return warnings;
     }
 
     private void refuseIfWrong() throws ConfigException {

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads the settings among the variables {@code SLUICE_…}, and refuses those that look like a misspelt one. */
 final class EnvironmentSource {
-    private static final String PREFIX = "SLUICE_";
+    private static final String PREFIX = Variables.PREFIX;
     private static final int LETTERS_OFF = 3;
 
     /** Variables of the launcher and the command line. */
@@ -26,35 +27,60 @@ final class EnvironmentSource {
             "SLUICE_CONTEXT",
             "SLUICE_CONTEXTS");
 
-    /** Kubernetes sets these in every pod for a service whose name starts with sluice. */
-    private static final Pattern OF_KUBERNETES =
-            Pattern.compile("SLUICE_.*(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
+    /** A reference to another variable, which the platform should have replaced by its value. */
+    private static final Pattern REFERENCE = Pattern.compile("\\$(\\([A-Za-z_][\\w.-]*\\)|\\{[A-Za-z_][\\w.-]*})");
+
+    /** The defaults of these settings would start another node, so an empty variable stays a mistake. */
+    private static final Set<String> IDENTITY = Set.of("node.id", "node.data");
 
     private final Map<String, SettingSpec> byVariable = new LinkedHashMap<>();
     private final Map<String, Raw> into;
     private final List<ConfigProblem> problems;
+    private final List<String> warnings;
 
-    EnvironmentSource(Iterable<SettingSpec> specs, Map<String, Raw> into, List<ConfigProblem> problems) {
+    EnvironmentSource(
+            Iterable<SettingSpec> specs, Map<String, Raw> into, List<ConfigProblem> problems, List<String> warnings) {
+        this.warnings = warnings;
         specs.forEach(spec -> byVariable.put(spec.environmentVariable(), spec));
         this.into = into;
         this.problems = problems;
     }
 
     void read(Map<String, String> environment) {
-        environment.forEach((variable, value) -> {
+        Variables.clean(environment).forEach((variable, value) -> {
             SettingSpec spec = byVariable.get(variable);
             if (spec != null) {
-                into.put(spec.path(), Raw.split(spec, value, "environment variable " + variable));
+                take(spec, variable, value);
             } else if (variable.startsWith(PREFIX) && !isOfOthers(variable, value)) {
                 refuseIfMisspelt(variable);
             }
         });
     }
 
+    private void take(SettingSpec spec, String variable, String value) {
+        String source = "environment variable " + variable;
+        if (value.isEmpty() && !spec.rule().value().isEmpty() && !IDENTITY.contains(spec.path())) {
+            warnings.add(variable + " is empty, and is ignored");
+            return;
+        }
+        Matcher reference = REFERENCE.matcher(value);
+        if (spec.rule().secret()) {
+            // Such a secret works, so it is not refused.
+            if (reference.matches()) {
+                warnings.add(variable + " is an unexpanded reference to another variable, and so is easy to guess:"
+                        + " give it the secret itself");
+            }
+        } else if (reference.find() && !Variables.namesExistingData(variable, value)) {
+            String remedy = reference.group() + " was not expanded: write the value itself. In Kubernetes, write"
+                    + " $(NAME), and define NAME earlier in the container's env";
+            problems.add(new ConfigProblem(spec.path(), '"' + value + '"', source, remedy));
+            return;
+        }
+        into.put(spec.path(), Raw.split(spec, value, source));
+    }
+
     private static boolean isOfOthers(String variable, String value) {
-        return OTHERS.contains(variable)
-                || OF_KUBERNETES.matcher(variable).matches()
-                || (variable.endsWith("_PORT") && value.contains("://"));
+        return OTHERS.contains(variable) || (variable.endsWith("_PORT") && value.contains("://"));
     }
 
     /** Scripts may have variables of their own, such as SLUICE_VERSION. */

@@ -113,7 +113,9 @@ final class Relations {
         checkReadable("gateway.tls.cert", cert);
         checkReadable("gateway.tls.key", key);
         checkReadable("admin.providerCa", config.admin().providerCa());
-        checkReadable("admin.tokenFile", config.admin().tokenFile());
+        if (!GeneratedToken.isNamedBy(config.admin(), config.node().data())) {
+            checkReadable("admin.tokenFile", config.admin().tokenFile());
+        }
     }
 
     private void checkClusterTls() {

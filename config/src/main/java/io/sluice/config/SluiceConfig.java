@@ -75,7 +75,14 @@ public record SluiceConfig(
                     max = "1h",
                     doc = "how long the disk or a log's state machine may hang; then /healthz fails, and the node"
                             + " exits if the other nodes can continue without it; 0 for no limit")
-            long maxStallMs) {}
+            long maxStallMs,
+
+            @Setting(
+                    value = "false",
+                    oneOf = {"true", "false"},
+                    doc = "true lets a cluster member with an empty data directory copy its replicas from the other"
+                            + " nodes, as `up --replace` does")
+            String replaceIfEmpty) {}
 
     /** The listeners for clients. */
     public record GatewaySettings(

@@ -33,7 +33,17 @@ final class ValueParser {
         if (spec.isNumber()) {
             return number(spec, text);
         }
+        if (spec.rule().secret()) {
+            return secret(spec, InputText.trim(text));
+        }
         return spec.type() == Path.class ? path(text) : string(spec.rule(), text);
+    }
+
+    /** Beside {@code admin.tokenFile}, {@code admin.token} may have several lines. The node checks that token. */
+    private static Parsed secret(SettingSpec spec, String text) {
+        return text.lines().count() > 1 && !spec.path().equals("admin.token")
+                ? Parsed.refused("has several lines: give only the secret, on one line")
+                : Parsed.ok(text);
     }
 
     private static Parsed number(SettingSpec spec, String text) {

@@ -44,7 +44,8 @@ public final class ClusterSecret {
         }
         if (!isClosed(file, data)) {
             throw new StartRefused("the cluster's secret in " + file.toAbsolutePath()
-                    + " is open to other users of this machine: chmod 600 it");
+                    + " is open to other users of this machine: chmod 600 it, or mount it with mode 0440"
+                    + " (defaultMode in Kubernetes, mode in Docker)");
         }
         try {
             return ClusterKeys.parse(TextFiles.read(file));

@@ -2,6 +2,8 @@ package io.sluice.app.operator;
 
 import io.sluice.app.folder.StoredSecret;
 import io.sluice.app.start.StartRefused;
+import io.sluice.config.GeneratedToken;
+import io.sluice.config.InputText;
 import io.sluice.config.SluiceConfig.AdminSettings;
 import io.sluice.config.TextFiles;
 import io.sluice.tenantmanager.api.AdminTokens;
@@ -25,6 +27,8 @@ public final class AdminTokenSource implements AutoCloseable {
     /** Contents are compared: Kubernetes exchanges links, which a watch on a file misses. */
     private static final long EVERY_S = 5;
 
+    private static final String PREFIX = "sla_";
+
     private final @Nullable Path file;
     private final AdminTokens tokens;
     private final ScheduledExecutorService timer =
@@ -44,21 +48,27 @@ public final class AdminTokenSource implements AutoCloseable {
     /**
      * Takes {@code admin.tokenFile}, else {@code admin.token}, else the data folder's token, which is made if need be.
      *
-     * @throws StartRefused when {@code admin.tokenFile} cannot be used
+     * @throws StartRefused when the token or its file cannot be used
      */
     public static AdminTokenSource open(AdminSettings settings, Path data) throws IOException, StartRefused {
         String configured = settings.token().strip();
+        Path own = GeneratedToken.file(data);
         if (settings.tokenFile().isEmpty()) {
-            return new AdminTokenSource(null, List.of(settings.token().isEmpty() ? stored(data) : configured));
+            String token =
+                    configured.isEmpty() ? usable(stored(own), own.toString()) : usable(configured, "admin.token");
+            return new AdminTokenSource(null, List.of(token));
         }
         Path file = Path.of(settings.tokenFile());
+        if (GeneratedToken.isNamedBy(settings, data)) {
+            StoredSecret.provide(own, PREFIX);
+        }
         AdminTokenSource source;
         try {
             source = new AdminTokenSource(file, AdminTokenFile.read(file, tokensIn(configured), List.of()));
         } catch (IOException e) {
             throw new StartRefused("admin.tokenFile: " + e.getMessage());
         }
-        LOG.info("the admin tokens are those in {}; admin.token and DATA/admin.token do not count", file);
+        LOG.info("the admin tokens are those in {}; no other token counts", file);
         var unused = source.timer.scheduleWithFixedDelay(() -> source.load(false), EVERY_S, EVERY_S, TimeUnit.SECONDS);
         return source;
     }
@@ -73,10 +83,21 @@ public final class AdminTokenSource implements AutoCloseable {
                         .toList();
     }
 
-    private static String stored(Path data) throws IOException {
-        Path file = data.resolve("admin.token");
-        StoredSecret.provide(file, "sla_");
-        return TextFiles.read(file).strip();
+    private static String stored(Path file) throws IOException {
+        StoredSecret.provide(file, PREFIX);
+        return InputText.trim(TextFiles.read(file));
+    }
+
+    /** Refuses a token that no request could carry, since the operator would be locked out. */
+    private static String usable(String token, String source) throws StartRefused {
+        if (token.isEmpty()) {
+            throw new StartRefused(source + " is empty: write a token into it, or delete it to get a new token");
+        }
+        if (!InputText.fitsHeader(token)) {
+            throw new StartRefused(source + " has several lines, or a character that no HTTP header can carry: give"
+                    + " one token, such as that of `openssl rand -hex 32`. For two tokens, use admin.tokenFile");
+        }
+        return token;
     }
 
     public AdminTokens tokens() {

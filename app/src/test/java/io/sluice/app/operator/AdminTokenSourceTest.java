@@ -176,4 +176,24 @@ class AdminTokenSourceTest {
                 .isNotEqualTo(KEYS.fingerprint(NEW))
                 .isNotEqualTo(ClusterKeys.parse("x".repeat(43)).fingerprint(OLD));
     }
+
+    @Test
+    void generatesTheTokenIfTheTokenFileIsThatOfTheDataDirectory() throws Exception {
+        Path link = Files.createSymbolicLink(dir.resolve("link"), dir);
+        try (AdminTokenSource source = open("", link.resolve("admin.token").toString())) {
+            String generated = Files.readString(dir.resolve("admin.token")).strip();
+            assertThat(source.tokens().contains(generated)).isTrue();
+        }
+    }
+
+    @Test
+    void refusesATokenThatNoRequestCanCarryWithoutPrintingIt() throws Exception {
+        for (String token : List.of(OLD + "\n" + NEW, OLD + "\u200B")) {
+            assertThatThrownBy(() -> open(token, ""))
+                    .hasMessageContainingAll("admin.token has", "give one token")
+                    .hasMessageNotContaining(OLD);
+        }
+        Files.writeString(dir.resolve("admin.token"), "\n");
+        assertThatThrownBy(() -> open("", "")).hasMessageContaining("admin.token is empty: write a token");
+    }
 }

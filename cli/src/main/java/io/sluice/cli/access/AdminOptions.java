@@ -7,6 +7,7 @@ import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Output;
 import io.sluice.cli.terminal.Printer;
+import io.sluice.config.InputText;
 import io.sluice.config.TextFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -174,6 +175,11 @@ public final class AdminOptions {
                             + " folder (" + tokenFile(address)
                             + " cannot be read). A tenant sets SLUICE_URL, or SLUICE_TENANT and"
                             + " SLUICE_KEY. `sluice context put` saves each");
+        }
+        // The HTTP client's own error would print the token.
+        if (!InputText.fitsHeader(found)) {
+            throw new CliException("the admin token has several lines, or a character that no HTTP header can carry:"
+                    + " copy the token again, and nothing else");
         }
         return found;
     }

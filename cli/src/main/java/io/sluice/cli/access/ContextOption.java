@@ -4,6 +4,7 @@ import io.sluice.cli.access.Contexts.Setting;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.client.SluiceUrl;
 import io.sluice.config.MisspeltVariables;
+import io.sluice.config.Variables;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public final class ContextOption {
     }
 
     private ContextOption(Map<String, String> environment, @Nullable Map<Setting, String> settings) {
-        this.environment = environment;
+        this.environment = Variables.clean(environment);
         this.settings = settings;
     }
 

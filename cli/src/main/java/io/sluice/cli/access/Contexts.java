@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.config.TextFiles;
+import io.sluice.config.Variables;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileSystems;
@@ -37,7 +38,7 @@ public final class Contexts {
 
     /** The file that {@code SLUICE_CONTEXTS} names, else one in the user's configuration folder. */
     static Contexts load() {
-        return load(System.getenv());
+        return load(Variables.clean(System.getenv()));
     }
 
     static Contexts load(Map<String, String> environment) {
@@ -62,7 +63,8 @@ public final class Contexts {
         }
         String config = environment.getOrDefault("XDG_CONFIG_HOME", "");
         // Java knows no home of a user without an entry in /etc/passwd, as in some containers.
-        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+        String home = environment.getOrDefault("HOME", "");
+        home = home.isBlank() ? System.getProperty("user.home") : home;
         Path folder = config.isBlank() ? Path.of(home, ".config") : Path.of(config);
         return folder.resolve("sluice").resolve("contexts.json");
     }
@@ -113,6 +115,11 @@ public final class Contexts {
     }
 
     Path save() {
+        // This is Java's home directory for a user that has none.
+        if (file.startsWith("?")) {
+            throw new CliException("the contexts cannot be saved, since this user has no home directory: set HOME, or"
+                    + " name a file in SLUICE_CONTEXTS");
+        }
         try {
             Path folder = file.toAbsolutePath().getParent();
             if (folder != null) {

@@ -1,6 +1,7 @@
 package io.sluice.cli.options;
 
 import io.sluice.cli.terminal.CliException;
+import io.sluice.config.InputText;
 import io.sluice.config.TextFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -37,9 +38,10 @@ public final class SecretSources {
 
     /** Editors and vaults add a line break. */
     private static String stripped(String field, String text) {
-        if (text.isBlank()) {
+        String secret = InputText.trim(text);
+        if (secret.isEmpty()) {
             throw CliException.usage(field + ": the secret is empty: check what the vault has delivered");
         }
-        return text.strip();
+        return secret;
     }
 }

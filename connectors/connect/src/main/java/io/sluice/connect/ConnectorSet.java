@@ -1,6 +1,7 @@
 package io.sluice.connect;
 
 import io.sluice.client.ClientOptions;
+import io.sluice.config.InputText;
 import io.sluice.connect.cdc.ChangeSource;
 import io.sluice.connect.outbox.OutboxSource;
 import io.sluice.connect.run.ConnectorRunner;
@@ -25,7 +26,7 @@ public record ConnectorSet(List<ConnectorRunner> runners) implements AutoCloseab
     public static ConnectorSet parse(String yaml, Map<String, String> environment) {
         YamlSection file = YamlSection.parse(yaml, environment);
         file.allow(List.of("url", "tlsTrust", "connectors"));
-        String url = file.text("url", environment.getOrDefault("SLUICE_URL", ""));
+        String url = file.text("url", InputText.trim(environment.getOrDefault("SLUICE_URL", "")));
         if (url.isBlank()) {
             throw file.wrong("url", "is missing: give it, or set SLUICE_URL, as sluice://TENANT:KEY@HOST");
         }

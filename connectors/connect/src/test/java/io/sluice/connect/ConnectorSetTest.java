@@ -1,8 +1,11 @@
 package io.sluice.connect;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.connect.settings.YamlSection;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,5 +39,11 @@ final class ConnectorSetTest {
         assertThatThrownBy(() -> ConnectorSet.parse(FILE.replace(right, wrong), Map.of()))
                 .hasMessageStartingWith(expected)
                 .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void theLineEndOfAVariableIsNoPartOfAValue() {
+        YamlSection section = YamlSection.parse("url: sluice://acme:${KEY}@host", Map.of("KEY", "\uFEFFsecret\r\n"));
+        assertThat(section.text("url")).isEqualTo("sluice://acme:secret@host");
     }
 }

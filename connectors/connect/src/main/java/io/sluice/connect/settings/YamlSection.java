@@ -1,6 +1,7 @@
 package io.sluice.connect.settings;
 
 import io.sluice.config.BoundedYaml;
+import io.sluice.config.InputText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -142,7 +143,7 @@ public final class YamlSection {
             if (found == null) {
                 throw at(value.getStartMark(), "the environment variable " + variable.group(1) + " is not set");
             }
-            return Matcher.quoteReplacement(found);
+            return Matcher.quoteReplacement(InputText.withoutLineEnd(found));
         });
     }
 
