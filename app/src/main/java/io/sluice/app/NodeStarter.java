@@ -9,6 +9,7 @@ import io.sluice.app.cluster.Membership;
 import io.sluice.app.cluster.ShardFollower;
 import io.sluice.app.folder.ClusterSecret;
 import io.sluice.app.folder.DataFolder;
+import io.sluice.app.folder.FirstStart;
 import io.sluice.app.grid.Grid;
 import io.sluice.app.health.HealthEffects;
 import io.sluice.app.health.HealthSensors;
@@ -60,6 +61,7 @@ import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
 import io.sluice.tenantmanager.spi.TokenSource;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -67,6 +69,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -153,7 +156,7 @@ final class NodeStarter {
         ShardFollower placed = new ShardFollower(data.path(), config.node().id(), logs);
         placed.follow(map);
         QueueGroups groups = startGroups(shardsIn(vertx, logs, meters, link, identity(map, data), placed), data, link);
-        requireShards(groups, tenants, reports.last());
+        requireShards(groups, tenants, reports.last(), logs);
         reports.own().holds(groups::shards);
         reports.own().measures(new LoadMeter(registry, System::nanoTime));
         reports.inform(groups);
@@ -276,7 +279,8 @@ final class NodeStarter {
         }
     }
 
-    private LogNodeOptions logOptions(DataFolder data) {
+    private LogNodeOptions logOptions(DataFolder data) throws IOException {
+        boolean wasEmpty = FirstStart.begin(data.path());
         ClusterSettings cluster = config.cluster();
         return LogNodeOptions.of(
                         config.node().id(),
@@ -285,7 +289,8 @@ final class NodeStarter {
                         cluster.raftPort(),
                         data.path(),
                         config.log())
-                .withReplace(lost.replicas())
+                .withReplace(lost.replicas()
+                        || (wasEmpty && Boolean.parseBoolean(config.node().replaceIfEmpty())))
                 .withPeers(cluster.members().stream()
                         .map(member -> member.id() + "=" + member.host() + ":" + member.raftPort())
                         .toList());
@@ -319,8 +324,13 @@ final class NodeStarter {
         QueueGroupsEnvironment environment = needed.withAllowedVersion(data::allowed)
                 .withClock(clock)
                 .withResumeGrace(config.gateway().resumeGraceMs());
-        QueueGroups groups = StartStep.await("opening the shards", QueueGroupsFactory.start(environment, link));
+        Future<QueueGroups> opening = QueueGroupsFactory.start(environment, link);
+        // A new shard waits for all its nodes, which may start much later.
+        QueueGroups groups = membership.isAlone()
+                ? StartStep.await("opening the shards", opening)
+                : StartStep.awaitWithoutLimit("opening the shards", opening);
         parts.add("shards", () -> StartStep.await("closing the shards", groups.close()));
+        FirstStart.end(data.path());
         return groups;
     }
 
@@ -331,15 +341,17 @@ final class NodeStarter {
                 .allMatch(shard -> !shard.leader().isEmpty() || map.unsettled().contains(shard.name()));
     }
 
-    private void requireShards(QueueGroups groups, TenantManager tenants, LastReports reports) {
+    /** Replicas that are placed on this node later do not count, so the node stays ready while they arrive. */
+    private void requireShards(QueueGroups groups, TenantManager tenants, LastReports reports, LogNode logs) {
         readiness.require("a shard has no leader", () -> haveLeaders(groups, tenants.clusterMap()));
-        CatchUp catchUp = new CatchUp(
-                reports, groups.shards().stream().map(shard -> shard.name()).collect(Collectors.toSet()));
+        Set<String> opened = groups.shards().stream().map(ShardStatus::name).collect(Collectors.toSet());
+        CatchUp catchUp = new CatchUp(reports, opened, System::nanoTime);
         readiness.require(
                 "a replica is still catching up with its leader",
-                () -> groups.shards().stream()
-                        .allMatch(shard ->
-                                catchUp.isDone(shard.name(), shard.log().appliedIndex())));
+                () -> catchUp.isDone(groups.shards(), tenants.clusterMap().unsettled()));
+        readiness.requireOnce(
+                "a new replica cannot vote yet",
+                () -> !logs.isJoining(ClusterMap.CONTROL) && opened.stream().noneMatch(logs::isJoining));
     }
 
     private TenantManager startTenants(TenantManagerEnvironment needed, AdminTokenSource admin, DataFolder data)

@@ -41,8 +41,8 @@ final class Shutdown {
         try {
             LOG.warn(
                     "the cluster does not count this node among its members ({}): it was removed, and ends now. "
-                            + "To have it back, add it with POST /v1/cluster/nodes and start it on an empty data "
-                            + "folder",
+                            + "Each further start on this data folder ends too, so stop its service or pod. "
+                            + "To have it back, add it with `sluice node add` and start it on an empty data folder",
                     why);
         } finally {
             halt.run();

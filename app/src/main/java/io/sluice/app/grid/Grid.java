@@ -55,6 +55,8 @@ public final class Grid {
             Map.entry("hazelcast.health.monitoring.level", "OFF"),
             Map.entry("hazelcast.heartbeat.interval.seconds", "2"),
             Map.entry("hazelcast.max.no.heartbeat.seconds", "12"),
+            // The default ends a join after five minutes, even if it makes progress. StartStep ends a join that hangs.
+            Map.entry("hazelcast.max.join.seconds", "86400"),
             // A stop hands the token buckets over. They are not worth waiting for a member that cannot be reached.
             Map.entry("hazelcast.graceful.shutdown.max.wait", "10"),
             // A closed connection can lose the response to a migration. The grid's calls stall until this timeout.

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /** Whether this node should get traffic, and if not, what is missing. Safe for any thread once made. */
@@ -17,6 +18,17 @@ public final class Readiness {
     public Readiness require(String what, BooleanSupplier condition) {
         conditions.put(what, condition);
         return this;
+    }
+
+    /** As {@link #require}, for a condition that no longer counts once it has held. */
+    public Readiness requireOnce(String what, BooleanSupplier condition) {
+        AtomicBoolean held = new AtomicBoolean();
+        return require(what, () -> {
+            if (!held.get() && condition.getAsBoolean()) {
+                held.set(true);
+            }
+            return held.get();
+        });
     }
 
     /** The node is going down: it is never ready again. */

@@ -2,41 +2,73 @@ package io.sluice.app.start;
 
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Waits for the parts of a node while it starts, and says why one did not. */
+/**
+ * Waits for the parts of a node while it starts or stops, and says why one did not.
+ *
+ * <p>A step may take any time while the process {@linkplain StartProgress works}. Samples are counted instead of time,
+ * so a period in which the process is frozen counts as one sample.
+ */
 public final class StartStep {
-    private static final long TIMEOUT_MS = 60_000;
+    private static final Logger LOG = LoggerFactory.getLogger(StartStep.class);
+    private static final long SAMPLE_MS = 1_000;
+    /** A step fails after so many samples in a row without progress. */
+    private static final int MAX_IDLE_SAMPLES = 60;
+
+    private static final long LOG_EVERY_NS = TimeUnit.SECONDS.toNanos(10);
 
     private StartStep() {}
 
     /**
-     * Waits for the result.
+     * Waits for the result while the process makes progress.
      *
      * @param step what fails, as its message begins
      * @throws IOException with the cause's message
      */
     public static <T> T await(String step, Future<T> future) throws IOException {
-        return await(step, future, TIMEOUT_MS);
+        return await(step, future, new StartProgress()::hasAdvanced, SAMPLE_MS, MAX_IDLE_SAMPLES);
     }
 
-    /** As {@link #await}, for a step that says by itself what it waits for. */
+    /** As {@link #await}, for a step that waits for other nodes and logs that by itself. */
     public static <T> T awaitWithoutLimit(String step, Future<T> future) throws IOException {
-        return await(step, future, Long.MAX_VALUE);
+        return await(step, future, new StartProgress()::hasAdvanced, SAMPLE_MS, Integer.MAX_VALUE);
     }
 
-    private static <T> T await(String step, Future<T> future, long timeoutMs) throws IOException {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw new IOException(step + " failed: " + reason(cause(e)), cause(e));
-        } catch (TimeoutException e) {
-            throw new IOException(step + " took longer than " + timeoutMs / 1_000 + " s", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(step + " was interrupted", e);
+    static <T> T await(String step, Future<T> future, BooleanSupplier advanced, long sampleMs, int maxIdleSamples)
+            throws IOException {
+        CompletableFuture<T> result = future.toCompletionStage().toCompletableFuture();
+        long beganNs = System.nanoTime();
+        long loggedNs = beganNs;
+        int idleSamples = 0;
+        while (true) {
+            try {
+                return result.get(sampleMs, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException e) {
+                throw new IOException(step + " failed: " + reason(cause(e)), cause(e));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException(step + " was interrupted", e);
+            } catch (TimeoutException e) {
+                idleSamples = advanced.getAsBoolean() ? 0 : idleSamples + 1;
+                if (idleSamples >= maxIdleSamples) {
+                    throw new IOException(
+                            step + " made no progress for " + maxIdleSamples * sampleMs / 1_000
+                                    + " s: check the disk and the network, and start the node again",
+                            e);
+                }
+            }
+            if (idleSamples == 0 && System.nanoTime() - loggedNs >= LOG_EVERY_NS) {
+                loggedNs = System.nanoTime();
+                // The launcher of local nodes looks for "still working".
+                LOG.info("still working after {} s: {}", TimeUnit.NANOSECONDS.toSeconds(loggedNs - beganNs), step);
+            }
         }
     }
 

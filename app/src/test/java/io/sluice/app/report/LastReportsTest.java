@@ -3,6 +3,8 @@ package io.sluice.app.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.KafkaAddresses;
+import io.sluice.log.api.LogStatus;
+import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import java.util.List;
 import java.util.Set;
@@ -50,15 +52,48 @@ class LastReportsTest {
         assertThat(leader.node()).isEqualTo("elected");
     }
 
+    private CatchUp catchUp(String... logs) {
+        return new CatchUp(last, Set.of(logs), () -> nowNs);
+    }
+
+    private static List<ShardStatus> replica(boolean leads, long appliedIndex) {
+        return List.of(
+                new ShardStatus("shard-0", "n2", leads, new LogStatus(1, appliedIndex, appliedIndex, 0, 0, 0, 0, 0)));
+    }
+
     @Test
-    void aReplicaHasCaughtUpOnceItHasWhatItsLeaderFirstReported() {
-        CatchUp catchUp = new CatchUp(last, Set.of("shard-0"));
-        assertThat(catchUp.isDone("shard-0", 0)).as("without a leader").isTrue();
+    void aReplicaHasCaughtUpOnceItHasWhatItsLeaderReportedLately() {
+        CatchUp catchUp = catchUp("shard-0");
         last.put(report("n2", true, 90));
-        assertThat(catchUp.isDone("shard-0", 89)).isFalse();
+        assertThat(catchUp.isDone(replica(false, 89), List.of())).isFalse();
+        nowNs = TimeUnit.SECONDS.toNanos(60);
         last.put(report("n2", true, 5_000));
-        assertThat(catchUp.isDone("shard-0", 90)).isTrue();
-        assertThat(new CatchUp(last, Set.of()).isDone("shard-0", 0))
+        assertThat(catchUp.isDone(replica(false, 90), List.of()))
+                .as("a minute behind")
+                .isFalse();
+        nowNs = TimeUnit.SECONDS.toNanos(65);
+        last.put(report("n2", true, 6_000));
+        assertThat(catchUp.isDone(replica(false, 5_000), List.of())).isTrue();
+        nowNs = TimeUnit.SECONDS.toNanos(120);
+        last.put(report("n2", true, 9_000));
+        assertThat(catchUp.isDone(replica(false, 5_000), List.of()))
+                .as("never behind again")
+                .isTrue();
+    }
+
+    @Test
+    void aFollowerIsBehindUntilItsLeaderHasReported() {
+        assertThat(catchUp("shard-0").isDone(replica(false, 0), List.of())).isFalse();
+        assertThat(catchUp("shard-0").isDone(replica(true, 0), List.of()))
+                .as("it leads")
+                .isTrue();
+        assertThat(catchUp("shard-0").isDone(replica(false, 0), List.of("shard-0")))
+                .as("forming")
+                .isTrue();
+        assertThat(catchUp("shard-0").isDone(List.of(), List.of()))
+                .as("dropped")
+                .isTrue();
+        assertThat(catchUp().isDone(replica(false, 0), List.of()))
                 .as("placed here later")
                 .isTrue();
     }

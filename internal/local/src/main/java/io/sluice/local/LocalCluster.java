@@ -111,8 +111,8 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Starts all nodes at once and waits until each serves.
      *
-     * @throws IOException when one ends, or none makes progress for {@code ready}, or one is not ready after five times
-     *     as long; then none is left running. The message names the node and its log
+     * @throws IOException when one ends, or none makes progress for {@code ready}, or none logs progress for five
+     *     times as long; then none is left running. The message names the node and its log
      */
     public static LocalCluster start(Spec spec, Duration ready) throws IOException {
         return start(spec, ready, NodeLauncher.CHILD);

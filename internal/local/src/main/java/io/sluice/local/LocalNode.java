@@ -42,7 +42,7 @@ public final class LocalNode implements AutoCloseable {
     /**
      * Starts a node and waits until it serves.
      *
-     * @throws IOException when it ends, or makes no progress for {@code readyTimeout}, or is not ready after five times
+     * @throws IOException when it ends, or makes no progress for {@code readyTimeout}, or logs none for five times
      *     as long. The message names its log, and holds the end of that
      */
     public static LocalNode start(LocalNodeSpec spec, Duration readyTimeout) throws IOException {

@@ -24,8 +24,12 @@ import java.util.stream.Collectors;
  * its warnings, and is almost idle. <em>Confined to:</em> the thread that starts the nodes.
  */
 final class NodeStart {
-    /** A start ends after so many times its patience, even with progress. */
-    private static final int MOST_PATIENCES = 5;
+    /** Use of the CPU alone extends a start to so many times its patience, since a node may loop for ever. */
+    private static final int MAX_SILENT_PATIENCES = 5;
+    /** A node logs this while a step of its start advances. Such a line is new even if only its numbers differ. */
+    private static final String WORKING = "still working";
+    /** A longer time between two polls means that this process was frozen, and probably the nodes too. */
+    private static final long MAX_POLL_NS = TimeUnit.SECONDS.toNanos(1);
     /** CPU time counts as progress from this fraction of the patience on. */
     private static final int CPU_DIVISOR = 20;
 
@@ -88,16 +92,22 @@ final class NodeStart {
 
     private static void await(List<NodeStart> starts, Duration patience, NodeLauncher launcher)
             throws IOException, InterruptedException {
-        long beganNs = System.nanoTime();
+        long polledNs = System.nanoTime();
+        Duration now = Duration.ZERO;
+        Duration logged = Duration.ZERO;
         Duration progressed = Duration.ZERO;
         Duration reported = Duration.ZERO;
         for (List<NodeStart> waiting = waiting(starts); !waiting.isEmpty(); waiting = waiting(starts)) {
-            Duration now = Duration.ofNanos(System.nanoTime() - beganNs);
+            long passedNs = System.nanoTime() - polledNs;
+            polledNs += passedNs;
+            now = now.plusNanos(Math.min(passedNs, MAX_POLL_NS));
             for (NodeStart start : waiting) {
-                progressed = start.hasProgressed(patience) ? now : progressed;
+                boolean news = start.hasLoggedNews();
+                logged = news ? now : logged;
+                progressed = start.hasProgressed(news, patience) ? now : progressed;
             }
             boolean stalled = now.minus(progressed).compareTo(patience) > 0;
-            if (stalled || now.compareTo(patience.multipliedBy(MOST_PATIENCES)) > 0) {
+            if (stalled || now.minus(logged).compareTo(patience.multipliedBy(MAX_SILENT_PATIENCES)) > 0) {
                 throw failure(
                         waiting,
                         "gave up on " + names(waiting) + " after " + now.toSeconds() + " s"
@@ -130,9 +140,13 @@ final class NodeStart {
         return waiting;
     }
 
-    private boolean hasProgressed(Duration patience) throws IOException {
-        boolean news = logged.addAll(
-                logTail().stream().map(line -> line.replaceAll("\\d+", "")).toList());
+    private boolean hasLoggedNews() throws IOException {
+        return logged.addAll(logTail().stream()
+                .map(line -> line.contains(WORKING) ? line : line.replaceAll("\\d+", ""))
+                .toList());
+    }
+
+    private boolean hasProgressed(boolean news, Duration patience) {
         Duration cpu = cpu();
         if (!news && cpu.minus(cpuAtProgress).compareTo(patience.dividedBy(CPU_DIVISOR)) < 0) {
             return false;

@@ -43,6 +43,14 @@ class NodeStartTest {
     }
 
     @Test
+    void aNodeThatLogsThatItIsStillWorkingHasNoLimit() throws IOException {
+        String slow = "for n in $(seq 45); do echo still working after $n s >&2; sleep 0.1; done; " + SERVES;
+        try (LocalCluster cluster = start(800, SERVES, slow, SERVES)) {
+            assertThat(cluster.nodes()).hasSize(3).allMatch(LocalNode::alive);
+        }
+    }
+
+    @Test
     void aNodeThatOnlyRepeatsItselfIsNamedWithItsLog() {
         String stuck = "n=0; while :; do n=$((n+1)); echo attempt $n >&2; sleep 0.2; done";
         assertThatThrownBy(() -> start(1_000, SERVES, stuck, SILENT))

@@ -44,6 +44,14 @@ public interface LogNode extends AutoCloseable {
         return null;
     }
 
+    /**
+     * Returns whether this node's replica of an open log is new, and the leader has not yet confirmed it as a member.
+     * A replica that replaces a voter is confirmed once it votes. Never blocks.
+     */
+    default boolean isJoining(String name) {
+        return false;
+    }
+
     /** Null unless that log is open here. */
     default @Nullable LogBackup backup(String name) {
         return null;

@@ -136,7 +136,8 @@ final class GroupFormation {
         if (hadVote(answers) && !replace) {
             throw new IOException("this node has nothing of log " + log + ", but node " + holder
                     + " has it: the data folder is not the one that this node had, or its content is lost. "
-                    + "Start with the right folder, or with --replace to bring the replica back from the others");
+                    + "Start with the right folder, or with --replace to bring the replica back from the others. "
+                    + "If the whole folder is empty, the setting node.replaceIfEmpty does the same");
         }
         int incarnation = (int) Duration.between(EPOCH, Instant.now()).toSeconds();
         for (Answer answer : answers.values()) {
@@ -197,7 +198,9 @@ final class GroupFormation {
                 }
             });
             LOG.warn(
-                    "log {} is not there yet, and is formed only while all its first voters are: waiting for {}",
+                    "log {} is not there yet, and is formed only while all its first voters are: waiting for {}."
+                            + " Start them. If the cluster had data before, keep the data folders of these nodes, which"
+                            + " may hold the only copy (docs/operations/disaster-recovery.md)",
                     log,
                     missing);
         }

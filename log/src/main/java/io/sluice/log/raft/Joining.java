@@ -9,6 +9,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -35,7 +37,12 @@ final class Joining implements AutoCloseable {
     private final String self;
     private long timer;
     private int asks;
-    private boolean joined;
+    private volatile boolean joined;
+    /** Whether a leader has responded since the last line in the log. */
+    private boolean leaderResponded;
+    /** The peers whose last response showed that they have no complete replica either. */
+    private final Set<String> incomplete = new TreeSet<>();
+
     private int refusals;
     private boolean done;
 
@@ -76,6 +83,11 @@ final class Joining implements AutoCloseable {
         timer = vertx.setPeriodic(1, ASK_EVERY_MS, none -> askAll());
     }
 
+    /** Never blocks. */
+    boolean hasJoined() {
+        return joined;
+    }
+
     private synchronized void askAll() {
         if (done || (joined && watched.hasLeader())) {
             refusals = 0;
@@ -93,12 +105,22 @@ final class Joining implements AutoCloseable {
             }
         }
         if (++asks % ASKS_BETWEEN_LINES == 0 && !joined) {
-            LOG.info(
-                    "log {} still joins as incarnation {}, at entry {}",
-                    log,
-                    replica.incarnation(),
-                    question.lastIndex());
+            logWait(question.lastIndex());
         }
+    }
+
+    private void logWait(long lastIndex) {
+        if (leaderResponded) {
+            LOG.info("log {} still joins as incarnation {}, at entry {}", log, replica.incarnation(), lastIndex);
+        } else {
+            LOG.warn(
+                    "log {} has no leader from which this node could copy it{}. Start the nodes that still have their"
+                            + " data. If these are no majority, run `sluice recover` on the data folder of one of"
+                            + " them, or restore a backup (docs/operations/disaster-recovery.md)",
+                    log,
+                    incomplete.isEmpty() ? "" : ", and " + incomplete + " lack it too");
+        }
+        leaderResponded = false;
     }
 
     private synchronized void answered(String peer, Answer answer) {
@@ -115,14 +137,28 @@ final class Joining implements AutoCloseable {
             }
             return;
         }
+        leaderResponded |= answer.verdict() != Verdict.NOT_LEADER;
+        if (answer.stage() == Stage.JOINING) {
+            incomplete.add(peer);
+        } else {
+            incomplete.remove(peer);
+        }
         // The leader may not know yet of a replica that has just come here.
         if (answer.verdict() == Verdict.REFUSED && asks % ASKS_BETWEEN_LINES == 0) {
-            LOG.error("log {}: leader {} does not let this node in: {}", log, peer, answer.why());
+            LOG.error("log {}: leader {} does not let this node in: {}{}", log, peer, answer.why(), remedy(answer));
         }
         if (answer.verdict() == Verdict.JOINED) {
             joined = true;
             noteJoined();
         }
+    }
+
+    private String remedy(Answer refusal) {
+        SocketAddress own = peers.get(self);
+        return own == null || refusal.members().newestIncarnation(self) > 0
+                ? ""
+                : ". This node waits until it is added: run `sluice node add %s --host %s --raft-port %d`"
+                        .formatted(self, own.host(), own.port());
     }
 
     private boolean noteJoined() {

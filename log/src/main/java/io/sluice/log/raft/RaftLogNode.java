@@ -35,7 +35,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +92,7 @@ public final class RaftLogNode implements LogNode {
     private final RaftHealth health;
     private final MemberDesk desk = new MemberDesk(this::replicaFile);
     private final List<RaftLog> logs = new CopyOnWriteArrayList<>();
-    private final Map<String, Joining> joining = new HashMap<>();
+    private final Map<String, Joining> joining = new ConcurrentHashMap<>();
     private volatile BiConsumer<String, String> removed = (log, why) -> {};
     private volatile boolean closing;
     private boolean closed;
@@ -346,6 +345,12 @@ public final class RaftLogNode implements LogNode {
                 .findFirst()
                 .map(ReplicatedLog::membership)
                 .orElse(null);
+    }
+
+    @Override
+    public boolean isJoining(String name) {
+        Joining joiner = joining.get(name);
+        return joiner != null && !joiner.hasJoined();
     }
 
     @Override

@@ -45,7 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class VertxRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(VertxRpcServer.class);
     private static final String SERVED = RpcRequests.class.getName() + "$";
-    private static final int START_TIMEOUT_S = 30;
     private static final int STOP_TIMEOUT_S = 10;
 
     private final NetServer server;
@@ -83,7 +82,7 @@ public final class VertxRpcServer implements RpcServer {
         entries = answers;
     }
 
-    /** Binds; blocks until bound. */
+    /** Binds; blocks until bound. It waits for no other node, so only a lack of processor time delays it. */
     @Override
     public boolean init(@Nullable Void none) {
         try {
@@ -92,7 +91,7 @@ public final class VertxRpcServer implements RpcServer {
                     .listen()
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .get(START_TIMEOUT_S, TimeUnit.SECONDS);
+                    .get();
             if (hasTls) {
                 VertxTls.limitHandshakes(
                         server,
@@ -108,8 +107,6 @@ public final class VertxRpcServer implements RpcServer {
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IllegalStateException(address + ": " + cause.getMessage(), e);
-        } catch (TimeoutException e) {
-            throw new IllegalStateException(address + ": not bound within " + START_TIMEOUT_S + " s", e);
         }
     }
 

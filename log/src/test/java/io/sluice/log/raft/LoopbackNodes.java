@@ -143,6 +143,10 @@ final class LoopbackNodes implements AutoCloseable {
         return logs.get(id);
     }
 
+    boolean isJoining(String id) {
+        return nodes.get(id).isJoining(LOG);
+    }
+
     LogHealth health(String id) {
         return nodes.get(id).health();
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,7 @@ final class LostReplicaTest {
         nodes.wipe(roles.follower());
         assertThatThrownBy(() -> nodes.start(roles.follower(), false).get(30, SECONDS))
                 .hasRootCauseInstanceOf(java.io.IOException.class)
-                .hasMessageContaining("--replace")
+                .hasMessageContainingAll("--replace", "node.replaceIfEmpty")
                 .hasMessageContaining("has nothing of log shard-0");
         nodes.stop(roles.follower());
         nodes.startAll(roles.away());
@@ -85,6 +86,8 @@ final class LostReplicaTest {
         Thread.sleep(5_000);
         assertThat(nodes.log(roles.away()).isLeader()).isFalse();
         assertThat(nodes.log(roles.follower()).isLeader()).isFalse();
+        assertThat(nodes.isJoining(roles.follower())).isTrue();
+        assertThat(nodes.isJoining(roles.away())).isFalse();
         nodes.startAll(roles.leader());
         nodes.append("after the return");
         for (String id : List.of("n1", "n2", "n3")) {
@@ -152,6 +155,33 @@ final class LostReplicaTest {
         assertThat(nodes.applied(lost))
                 .containsSubsequence("first", "confirmed by two", "elected with the replaced one");
         assertThat(nodes.fatal).isEmpty();
+    }
+
+    @Test
+    void aReplacedReplicaJoinsUntilItVotes() throws Exception {
+        String lost = nodes.follower();
+        nodes.stop(lost);
+        nodes.wipe(lost);
+        nodes.start(lost, true).get(30, SECONDS);
+        LoopbackNodes.await("the end of the join", () -> !nodes.isJoining(lost));
+        assertThat(nodes.log(nodes.leader()).membership().newest().voters())
+                .anyMatch(member -> member.node().equals(lost) && member.incarnation() > 1);
+    }
+
+    @Test
+    void twoEmptyReplicasNeitherFormTheLogNorOutvoteASurvivorThatStartsLate() throws Exception {
+        List.of("n1", "n2", "n3").forEach(nodes::stop);
+        nodes.wipe("n1");
+        nodes.wipe("n2");
+        CompletableFuture<?> both = CompletableFuture.allOf(nodes.start("n1", true), nodes.start("n2", true));
+        assertThatThrownBy(() -> both.get(2, SECONDS)).isInstanceOf(TimeoutException.class);
+        assertThat(nodes.file("n1", "replica")).doesNotExist();
+        nodes.startAll("n3");
+        both.get(30, SECONDS);
+        // Several election timeouts pass.
+        Thread.sleep(5_000);
+        assertThat(List.of("n1", "n2", "n3")).noneMatch(id -> nodes.log(id).isLeader());
+        assertThat(List.of("n1", "n2")).allMatch(nodes::isJoining);
     }
 
     private boolean replaced(String node) {

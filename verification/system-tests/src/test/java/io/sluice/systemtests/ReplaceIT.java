@@ -11,6 +11,8 @@ import io.sluice.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +48,7 @@ class ReplaceIT {
         assertThatThrownBy(() -> cluster.local().start(lost))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("this node has nothing of log control, but node")
-                .hasMessageContaining("--replace");
+                .hasMessageContainingAll("--replace", "node.replaceIfEmpty");
 
         cluster.local().start(lost, List.of("--replace"));
         Eventually.holds(() -> votesEverywhere(other, "n" + (lost + 1)), () -> "no vote for the replaced node");
@@ -62,6 +64,29 @@ class ReplaceIT {
         cluster.local().start(lost);
         publish(lost, key, 10);
         consumeAll(third, key);
+    }
+
+    @Test
+    void withReplaceIfEmptyANodeReturnsByItselfAndIsReadyOnceItVotes() throws Exception {
+        List<String> setting = List.of("--node-replace-if-empty=true");
+        String key = cluster.onboard(0, "disk", QUEUE);
+        publish(0, key, 200);
+        cluster.local().kill(1);
+        cluster.local().wipe(1);
+
+        cluster.local().start(1, setting);
+        cluster.awaitServing(1);
+        // A rolling update stops the next node at this moment.
+        cluster.local().kill(2);
+        publish(1, key, 200);
+        consumeAll(1, key);
+
+        cluster.local().start(2, setting);
+        cluster.local().kill(1);
+        Path data = cluster.node(1).data();
+        Files.move(data.resolve("shard-0"), data.resolve("moved-away"));
+        assertThatThrownBy(() -> cluster.local().start(1, setting))
+                .hasMessageContainingAll("this node has nothing of log shard-0", "--replace");
     }
 
     /** In the control shard and all data shards, as the leaders tell. */
