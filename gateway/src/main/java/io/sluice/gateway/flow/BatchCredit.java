@@ -25,8 +25,11 @@ public final class BatchCredit implements BatchThrottle {
     /** Of the batch that was let through last, if it goes on credit. */
     private @Nullable Claim borrower;
 
-    /** The limit for which a batch waits. */
+    /** The limit for which a batch waits, or has waited last. */
     private @Nullable String awaited;
+
+    private boolean waits;
+    private long waitEndedNs;
 
     public BatchCredit(TenantFlow flow, SessionRules rules, Timers timers) {
         this.flow = flow;
@@ -69,9 +72,11 @@ public final class BatchCredit implements BatchThrottle {
 
     /** Other event loops repay too, so nobody can tell it when the debt has fallen. */
     private void lookAgain(String limit, long waitMs, Runnable retry) {
-        if (awaited == null) {
+        if (!waits) {
+            waits = true;
             timers.after(Math.max(MIN_LOOK_MS, Math.min(MAX_LOOK_MS, waitMs)), () -> {
-                awaited = null;
+                waits = false;
+                waitEndedNs = timers.nowNs();
                 retry.run();
             });
         }
@@ -98,9 +103,9 @@ public final class BatchCredit implements BatchThrottle {
         return Math.max(throttle == null ? 0 : throttle.waitMs(), claim.borrowed ? msOf(debt.owed(debt.mark())) : 0);
     }
 
-    /** The limit whose debt holds a batch back now, or null. */
+    /** The limit whose debt holds a batch back now, or did so within the last second; else null. */
     public @Nullable String heldBy() {
-        return awaited;
+        return waits || timers.nowNs() - waitEndedNs <= Throttle.QUIET_NS ? awaited : null;
     }
 
     private static long msOf(Verdict.@Nullable Paced owed) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 public final class Throttle {
-    private static final long QUIET_NS = 1_000_000_000L;
+    static final long QUIET_NS = 1_000_000_000L;
 
     private final Timers timers;
     private final ObjectLinkedOpenHashSet<Runnable> waiting = new ObjectLinkedOpenHashSet<>();
@@ -36,6 +36,11 @@ public final class Throttle {
 
     public boolean paused() {
         return pausedUntilNs - timers.nowNs() > 0;
+    }
+
+    /** Returns whether an episode lasts. Unlike {@link #paused}, that is also true between two of its pauses. */
+    public boolean isInEpisode() {
+        return timers.nowNs() - pausedUntilNs <= QUIET_NS;
     }
 
     /** Time left, 0 if not paused. */
@@ -65,7 +70,7 @@ public final class Throttle {
         if (untilNs - pausedUntilNs <= 0) {
             return;
         }
-        if (nowNs - pausedUntilNs > QUIET_NS) {
+        if (!isInEpisode()) {
             episode++;
         }
         reason = throttled;

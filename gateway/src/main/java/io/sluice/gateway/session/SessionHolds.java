@@ -129,30 +129,35 @@ final class SessionHolds {
         return producers.anyOpening() || consumers.anyOpening();
     }
 
-    /** Returns what currently slows the session down, for operators. */
+    /**
+     * Returns what currently slows the session down, for operators. A rate limit counts for its whole episode, since a
+     * throttled client alternates between pauses and short bursts.
+     */
     List<String> heldBy() {
         List<String> reasons = new ArrayList<>();
         if (!scope.peer.writable()) {
             reasons.add(NodeClients.READING);
         }
-        if (!scope.peer.isRead()) {
+        // The socket of a throttled client is not read either.
+        Hold unread = scope.peer.isRead() ? null : scope.peer.inflow().readHold();
+        if (unread != null && unread.limit().equals(Held.MEMORY)) {
             reasons.add(NodeClients.MEMORY);
         }
         if (consumers.open().stream().map(ClientConsumer::view).anyMatch(NodeClients.Consumer::isFull)) {
             reasons.add(NodeClients.ACKS);
         }
-        addIfPaused(scope.flow.publishThrottle, producers.size() > 0, reasons);
+        addIfThrottling(scope.flow.publishThrottle, producers.size() > 0, reasons);
         if (scope.batches != null && scope.batches.heldBy() != null) {
             reasons.add(scope.batches.heldBy());
         }
-        addIfPaused(scope.flow.deliverThrottle, consumers.size() > 0, reasons);
-        scope.rules.paces().forEach(throttle -> addIfPaused(throttle, true, reasons));
+        addIfThrottling(scope.flow.deliverThrottle, consumers.size() > 0, reasons);
+        scope.rules.paces().forEach(throttle -> addIfThrottling(throttle, true, reasons));
         return reasons.stream().distinct().toList();
     }
 
-    private static void addIfPaused(Throttle throttle, boolean applies, List<String> reasons) {
+    private static void addIfThrottling(Throttle throttle, boolean applies, List<String> reasons) {
         Verdict.Paced reason = throttle.reason();
-        if (applies && throttle.paused() && reason != null) {
+        if (applies && throttle.isInEpisode() && reason != null) {
             reasons.add(reason.limit());
         }
     }

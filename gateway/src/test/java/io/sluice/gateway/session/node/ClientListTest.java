@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.session.Harness;
 import io.sluice.gateway.session.Harness.Client;
+import io.sluice.gateway.testkit.FakeGate;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.GoAway;
@@ -65,6 +66,25 @@ final class ClientListTest {
         NodeClients.Activity free = find(0, "", "", 1).get(0).activity();
         assertThat(free.consuming().get(0).unacked()).isEqualTo(1);
         assertThat(free.heldBy()).isEmpty();
+    }
+
+    @Test
+    void aRateLimitIsNamedAlsoBetweenTwoPauses() {
+        FakeGate gate = harness.tenants.gate(Harness.ACME);
+        gate.publishWaitNs = 100_000_000;
+        connectedLater("acme").openProducer("");
+        gate.publishWaitNs = 0;
+
+        harness.time.pass(600);
+        assertThat(find(0, "", "", 1).get(0).activity().heldBy()).containsExactly("publish.messagesPerSecond");
+        harness.time.pass(600);
+        assertThat(find(0, "", "", 1).get(0).activity().heldBy()).isEmpty();
+    }
+
+    @Test
+    void aSocketThatIsNotReadForAnotherReasonIsNotSaidToLackMemory() {
+        connectedLater("acme").link.read = false;
+        assertThat(find(0, "", "", 1).get(0).activity().heldBy()).isEmpty();
     }
 
     @Test
