@@ -121,10 +121,18 @@ public final class ClusterOverview implements ClusterView {
         return (report == null ? reports.own().now() : report).mostShards();
     }
 
-    private static Shard shard(String name, LastReports last) {
+    /** Returns the last reports. That of a removed node never expires, and would name replicas that do not exist. */
+    private List<NodeReport> withoutRemoved(LastReports last) {
+        List<String> removed = map.get().removed();
+        return last.all().stream()
+                .filter(report -> !removed.contains(report.node()))
+                .toList();
+    }
+
+    private Shard shard(String name, LastReports last) {
         LastReports.Leader leader = last.leaderOf(name);
         List<Replica> replicas = new ArrayList<>();
-        for (NodeReport report : last.all()) {
+        for (NodeReport report : withoutRemoved(last)) {
             NodeReport.Replica replica = report.replica(name);
             if (replica != null) {
                 long end = leader == null
@@ -208,7 +216,7 @@ public final class ClusterOverview implements ClusterView {
      * off can't tell. Healthy nodes come first.
      */
     public List<String> otherClientAddresses() {
-        return reports.last().all().stream()
+        return withoutRemoved(reports.last()).stream()
                 .filter(report -> !report.node().equals(self) && !report.tcp().isEmpty())
                 .sorted(Comparator.comparingInt(report -> report.ailments().size()))
                 .map(NodeReport::tcp)

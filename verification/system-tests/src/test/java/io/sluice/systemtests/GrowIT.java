@@ -66,6 +66,8 @@ class GrowIT {
             load.passes(500);
             cluster.remove(THROUGH, "n3");
             awaitSettled("n3", false);
+            assertThat(view().getJsonArray("nodes").encode()).doesNotContain("\"n3\"");
+            assertThat(view().getJsonArray("shards").encode()).doesNotContain("\"n3\"");
             assertThatThrownBy(() -> cluster.startNode(DEAD)).hasMessageContaining("it was removed");
 
             // The three that are left can do without one of them.
