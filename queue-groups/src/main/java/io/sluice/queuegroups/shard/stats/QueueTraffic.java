@@ -139,8 +139,7 @@ public final class QueueTraffic {
         }
         long nowMs = steadyMs.getAsLong();
         Flow last = flows.get(queueId);
-        // Temporary queues are cheap to create, and must leave capacity for the defined queues.
-        if (last == null && flows.size() >= (LocalQueueIds.isLocal(queueId) ? MAX / 2 : MAX)) {
+        if (last == null && flows.size() >= capacityFor(queueId, before, now)) {
             return;
         }
         Mark newer = last == null ? Mark.of(before, nowMs) : last.newer;
@@ -151,6 +150,17 @@ public final class QueueTraffic {
             newer = Mark.of(before, nowMs);
         }
         flows.put(queueId, new Flow(place, now, nowMs, older, newer));
+    }
+
+    /**
+     * Returns the number of tracked queues up to which this queue is added. Thousands of queues can be created at once
+     * without any traffic, and temporary queues are cheap to create. Both must leave capacity for the other queues.
+     */
+    private static int capacityFor(long queueId, QueueStats before, QueueStats now) {
+        if (now.accepted() == before.accepted() && now.left() == before.left()) {
+            return MAX / 4;
+        }
+        return LocalQueueIds.isLocal(queueId) ? MAX / 2 : MAX;
     }
 
     /** Another node leads the shard. */

@@ -65,6 +65,15 @@ class QueueTrafficTest {
     }
 
     @Test
+    void queuesWithoutTrafficLeaveCapacityForABusyOne() {
+        for (int id = 10; id < 10 + QueueTraffic.MAX; id++) {
+            traffic.changed(id, new Place(0, () -> "acme", "idle/" + id, false, ""), stats(0), stats(0));
+        }
+        flow(10, 100);
+        assertThat(in(0)).isCloseTo(100, within(10.0));
+    }
+
+    @Test
     void whatAQueueHadBeforeItsShardLedHereIsNoTraffic() {
         traffic.changed(1, new Place(0, () -> "acme", "orders/1", false, ""), stats(1_000_000), stats(1_000_000));
         assertThat(traffic.in(1, stats(1_000_000))).isZero();
