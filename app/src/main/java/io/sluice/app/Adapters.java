@@ -57,14 +57,19 @@ record Adapters(
             case MQTT ->
                 List.of(new MqttProtocol(
                         ports.tcpAndWebSocket(protocol), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
-            case KAFKA ->
-                List.of(new KafkaProtocol(
-                        ports.tcp(protocol),
-                        tenants.directory(),
-                        tenants.queueAdmin(),
-                        cluster.forKafka(config, tenants.directory()::version),
-                        cluster.kafkaBus(bus),
-                        clock::nowMs));
+            case KAFKA -> List.of(kafka(ports));
         };
+    }
+
+    private KafkaProtocol kafka(AdapterPorts ports) {
+        KafkaProtocol kafka = new KafkaProtocol(
+                ports.tcp(BrokerProtocol.KAFKA),
+                tenants.directory(),
+                tenants.queueAdmin(),
+                cluster.forKafka(config, tenants.directory()::version),
+                cluster.kafkaBus(bus),
+                clock::nowMs);
+        tenants.showConsumerGroups(kafka.consumerGroups());
+        return kafka;
     }
 }

@@ -31,6 +31,26 @@ class ConsumerGroupCommandTest {
     }
 
     @Test
+    void showsThePartitionsOfEachMember() throws IOException {
+        String group = """
+            {"consumerGroups": [{"id": "a", "state": "Reconciling", "topics": [], "memberDetails": [
+              {"memberId": "m1", "instanceId": "pod", "clientId": "c\\u001b1", "host": "h", "groupProtocol": "consumer",
+               "assigned": [{"topic": "t", "partitions": [0, 1]}, {"topic": "u", "partitions": [0]}],
+               "revoking": [{"topic": "t", "partitions": [2]}], "pending": []},
+              {"memberId": "m2", "clientId": "c", "host": "h", "groupProtocol": "consumer",
+               "assigned": [], "revoking": [], "pending": [{"topic": "t", "partitions": [2]}]},
+              {"memberId": "m3", "clientId": "c", "host": "h", "groupProtocol": "classic"}]}]}
+            """;
+        assertThat(run(group, 0, "get a"))
+                .contains(
+                        "State: Reconciling",
+                        "m1 pod c 1 h consumer t:0,1 u:0 (revoking t:2)",
+                        "m2 - c h consumer none (pending t:2)",
+                        "m3 - c h classic unknown");
+        assertThat(run(group, 0, "get a --json")).hasLineCount(1);
+    }
+
+    @Test
     void failsForAnUnknownGroup() throws IOException {
         assertThat(run("{\"consumerGroups\": []}", 1, "get a")).contains("no consumer group 'a'");
     }

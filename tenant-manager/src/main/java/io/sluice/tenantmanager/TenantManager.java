@@ -30,6 +30,7 @@ import io.sluice.tenantmanager.lease.DemandExchange;
 import io.sluice.tenantmanager.lease.LeasedTokenSource;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
+import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.lists.KeyUseList;
 import io.sluice.tenantmanager.lists.NodeLists;
@@ -52,6 +53,7 @@ import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.ClusterBuckets;
 import io.sluice.tenantmanager.spi.KeyUseStore;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.sluice.tenantmanager.spi.NodeConsumerGroups;
 import io.sluice.tenantmanager.spi.NodeTraces;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
@@ -395,6 +397,7 @@ public final class TenantManager implements AutoCloseable {
                 connections,
                 events,
                 traces,
+                new GroupMemberList(lists),
                 versions,
                 heap,
                 backups,
@@ -429,6 +432,11 @@ public final class TenantManager implements AutoCloseable {
     /** The same for the events of messages. */
     public void showTraces(NodeTraces ofNode) {
         traces.serve(ofNode);
+    }
+
+    /** The same for the members of the consumer groups that this node coordinates. */
+    public void showConsumerGroups(NodeConsumerGroups ofNode) {
+        new GroupMemberList(lists).serve(ofNode);
     }
 
     /** Whether the value of an {@code Authorization} header shows a valid token or key. */

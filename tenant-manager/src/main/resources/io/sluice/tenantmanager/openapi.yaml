@@ -1935,11 +1935,20 @@ paths:
             maxLength: 400
         - name: sort
           in: query
-          description: Sorts by name, or by a statistic with the largest value first.
+          description: >-
+            Sorts by name, or by a statistic with the largest value first. `activity` lists stuck queues first, then
+            those without statistics, busy ones and idle ones. Queues with the same activity are sorted by their
+            waiting and unacked messages plus a minute of their traffic.
           schema:
             type: string
             enum: [queue, depth, waiting, oldestAgeMs, oldestWaitingMs, inPerSecond, outPerSecond, unacked, consumers,
-                   bytes, deadLettered]
+                   bytes, deadLettered, activity]
+        - name: activity
+          in: query
+          description: Only queues with this activity.
+          schema:
+            type: string
+            enum: [stuck, unknown, busy, idle]
         - name: local
           in: query
           description: Whether temporary queues are listed too; true by default.
@@ -2843,7 +2852,7 @@ components:
     ConsumerGroupId:
       name: id
       in: query
-      description: Only the consumer group with this id, and with its partitions.
+      description: Only the consumer group with this id, and with its partitions and members.
       schema:
         type: string
         minLength: 1
@@ -6397,6 +6406,10 @@ components:
                     description: True for a temporary queue, and otherwise missing.
                   status:
                     type: string
+                  activity:
+                    $ref: "#/components/schemas/QueueActivity"
+                  partitions:
+                    $ref: "#/components/schemas/PartitionCount"
               - $ref: "#/components/schemas/QueueFigures"
         count:
           type: integer
@@ -6404,7 +6417,16 @@ components:
           description: All matches.
         complete:
           type: boolean
-          description: False if only the first 10,000 matches were compared, or if temporary queues may be missing.
+          description: >-
+            False if only the first 200,000 matches were compared, if statistics for the comparison were unavailable, or
+            if temporary queues may be missing.
+    QueueActivity:
+      description: >-
+        `stuck`: the queue or one of its subscriptions is stuck, as in the metric `sluice_queue_stuck`, or its group has
+        stopped after an error. `unknown`: its statistics are unavailable. `busy`: messages wait, are unacked, arrive or
+        leave. Other queues are `idle`.
+      type: string
+      x-extensible-enum: [stuck, unknown, busy, idle]
     AllQueuesPage:
       type: object
       additionalProperties: true
@@ -6432,6 +6454,8 @@ components:
                   status:
                     type: string
                     x-extensible-enum: [ready, paused, pending, unavailable, incomplete]
+                  activity:
+                    $ref: "#/components/schemas/QueueActivity"
                   partitions:
                     $ref: "#/components/schemas/PartitionCount"
               - $ref: "#/components/schemas/QueueFigures"
@@ -6524,7 +6548,8 @@ components:
           description: >-
             Why the client is waiting now. `acks`: a consumer has reached its prefetch and does not ack. `reading`: the
             client does not read from its connection. `memory`: the node is short of memory for clients. Any other value
-            is a rate limit of the tenant, such as `publish.messagesPerSecond`.
+            is a rate limit of the tenant, such as `publish.messagesPerSecond`, that has throttled within the last
+            second.
           type: array
           items:
             type: string
@@ -7094,6 +7119,68 @@ components:
               type: array
               items:
                 $ref: "#/components/schemas/TopicLag"
+            state:
+              description: Kafka's name for the state of the group. It is present whenever `memberDetails` is.
+              type: string
+              x-extensible-enum: [Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Stable]
+            assignor:
+              description: Such as `range`. Only with `memberDetails`, and not while a classic group rebalances.
+              type: string
+            memberDetails:
+              description: >-
+                The present members. Only with the parameter `id`, and missing while the group's coordinator does not
+                respond.
+              type: array
+              items:
+                $ref: "#/components/schemas/ConsumerGroupMember"
+    ConsumerGroupMember:
+      description: >-
+        A member of a consumer group. The three lists of partitions are missing if its assignment is not a consumer's,
+        is malformed, or is too large.
+      type: object
+      additionalProperties: true
+      required: [memberId, clientId, host, groupProtocol]
+      properties:
+        memberId:
+          type: string
+        instanceId:
+          description: The `group.instance.id` of a static member.
+          type: string
+        clientId:
+          description: The first 255 characters of its `client.id`.
+          type: string
+        host:
+          type: string
+        groupProtocol:
+          description: Its `group.protocol`, `classic` or `consumer`. A group can have members of both kinds.
+          type: string
+        assigned:
+          description: Its partitions. While a classic group rebalances, they are those of the last assignment.
+          type: array
+          items:
+            $ref: "#/components/schemas/TopicPartitions"
+        revoking:
+          description: The partitions that it must release, and may still use. Empty in a classic group.
+          type: array
+          items:
+            $ref: "#/components/schemas/TopicPartitions"
+        pending:
+          description: The partitions that it gets once their owners have released them. Empty in a classic group.
+          type: array
+          items:
+            $ref: "#/components/schemas/TopicPartitions"
+    TopicPartitions:
+      type: object
+      additionalProperties: true
+      required: [topic, partitions]
+      properties:
+        topic:
+          type: string
+        partitions:
+          type: array
+          items:
+            type: integer
+            format: int64
     TopicLag:
       additionalProperties: true
       allOf:

@@ -17,7 +17,7 @@ import java.util.Map;
 /** The table of handlers. Its fields are what the event loops of a node share. */
 final class KafkaHandlers {
     final KafkaNode node;
-    private final ConsumerGroupApis groups;
+    final ConsumerGroupApis groups;
 
     KafkaHandlers(KafkaNode node) {
         this.node = node;

@@ -11,6 +11,7 @@ import io.sluice.gatewaykafka.relay.GroupRelay;
 import io.sluice.gatewaykafka.spi.NodeBus;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.spi.NodeConsumerGroups;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -42,6 +43,11 @@ public final class KafkaProtocol implements GatewayProtocol {
         this.endpoints = List.copyOf(endpoints);
         this.handlers = new KafkaHandlers(new KafkaNode(directory, admin, cluster, nowMs));
         this.relay = new GroupRelay(handlers.node, bus);
+    }
+
+    /** Returns the consumer groups that this node coordinates, for the admin API. */
+    public NodeConsumerGroups consumerGroups() {
+        return handlers.groups.coordinated();
     }
 
     @Override

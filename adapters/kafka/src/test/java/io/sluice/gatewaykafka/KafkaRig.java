@@ -14,6 +14,7 @@ import io.sluice.gatewaykafka.spi.NodeBus;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.metrics.Event;
 import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.spi.NodeConsumerGroups;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -38,6 +39,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 public final class KafkaRig {
     public final AdapterRig node;
     public final FixedCluster cluster;
+    public final NodeConsumerGroups consumerGroups;
     private final KafkaLoop loop;
 
     public KafkaRig() {
@@ -52,9 +54,10 @@ public final class KafkaRig {
     public KafkaRig(AdapterRig node, FixedCluster cluster, NodeBus bus) {
         this.node = node;
         this.cluster = cluster;
-        this.loop = (KafkaLoop)
-                new KafkaProtocol(List.of(), node.tenants, node.admin, cluster, bus, () -> AdapterRig.NOW_MS)
-                        .open(node.loop);
+        KafkaProtocol protocol =
+                new KafkaProtocol(List.of(), node.tenants, node.admin, cluster, bus, () -> AdapterRig.NOW_MS);
+        this.consumerGroups = protocol.consumerGroups();
+        this.loop = (KafkaLoop) protocol.open(node.loop);
     }
 
     /** All that are served. */

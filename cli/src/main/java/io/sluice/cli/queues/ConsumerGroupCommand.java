@@ -9,10 +9,12 @@ import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.terminal.Printer;
 import io.sluice.cli.terminal.TableColumn;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sluice consumer-group}. */
-@Command(name = "consumer-group", description = "Show Kafka consumer groups and their lag.")
+@Command(name = "consumer-group", description = "Show Kafka consumer groups, their lag and their members.")
 public final class ConsumerGroupCommand extends CommandGroup {
     private static final String FIELD = "consumerGroups";
     private static final String HOME = "queue group of the topics (default: kafka)";
@@ -40,6 +42,13 @@ public final class ConsumerGroupCommand extends CommandGroup {
             TableColumn.of("LAG", "lag"),
             TableColumn.of("MISSED", "missed"),
             TableColumn.time("COMMITTED", "committed"));
+    private static final List<TableColumn> MEMBERS = List.of(
+            TableColumn.of("MEMBER", "memberId"),
+            TableColumn.of("INSTANCE", "instanceId"),
+            TableColumn.of("CLIENT", "clientId"),
+            TableColumn.of("HOST", "host"),
+            TableColumn.of("PROTOCOL", "groupProtocol"),
+            new TableColumn("PARTITIONS", ConsumerGroupCommand::partitionsOf));
 
     @Command(description = "List the consumer groups, including groups without members.")
     void list(
@@ -49,7 +58,7 @@ public final class ConsumerGroupCommand extends CommandGroup {
         admin.printer().rows(FIELD, admin.api().all(path(admin.tenant(tenant), home), FIELD), GROUPS);
     }
 
-    @Command(description = "Show the offset and the lag of a consumer group in each partition.")
+    @Command(description = "Show the offset and the lag of a consumer group in each partition, and its members.")
     void get(
             @Mixin AdminOptions admin,
             @Option(names = "--group", paramLabel = "GROUP", defaultValue = "kafka", description = HOME) String home,
@@ -71,7 +80,32 @@ public final class ConsumerGroupCommand extends CommandGroup {
                         .put("topic", topic.path("topic").asText()));
             }
         }
-        admin.printer().rows(group, rows, PARTITIONS);
+        Printer printer = admin.printer();
+        printer.rows(group, rows, PARTITIONS);
+        if (group.path("memberDetails") instanceof ArrayNode members && !members.isEmpty()) {
+            printer.appendTable("State: " + group.path("state").asText(), members, MEMBERS);
+        }
+    }
+
+    /** Returns a text such as {@code orders:0,1 refunds:0 (revoking orders:2)}. */
+    private static String partitionsOf(JsonNode member) {
+        if (!member.has("assigned")) {
+            return "unknown";
+        }
+        StringBuilder text = new StringBuilder(topics(member.path("assigned")));
+        for (String change : List.of("revoking", "pending")) {
+            if (!member.path(change).isEmpty()) {
+                text.append(" (" + change + " " + topics(member.path(change)) + ")");
+            }
+        }
+        return text.toString();
+    }
+
+    private static String topics(JsonNode topics) {
+        StringJoiner text = new StringJoiner(" ").setEmptyValue("none");
+        topics.forEach(topic -> text.add(Printer.text(topic.path("topic")) + ":"
+                + Printer.text(topic.path("partitions")).replace(" ", "")));
+        return text.toString();
     }
 
     private static String path(String tenant, String home) {

@@ -79,6 +79,15 @@ public final class Printer {
         out.flush();
     }
 
+    /** Prints a further table of the same answer below a title. Scripts already have its rows in that answer. */
+    public void appendTable(String title, ArrayNode rows, List<TableColumn> columns) {
+        if (!json) {
+            out.println();
+            out.println(plain(title));
+            rows(rows, rows, columns);
+        }
+    }
+
     private void block(JsonNode node, String indent) {
         if (node.isObject()) {
             node.fields().forEachRemaining(field -> field(field.getKey(), field.getValue(), indent));

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.lag.ConsumerLags;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
+import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.lists.VersionList;
@@ -93,6 +94,7 @@ public final class AdminRoutes {
             ConnectionList connections,
             EventList events,
             TraceList traces,
+            GroupMemberList groupMembers,
             VersionList versions,
             HeapList heap,
             Backups backups,
@@ -180,7 +182,9 @@ public final class AdminRoutes {
         handlers.put("listQueueBindings", insights::bindings);
         handlers.put("searchQueues", queues::search);
         handlers.put(
-                "listConsumerGroups", new ConsumerGroupHandler(new ConsumerLags(state, parts.shards()), queues)::list);
+                "listConsumerGroups",
+                new ConsumerGroupHandler(new ConsumerLags(state, parts.shards()), queues, figures.groupMembers())
+                        ::list);
         NowHandlers now =
                 new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
         handlers.put("listTenants", now::listTenants);

@@ -64,6 +64,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -125,6 +126,9 @@ public final class RecordingShards implements DataShards {
 
     /** Further figures of every queue. */
     public final SortedMap<String, Long> figures = new ConcurrentSkipListMap<>();
+
+    /** Replaces the statistics of single queues, by their ids. */
+    public final Map<Long, Report> reports = new ConcurrentHashMap<>();
 
     private volatile Supplier<Future<MoveProgress>> moves =
             () -> Future.succeededFuture(new MoveProgress(MoveProgress.State.ADOPTED, ""));
@@ -280,7 +284,8 @@ public final class RecordingShards implements DataShards {
                 new RedriveStatus("paid", 100, 1_000, 2, 5, redriveState),
                 figures);
         Report same = new Report(details, 1.5, 2.5, false);
-        return Future.succeededFuture(queues.stream().collect(Collectors.toMap(QueueId::queueId, queue -> same)));
+        return Future.succeededFuture(queues.stream()
+                .collect(Collectors.toMap(QueueId::queueId, queue -> reports.getOrDefault(queue.queueId(), same))));
     }
 
     @Override

@@ -41,6 +41,7 @@ class ConsumerLagIT {
                     new ConsumerGroupPage(List.of(new ConsumerGroupPage.Row("g", "consumer", 2, commits)), "");
 
             assertThat(group(server).getMap()).containsEntry("lag", 5 + 90).containsEntry("missed", 6);
+            assertThat(group(server).getMap()).as("without a coordinator").doesNotContainKeys("memberDetails", "state");
 
             server.shards.failing(acme.group("kafka~1").shard());
             assertThat(group(server).getMap()).containsEntry("members", 2).doesNotContainKeys("lag", "missed");

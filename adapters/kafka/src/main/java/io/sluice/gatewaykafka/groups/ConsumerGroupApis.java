@@ -5,6 +5,7 @@ import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.tenantmanager.spi.NodeConsumerGroups;
 import java.util.Map;
 
 /** The requests about consumer groups that one node serves. Safe for any thread. */
@@ -13,6 +14,10 @@ public final class ConsumerGroupApis {
 
     public ConsumerGroupApis(KafkaNode node) {
         this.coordinators = new GroupCoordinators(node);
+    }
+
+    public NodeConsumerGroups coordinated() {
+        return coordinators::membership;
     }
 
     /** Adds the handlers of one event loop, which from now on also coordinates groups. */

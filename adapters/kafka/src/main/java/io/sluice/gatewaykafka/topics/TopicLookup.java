@@ -133,11 +133,12 @@ public final class TopicLookup {
      * {@link KafkaError#UNKNOWN_TOPIC_ID}.
      */
     public @Nullable String nameOf(UUID id) {
-        namesById = namesById == null ? index() : namesById;
+        namesById = namesById == null ? namesById(home) : namesById;
         return id.getMostSignificantBits() == KafkaTopic.ID_PREFIX ? namesById.get(id.getLeastSignificantBits()) : null;
     }
 
-    private Map<Long, String> index() {
+    /** Returns the names of all topics of a queue group by their lasting ids. */
+    public static Map<Long, String> namesById(@Nullable GroupView home) {
         Map<Long, String> names = new HashMap<>();
         if (home != null) {
             home.queues().forEach((queue, view) -> {

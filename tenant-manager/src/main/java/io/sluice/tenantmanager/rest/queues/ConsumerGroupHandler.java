@@ -6,16 +6,19 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lag.ConsumerLags;
 import io.sluice.tenantmanager.lag.TopicLag;
 import io.sluice.tenantmanager.lag.TopicLag.Position;
+import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
-/** Lists Kafka's consumer groups of a queue group, with their lag. */
-public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues) {
+/** Lists Kafka's consumer groups of a queue group, with their lag. A single group also has its members. */
+public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues, GroupMemberList members) {
     private static final int DEFAULT_LIMIT = 100;
+    private static final int MEMBER_CHARS_PER_OPERATION = 4_096;
 
     public void list(Request request) {
         TenantRecord tenant = request.tenant(lags.state());
@@ -25,8 +28,26 @@ public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues) {
                 .onFailure(failure -> request.shardFailed(home, failure))
                 .onSuccess(page -> {
                     queues.charge(request.caller(), page.cost());
-                    request.answer(200, () -> pageView(page, !id.isEmpty()));
+                    if (id.isEmpty() || page.groups().isEmpty()) {
+                        request.answer(200, () -> pageView(page, false));
+                    } else {
+                        members.find(tenant.id(), home.name(), id)
+                                .onSuccess(live -> request.answer(200, () -> withMembers(request, page, live)));
+                    }
                 });
+    }
+
+    /** A group whose coordinator has not responded gets no list of members, since an empty list would be wrong. */
+    private JsonObject withMembers(Request request, ConsumerLags.Page page, Optional<JsonObject> live) {
+        JsonObject view = pageView(page, true);
+        JsonObject group = view.getJsonArray("consumerGroups").getJsonObject(0);
+        if (live.isPresent()) {
+            queues.charge(request.caller(), live.get().encode().length() / MEMBER_CHARS_PER_OPERATION);
+            group.mergeIn(live.get());
+        } else if (page.groups().get(0).memberCount() == 0) {
+            group.mergeIn(GroupMemberList.empty());
+        }
+        return view;
     }
 
     private static JsonObject pageView(ConsumerLags.Page page, boolean withPartitions) {

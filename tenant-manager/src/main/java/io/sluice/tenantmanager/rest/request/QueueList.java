@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class QueueList {
     private static final int DEFAULT_LIMIT = 100;
     private static final int PARTITIONS_PER_OPERATION = 10;
-    private static final int MAX_COMPARED = 10_000;
+    private static final int MAX_COMPARED = 200_000;
     private static final Comparator<QueuePath> BY_NAME = Comparator.comparing(
                     (QueuePath place) -> place.tenant().name())
             .thenComparing(place -> place.group().name())
@@ -68,15 +68,13 @@ public final class QueueList {
                     .onSuccess(figures -> request.answer(
                             200,
                             () -> new JsonObject()
-                                    .put("queues", Views.array(page, place -> row(place, figures)))
+                                    .put("queues", Views.array(page, place -> listedRow(place, figures)))
                                     .put("next", next)
                                     .put("complete", walk.isComplete())));
         });
     }
 
     public void search(Request request) {
-        String sort = request.parameter("sort", "queue");
-        boolean byName = sort.equals("queue");
         int limit = request.intParameter("limit", DEFAULT_LIMIT);
         Predicate<QueuePath> wanted = matcher(request, true);
         TemporaryQueueWalk walk = new TemporaryQueueWalk(shards, wanted, MAX_COMPARED);
@@ -89,22 +87,22 @@ public final class QueueList {
                 .flatMap(QueueList::defined)
                 .filter(wanted)
                 .toList();
+        QueueRanking ranking = new QueueRanking(request, shards, limit);
+        boolean comparesAll = ranking.comparesAll();
         withLocal(request, defined, walk).onSuccess(found -> {
-            List<QueuePath> compared = found.subList(0, Math.min(found.size(), byName ? limit : MAX_COMPARED));
-            boolean complete = walk.isComplete()
-                    && found.size() - defined.size() < MAX_COMPARED
-                    && (byName || compared.size() == found.size());
-            figures(compared, walk)
-                    .onSuccess(figures -> request.answer(200, () -> {
-                        List<JsonObject> rows = compared.stream()
-                                .map(place -> row(place, figures)
-                                        .put("tenant", place.tenant().name()))
-                                .sorted(Comparator.comparingDouble(row -> byName ? 0 : -row.getDouble(sort, 0.0)))
-                                .limit(limit)
-                                .toList();
-                        return JsonObject.of(
-                                "queues", new JsonArray(rows), "count", found.size(), "complete", complete);
-                    }));
+            List<QueuePath> compared = found.subList(0, Math.min(found.size(), comparesAll ? MAX_COMPARED : limit));
+            ranking.rank(compared, walk.silentShards())
+                    .onFailure(request.ctx()::fail)
+                    .onSuccess(rows -> {
+                        boolean complete = walk.isComplete()
+                                && (!comparesAll || (compared.size() == found.size() && ranking.hasAllStatistics()));
+                        int count =
+                                request.parameter(QueueActivity.FIELD) == null ? found.size() : ranking.matchCount();
+                        request.answer(
+                                200,
+                                () -> JsonObject.of(
+                                        "queues", new JsonArray(rows), "count", count, "complete", complete));
+                    });
         });
     }
 
@@ -204,6 +202,15 @@ public final class QueueList {
         return places.stream()
                 .mapToInt(place -> 1 + place.queue().partitions() / PARTITIONS_PER_OPERATION)
                 .sum();
+    }
+
+    /** Returns the queue's row with its {@link QueueActivity}. One stuck partition makes the queue stuck. */
+    static JsonObject listedRow(QueuePath place, Map<Long, Report> figures) {
+        boolean stuck = place.parts().stream()
+                .map(part -> figures.get(part.queue().id()))
+                .anyMatch(report -> report != null && report.details().figures().containsKey(QueueDetails.STUCK));
+        JsonObject row = row(place, figures);
+        return row.put(QueueActivity.FIELD, QueueActivity.of(row, stuck).label());
     }
 
     private static JsonObject row(QueuePath place, Map<Long, Report> figures) {

@@ -99,6 +99,10 @@ public final class TemporaryQueueWalk {
         return silent.contains(group.shard());
     }
 
+    Set<Integer> silentShards() {
+        return Set.copyOf(silent);
+    }
+
     /** Whether no match is missing among the first ones. */
     boolean isComplete() {
         return silent.isEmpty() && examinedCount < MAX_EXAMINED;

@@ -8,12 +8,17 @@ import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.RequestCosts;
+import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
+import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.spi.NodeConsumerGroups;
+import io.sluice.tenantmanager.spi.NodeConsumerGroups.Membership;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -78,7 +83,7 @@ public final class GroupCoordinators {
         }
         ConsumerGroupKey key = new ConsumerGroupKey(
                 client.tenant().tenantId(), client.tenant().name(), home.name(), home.groupId(), groupId);
-        LoopCoordinator loop = loops.get(Math.floorMod(key.hashCode(), loops.size()));
+        LoopCoordinator loop = loopOf(key);
         String remoteHost = client.peer().remoteHost();
         return visit(client.services(), loop, () -> loop.load(key, remoteHost).compose(call));
     }
@@ -114,6 +119,27 @@ public final class GroupCoordinators {
         return Future.all(parts)
                 .map(done ->
                         parts.stream().flatMap(part -> part.result().stream()).toList());
+    }
+
+    /** Serves {@link NodeConsumerGroups#find}. Completes on the group's loop. */
+    public Future<Optional<Membership>> membership(long tenantId, String homeName, String groupId) {
+        TenantView tenant = node.directory().tenant(tenantId);
+        GroupView home = tenant == null ? null : tenant.groups().get(homeName);
+        if (tenant == null || home == null || loops.isEmpty()) {
+            return Future.succeededFuture(Optional.empty());
+        }
+        ConsumerGroupKey key = new ConsumerGroupKey(tenantId, tenant.name(), homeName, home.groupId(), groupId);
+        LoopCoordinator loop = loopOf(key);
+        Promise<Optional<Membership>> found = Promise.promise();
+        loop.services.execute(() -> Future.succeededFuture()
+                .map(begun -> loop.findLoaded(key)
+                        .map(group -> new MembershipReport(TopicLookup.namesById(home)).of(group.members())))
+                .onComplete(found));
+        return found.future();
+    }
+
+    private LoopCoordinator loopOf(ConsumerGroupKey key) {
+        return loops.get(Math.floorMod(key.hashCode(), loops.size()));
     }
 
     /** The way back is a task even within one loop, since an answer lets the client's next request begin. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Loads the consumer groups of one event loop on demand, and gives them their time. <em>Confined to:</em> the loop. */
@@ -54,6 +55,13 @@ final class LoopCoordinator {
         if (slot != null && slot.loaded.succeeded()) {
             slot.loaded.result().members().close(KafkaError.NOT_COORDINATOR);
         }
+    }
+
+    /** Returns the group if this loop has loaded it and still coordinates it. */
+    Optional<CoordinatedGroup> findLoaded(ConsumerGroupKey key) {
+        return Optional.ofNullable(slots.get(key))
+                .map(slot -> slot.loaded.result())
+                .filter(CoordinatedGroup::serves);
     }
 
     List<GroupListing> loadedIn(long homeId) {

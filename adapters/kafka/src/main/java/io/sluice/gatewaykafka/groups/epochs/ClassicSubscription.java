@@ -7,8 +7,6 @@ import io.sluice.gatewaykafka.groups.members.SubscribedTopics;
 import io.sluice.protocol.KafkaNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,7 +46,7 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
             // Some clients name a version that has the partitions, and leave them out.
             return new ClassicSubscription(
                     topics.stream().filter(KafkaNames::isTopic).toList(),
-                    version >= NAMES_OWNED && in.isReadable() ? partitions(in) : Map.of());
+                    version >= NAMES_OWNED && in.isReadable() ? SubscribedTopics.readPartitions(in) : Map.of());
         } catch (IndexOutOfBoundsException malformed) {
             return null;
         }
@@ -67,7 +65,7 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
             return null;
         }
         try {
-            Map<String, List<Integer>> partitions = partitions(in.skipBytes(Short.BYTES));
+            Map<String, List<Integer>> partitions = SubscribedTopics.readPartitions(in.skipBytes(Short.BYTES));
             return skipUserData(in) == 0 || STANDARD_ASSIGNORS.contains(assignor) ? partitions : null;
         } catch (IndexOutOfBoundsException malformed) {
             return null;
@@ -78,17 +76,6 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
         int bytes = in.isReadable() ? Math.max(0, in.readInt()) : 0;
         in.skipBytes(bytes);
         return bytes;
-    }
-
-    private static Map<String, List<Integer>> partitions(ByteBuf in) {
-        Map<String, List<Integer>> topics = new HashMap<>();
-        for (int topicsLeft = in.readInt(); topicsLeft > 0; topicsLeft--) {
-            List<Integer> indexes = topics.computeIfAbsent(SubscribedTopics.readName(in), absent -> new ArrayList<>());
-            for (int left = in.readInt(); left > 0; left--) {
-                indexes.add(in.readInt());
-            }
-        }
-        return topics;
     }
 
     /** An upper bound for what {@link #write} makes of a subscription, beside its assignment. */

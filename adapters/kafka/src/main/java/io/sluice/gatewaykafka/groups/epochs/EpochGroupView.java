@@ -16,6 +16,7 @@ public record EpochGroupView(GroupPhase phase, int epoch, ServerAssignor assigno
             List<String> topics,
             String pattern,
             Set<AssignedPartition> assigned,
+            Set<AssignedPartition> revoking,
             Set<AssignedPartition> target) {
         static Shown of(EpochMember member) {
             return new Shown(
@@ -26,6 +27,7 @@ public record EpochGroupView(GroupPhase phase, int epoch, ServerAssignor assigno
                     member.interest.names,
                     member.interest.pattern,
                     member.assigned,
+                    member.revoking,
                     member.target);
         }
     }

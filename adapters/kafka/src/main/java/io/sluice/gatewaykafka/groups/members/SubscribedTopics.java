@@ -3,8 +3,12 @@ package io.sluice.gatewaykafka.groups.members;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -25,7 +29,23 @@ public final class SubscribedTopics {
         return version;
     }
 
-    public static String readName(ByteBuf in) {
+    /**
+     * Reads a list of partitions by topic, as subscriptions and assignments have it.
+     *
+     * @throws IndexOutOfBoundsException if the list ends too early
+     */
+    public static Map<String, List<Integer>> readPartitions(ByteBuf in) {
+        Map<String, List<Integer>> topics = new HashMap<>();
+        for (int topicsLeft = in.readInt(); topicsLeft > 0; topicsLeft--) {
+            List<Integer> indexes = topics.computeIfAbsent(readName(in), absent -> new ArrayList<>());
+            for (int left = in.readInt(); left > 0; left--) {
+                indexes.add(in.readInt());
+            }
+        }
+        return topics;
+    }
+
+    private static String readName(ByteBuf in) {
         return in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
     }
 
