@@ -39,6 +39,7 @@ public final class ConsoleFiles {
             "charts.js",
             "format.js",
             "live.js",
+            "ranked.js",
             "store.js",
             "ui.js",
             "pages/access.js",

@@ -58,19 +58,33 @@ export function loaded(entry, view) {
 const TYPING_MS = 250;
 let typing;
 
+/** Changes one filter in the address, and returns to the first page of the list. */
+export function setQuery(page, name, value) {
+  const query = new URLSearchParams(location.hash.split("?")[1]);
+  query.delete("before");
+  if (value) query.set(name, value);
+  else query.delete(name);
+  const oldURL = location.href;
+  history.replaceState(null, "", `#${page}?${query}`);
+  dispatchEvent(new HashChangeEvent("hashchange", { oldURL, newURL: location.href }));
+}
+
 /** A field that filters a page. What is typed goes into the address, so that the view can be sent to a colleague. */
 export function filter(page, query, label) {
-  const apply = (find) => {
-    const { before, ...others } = Object.fromEntries(query);
-    history.replaceState(null, "", `#${page}?${new URLSearchParams({ ...others, find })}`);
-    dispatchEvent(new HashChangeEvent("hashchange"));
-  };
+  const find = query.get("find") ?? "";
   const input = ({ target }) => {
+    const [typedOn] = location.hash.split("?");
     clearTimeout(typing);
-    typing = setTimeout(() => apply(target.value.trim()), TYPING_MS);
+    typing = setTimeout(() => {
+      typing = undefined;
+      if (location.hash.split("?")[0] === typedOn) setQuery(page, "find", target.value.trim());
+    }, TYPING_MS);
   };
+  // The address lags behind the keyboard, and must not overwrite the newest characters.
+  const field = document.querySelector("input.filter:focus");
+  const value = field && (typing || field.value.trim() === find) ? field.value : find;
   return html`<input class="filter" name="find" type="search" placeholder=${label} aria-label=${label}
-    .value=${query.get("find") ?? ""} @input=${input}>`;
+    .value=${value} @input=${input}>`;
 }
 
 /**

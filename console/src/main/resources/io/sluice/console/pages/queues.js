@@ -4,6 +4,9 @@
 import { html, nothing } from "../lit-html.js";
 import { all, call, mayManageAny, mayWith, Problem } from "../api.js";
 import { bytes, count, duration } from "../format.js";
+import {
+  activityCell, byActivity, chosenActivity, filters, isDrawn, MAX_ROWS, omitted, rankedTable,
+} from "../ranked.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { trial } from "./trial.js";
@@ -15,7 +18,9 @@ import { deletedQueues } from "./deleted-queues.js";
 /** @typedef {Record<string, any>} Row a queue with its figures */
 /** @typedef {{tenant: string, groups: {name: string, storage: string, queues: Row[]}[]}} Tenant */
 
-const SHOWN = 200;
+/** Each queue that is loaded counts as an operation of its tenant. This allows about 100 of them a second. */
+const MS_PER_QUEUE = 10;
+const TRAFFIC_SECONDS = 60;
 const FORMS = {
   work: "one consumer gets each message",
   topic: "each subscription gets each message",
@@ -40,7 +45,7 @@ const FIGURES = [
 export const retains = ({ form }) => form === "stream" || form === "state";
 
 /** Clients that pull, as those of Amazon SQS, do not count as consumers. @param {Row} queue */
-export const isUnattended = (queue) =>
+const isUnattended = (queue) =>
   !retains(queue) && queue.depth > 0 && queue.consumers === 0 && !queue.unacked && !queue.outPerSecond;
 
 /** @param {Row} queue */
@@ -50,70 +55,104 @@ function consumers(queue) {
   return isUnattended(queue) ? html`<strong class="warn">none</strong>` : count(queue.consumers);
 }
 
-/** @param {URLSearchParams} query */
-const wish = (query) => ({
-  find: query.get("find") ?? "",
-  sort: FIGURES.find(([figure]) => figure === query.get("sort"))?.[0] ?? "queue",
-});
+/** The order of the admin API's `sort=activity`: the backlog plus a minute of traffic decides within an activity. */
+export const BY_ACTIVITY = byActivity(({ waiting = 0, unacked = 0, inPerSecond = 0, outPerSecond = 0 }) =>
+  waiting + unacked + TRAFFIC_SECONDS * Math.max(inPerSecond, outPerSecond));
 
-/** Of all tenants. @param {{query: URLSearchParams}} at */
+/** Returns the filters and the order of the address, without empty ones. @param {URLSearchParams} query */
+function wish(query) {
+  const orders = ["queue", ...FIGURES.map(([figure]) => figure)];
+  const sort = orders.find((one) => one === query.get("sort")) ?? "activity";
+  const wanted = { find: query.get("find") ?? "", activity: chosenActivity(query), sort };
+  return Object.fromEntries(Object.entries(wanted).filter(([, value]) => value));
+}
+
+/** The list stays while that for another filter or order loads, and so does the keyboard's focus. */
+let lastSearch = { path: "", list: {} };
+
+/** Of all tenants. The server filters and sorts. @param {{query: URLSearchParams}} at */
 export function allQueues({ query }) {
-  const list = use(`queues?limit=${SHOWN}&${new URLSearchParams(wish(query))}`, 5_000);
+  const path = `queues?limit=${MAX_ROWS}&${new URLSearchParams(wish(query))}`;
+  const list = use(path, 5_000);
+  if (list.data || list.problem || !isDrawn()) lastSearch = { path, list };
   return html`<div class="title"><h1>Queues</h1></div>
-    ${ui.filter("queues", query, "Find a tenant, group or queue")}
-    ${ui.loaded(list, (/** @type {{queues: Row[], count: number, complete: boolean}} */ found) => html`
+    ${filters("queues", query, "Find a tenant, group or queue")}
+    ${ui.loaded(lastSearch.list, (/** @type {{queues: Row[], count: number, complete: boolean}} */ found) => html`
       ${found.complete ? nothing : html`<p class="warn">Not all queues were compared: they are too many, or a shard
         did not respond. Filter, or open a tenant.</p>`}
-      ${sortable("queues", query, found.queues, found.count)}`)}`;
+      ${sortable("queues", query, found.queues, lastSearch.path)} ${omitted(found.count)}`)}`;
+}
+
+/** Loads all queues of a tenant, less often the more it has. @param {Tenant} data @param {number} minEveryMs */
+export function queuesOf({ tenant, groups }, minEveryMs) {
+  const queueCount = groups.reduce((sum, group) => sum + group.queues.length, 0);
+  const path = `tenants/${tenant}/queues?local=true`;
+  return use(`${path}#${minEveryMs}`, Math.max(minEveryMs, MS_PER_QUEUE * queueCount), async () => {
+    let complete = true;
+    const rows = await all(path, "queues", (one) => (complete &&= one.complete));
+    return { rows, complete };
+  });
+}
+
+/** @param {string} sort @returns {(a: Row, b: Row) => number} */
+function order(sort) {
+  if (sort === "activity") return BY_ACTIVITY;
+  return (a, b) => (sort === "queue" ? 0 : (b[sort] ?? 0) - (a[sort] ?? 0));
 }
 
 /** Of one tenant. @param {Tenant} data @param {URLSearchParams} query */
 export function queues(data, query) {
   const { tenant, groups } = data;
-  const { find, sort } = wish(query);
+  const { find = "", activity, sort } = wish(query);
   const page = `tenant/${tenant}/queues`;
   const storage = new Map(groups.map((group) => [group.name, group.storage]));
-  const list = use(`tenants/${tenant}/queues`, 3_000, async () => {
-    let complete = true;
-    const rows = await all(`tenants/${tenant}/queues?local=true`, "queues", (one) => (complete &&= one.complete));
-    return { rows, complete };
-  });
   return html`${mayManageAny() ? create(data) : nothing}
-    ${ui.filter(page, query, "Find a queue")}
-    ${ui.loaded(list, (/** @type {{rows: Row[], complete: boolean}} */ { rows, complete }) => {
+    ${filters(page, query, "Find a group or queue")}
+    ${ui.loaded(queuesOf(data, 3_000), (/** @type {{rows: Row[], complete: boolean}} */ { rows, complete }) => {
       const found = rows
         .filter((row) => `${row.queue}\n${givenAddress(row)}`.toLowerCase().includes(find.toLowerCase()))
-        .sort((a, b) => (sort === "queue" ? 0 : (b[sort] ?? 0) - (a[sort] ?? 0)))
+        .filter((row) => !activity || row.activity === activity)
+        .sort(order(sort));
+      const first = found.slice(0, MAX_ROWS)
         .map((row) => ({ ...row, tenant, storage: storage.get(row.queue.split("/")[0]) }));
       const names = rows.map(({ queue }) => queue);
       const targets = names.filter((one) => mayWith("publish", one));
-      return html`${sortable(page, query, found.slice(0, SHOWN), found.length)}
+      return html`${sortable(page, query, first, `${page}?${query}`)} ${omitted(found.length)}
         ${complete ? nothing : html`<p class="warn">Temporary queues may be missing: a group did not respond.</p>`}
         ${deletedQueues(tenant, find)}
         ${targets.length === 0 ? nothing : trial(targets, { tenant })} ${workbench(names, tenant)}`;
     })}`;
 }
 
-/** @param {string} page @param {URLSearchParams} query @param {Row[]} rows @param {number} total */
-function sortable(page, query, rows, total) {
-  const { find, sort } = wish(query);
+/** Lets a narrow screen wrap an address after its slashes. @param {string} address */
+const breakable = (address) => address.split("/").map((part, index) => (index ? html`/<wbr>${part}` : part));
+
+/** Keeps the place of a queue that has left the list, without its outdated statistics. @param {Row} row */
+const withoutStatistics = ({ tenant, queue, alias, local, partitions, form, storage }) =>
+  ({ tenant, queue, alias, local, partitions, form, storage, status: "ready" });
+
+/** @param {string} page @param {URLSearchParams} query @param {Row[]} rows @param {string} view see `Ranking` */
+function sortable(page, query, rows, view) {
+  const wanted = wish(query);
   const heading = (/** @type {string} */ by, /** @type {string} */ text) => html`
-    <a href="#${page}?${new URLSearchParams({ find, sort: by })}" title="Sort by this"
-      class=${by === "queue" ? "up" : "down"} aria-current=${by === sort ? "true" : nothing}>${text}</a>`;
+    <a href="#${page}?${new URLSearchParams({ ...wanted, sort: by })}" title="Sort by this"
+      class=${by === "queue" ? "up" : "down"} aria-current=${by === wanted.sort ? "true" : nothing}>${text}</a>`;
   const columns = [
     [heading("queue", "Queue"), (/** @type {Row} */ { tenant, queue, alias, local, partitions, hotPartition }) => html`
       <a class="name" href="#tenant/${tenant}/queues/${queue}">
-        ${page === "queues" ? `${tenant}/` : ""}${givenAddress({ queue, alias })}</a>
+        ${breakable((page === "queues" ? `${tenant}/` : "") + givenAddress({ queue, alias }))}</a>
       ${local ? html`<span class="faint">temporary</span>` : nothing}
       ${partitions ? html`<span class="faint">${partitions}&nbsp;partitions</span>` : nothing}
       ${hotPartition === undefined ? nothing : html`<strong class="warn">#${hotPartition} is hot</strong>`}`],
+    [heading("activity", "Activity"), activityCell, "word"],
     ["Queue type", (/** @type {Row} */ row) => row.form + (row.storage === "memory" ? ", in memory" : ""), "wide"],
     ...FIGURES.map(([figure, text, cell, kind]) => [heading(figure, text), cell, "number", kind]),
   ];
-  return html`${ui.table(columns, rows, find ? `No queue matches “${find}”.` : "There is no queue yet.")}
-    ${total > rows.length
-      ? html`<p class="faint">${count(rows.length)} of ${count(total)}. Filter or sort to see others.</p>`
-      : nothing}`;
+  const id = (/** @type {Row} */ { tenant, queue }) => `${tenant}/${queue}`;
+  const empty = wanted.find || wanted.activity
+    ? `No ${wanted.activity ?? ""} queue ${wanted.find ? `matches “${wanted.find}”` : "was found"}.`
+    : "There is no queue yet.";
+  return rankedTable({ view, id, left: withoutStatistics }, columns, rows, empty);
 }
 
 /** @param {Tenant} data */

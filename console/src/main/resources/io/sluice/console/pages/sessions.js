@@ -49,7 +49,7 @@ function presences(place) {
   /** @type {[string, (row: Presence) => unknown, string?][]} */
   const columns = [
     ["Id", (row) => row.id, "number"],
-    ["Client id", (row) => row.clientId || "–"],
+    ["Client id", (row) => row.clientId || "–", "text"],
     ["API key", (row) => row.key, "wide"],
     ["State", (row) => `${row.connected ? "connected" : "disconnected"} since ${time(row.since)}`],
     ["Expires", (row) => (row.expires ? time(row.expires) : "–"), "wide"],

@@ -3,6 +3,7 @@
 import { html, nothing } from "../lit-html.js";
 import { all, call, get, mayWith, Problem } from "../api.js";
 import { count, duration } from "../format.js";
+import { rankedTable } from "../ranked.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { markInUse } from "./document.js";
@@ -30,7 +31,7 @@ export function subscriptions(tenant, group, definition) {
   ];
   return html`<h2>Subscriptions</h2> ${ui.trouble("subscription")}
     ${ui.loaded(use(path, 3_000, () => all(path, "subscriptions")), (rows) =>
-      ui.table(columns, rows,
+      rankedTable({ view: path, id: ({ name }) => name }, columns, rows.toSorted(byNeed),
         "There is no named subscription. Consumers without one get messages only while they are connected."))}
     ${mayAct ? create(queue, definition.form) : nothing}`;
 }
@@ -57,6 +58,12 @@ function create(queue, form) {
     </form>${ui.trouble("new subscription")}
   </details>`;
 }
+
+const isUnattended = ({ consumers: number, lag, unacked, paused }) => number === 0 && lag > 0 && !unacked && !paused;
+
+/** Backlogs without a consumer come first, then the largest backlogs, then the subscriptions with consumers. */
+const byNeed = (a, b) =>
+  isUnattended(b) - isUnattended(a) || b.lag + b.unacked - a.lag - a.unacked || b.consumers - a.consumers;
 
 const consumers = ({ consumers: number, lag }) =>
   number === 0 && lag > 0 ? html`<strong class="warn">none</strong>` : count(number);

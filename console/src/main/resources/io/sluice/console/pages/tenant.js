@@ -22,9 +22,9 @@ import { sessions } from "./sessions.js";
 import { transactions } from "./transactions.js";
 import { definition } from "./definition.js";
 import { queuePage } from "./queue.js";
-import { isUnattended, queues } from "./queues.js";
+import { BY_ACTIVITY, queues, queuesOf } from "./queues.js";
 import { ownUsage } from "./usage.js";
-import { givenNames } from "./names.js";
+import { givenAddress } from "./names.js";
 import { policies } from "./policies.js";
 import { expiryChoice } from "./expiry.js";
 import { askFirst } from "./redeploy.js";
@@ -121,7 +121,7 @@ const row = (name) => tenantNow(name).tenant;
 
 function overview({ tenant: name, groups }) {
   const { tenant: now, finding: found } = tenantNow(name);
-  return html`${found ? finding(found, true) : nothing} ${unattended(name, groups)}
+  return html`${found ? finding(found, true) : nothing} ${troubled({ tenant: name, groups })}
     <dl class="figures">
       <div><dt>Published</dt><dd>${count(now.published ?? 0)}/s</dd></div>
       <div><dt>Delivered</dt><dd>${count(now.delivered ?? 0)}/s</dd></div>
@@ -136,17 +136,25 @@ function overview({ tenant: name, groups }) {
     ${latest(`tenants/${name}/events`, `#tenant/${name}/history`)}`;
 }
 
-const MOST_UNATTENDED = 5;
+const MAX_TROUBLED = 5;
 
-/** Dead letters first, then queues whose messages nobody takes. Only of the first 100: each costs an operation. */
-function unattended(name, groups) {
+/** Names the first stuck queues, and the dead-letter queues that have messages. */
+function troubled(data) {
+  const { tenant: name, groups } = data;
   const dead = deadLetterQueues(groups);
-  const queues = (use(`tenants/${name}/queues?limit=100`, 10_000).data?.queues ?? [])
-    .filter((one) => one.depth > 0 && (dead.has(one.queue) || isUnattended(one)))
-    .sort((a, b) => dead.has(b.queue) - dead.has(a.queue) || b.depth - a.depth);
-  if (queues.length === 0) return nothing;
-  return html`<section class="finding warning">${queues.slice(0, MOST_UNATTENDED).map(({ queue, depth }) => html`
-    <div><a href="#tenant/${name}/queues/${queue}">${givenNames(name, queue)}</a> has
-      ${dead.has(queue) ? several(depth, "failed message") : `${several(depth, "message")} and no consumer`}.</div>`)}
+  const found = (queuesOf(data, 10_000).data?.rows ?? [])
+    .filter((one) => one.activity === "stuck" || (one.depth > 0 && dead.has(one.queue)))
+    .sort(BY_ACTIVITY);
+  if (found.length === 0) return nothing;
+  const problem = ({ queue, activity, stopped, depth, waiting = 0, unacked = 0, consumers }) => {
+    if (stopped) return "has stopped after an error";
+    if (activity !== "stuck" && dead.has(queue)) return `has ${several(depth, "failed message")}`;
+    return `is stuck with ${several(waiting + unacked, "message")}${consumers === 0 ? " and no consumer" : ""}`;
+  };
+  return html`<section class="finding warning">${found.slice(0, MAX_TROUBLED).map((row) => html`
+    <div><a href="#tenant/${name}/queues/${row.queue}">${givenAddress(row)}</a> ${problem(row)}.</div>`)}
+    ${found.length > MAX_TROUBLED
+      ? html`<div><a href="#tenant/${name}/queues">${several(found.length - MAX_TROUBLED, "more queue")}</a></div>`
+      : nothing}
   </section>`;
 }

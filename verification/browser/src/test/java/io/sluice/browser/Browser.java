@@ -274,6 +274,34 @@ final class Browser implements BeforeEachCallback {
         new Actions(driver).sendKeys(keys).perform();
     }
 
+    /** Moves the pointer onto the first element that matches. */
+    void point(String selector) {
+        new Actions(driver).moveToElement(first(selector)).perform();
+    }
+
+    /** Returns the texts of all elements that match, at one moment. */
+    List<String> texts(String selector) {
+        String script = "return [...document.querySelectorAll(arguments[0])].map(one => one.innerText.trim())";
+        return ((List<?>) driver.executeScript(script, selector))
+                .stream().map(String::valueOf).toList();
+    }
+
+    /** Waits until the first elements that match have these texts. */
+    void seesFirst(String selector, String... texts) {
+        waiting(selector + " begin with " + List.of(texts))
+                .until(any ->
+                        texts(selector).stream().limit(texts.length).toList().equals(List.of(texts)));
+    }
+
+    /** Sets the clock of the open page ahead. */
+    void advanceClock(Duration by) {
+        driver.executeScript("const now = Date.now, ms = arguments[0]; Date.now = () => now() + ms", by.toMillis());
+    }
+
+    String address() {
+        return String.valueOf(driver.getCurrentUrl());
+    }
+
     /** The text of what has the focus. */
     String focused() {
         return driver.switchTo().activeElement().getText();

@@ -66,7 +66,7 @@ class ConsoleIT {
         browser.click("Send");
         browser.sees("Confirmed in orders/created");
         browser.click("I have the API key");
-        browser.sees("orders/created has 1 message and no consumer");
+        browser.sees("orders/created is stuck with 1 message and no consumer");
         browser.go("now");
         browser.sees("Log share");
         assertThat(node.admin("GET", "/v1/now", "")).contains("logShare");
@@ -361,7 +361,7 @@ class ConsoleIT {
         KafkaCommit.send(cluster.node(0), shop, "x".repeat(200), "orders", 5);
         signIn(cluster.node(0), shop.name(), shop.key());
         browser.click("Consumer groups");
-        browser.sees(id + " orders none 3 0");
+        browser.sees(id + " busy orders none 3 0");
         browser.fitsAPhone("consumer-groups");
         browser.click(id);
         browser.sees("orders 0 2 5 3 0");

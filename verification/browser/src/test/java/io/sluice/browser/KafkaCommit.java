@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.local.LocalNode;
 import io.sluice.testkit.Tenant;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -15,7 +16,7 @@ import java.net.URI;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Commits one offset over Kafka's protocol, which makes a consumer group, or leaves a transaction uncommitted. */
+/** Uses Kafka's protocol to commit one offset, to join a consumer group, or to leave a transaction uncommitted. */
 final class KafkaCommit {
     private KafkaCommit() {}
 
@@ -30,6 +31,39 @@ final class KafkaCommit {
             commit.writeUTF(topic);
             commit.buffer().writeInt(1).writeInt(0).writeLong(offset).writeShort(0); // one partition, no metadata
             assertThat(exchange(socket, commit)).as("the error code").endsWith(0, 0);
+        }
+    }
+
+    /** Joins an empty classic group for ten minutes, with the partitions 0 and 2. Texts must be ASCII. */
+    static void join(LocalNode node, Tenant tenant, String group, String instanceId, String topic) throws IOException {
+        URI address = URI.create("tcp://" + node.address("kafka"));
+        try (Socket socket = new Socket(address.getHost(), address.getPort())) {
+            logIn(socket, tenant);
+            ByteBufOutputStream join = request(11, 5);
+            join.writeUTF(group);
+            join.buffer().writeInt(600_000).writeInt(600_000).writeShort(0); // the timeouts, no member id
+            join.writeUTF(instanceId);
+            join.writeUTF("consumer");
+            join.writeInt(1);
+            join.writeUTF("range");
+            join.writeInt(0);
+            DataInputStream joined = new DataInputStream(new ByteArrayInputStream(exchange(socket, join)));
+            joined.skipNBytes(10); // correlation id, throttle time, error code
+            int generation = joined.readInt();
+            assertThat(joined.readUTF()).isEqualTo("range");
+            String memberId = joined.readUTF();
+
+            ByteBufOutputStream sync = request(14, 3);
+            sync.writeUTF(group);
+            sync.writeInt(generation);
+            sync.writeUTF(memberId);
+            sync.writeUTF(instanceId);
+            sync.writeInt(1);
+            sync.writeUTF(memberId);
+            sync.buffer().writeInt(24 + topic.length()).writeShort(0).writeInt(1); // size, version, one topic
+            sync.writeUTF(topic);
+            sync.buffer().writeInt(2).writeInt(0).writeInt(2).writeInt(-1); // two partitions, no user data
+            exchange(socket, sync);
         }
     }
 
