@@ -87,7 +87,7 @@ class SelfServiceIT {
     void aQueueIsFoundByItsClientsNameAndSearchedToItsEnd() throws Exception {
         publish(600);
         signIn(shop.key());
-        browser.sees(ALIAS + " has 600 messages");
+        browser.sees(ALIAS + " is stuck with 600 messages");
         browser.go("tenant/" + shop.name() + "/queues?find=y@h");
         browser.sees("Take a message");
         browser.click("amqp/" + ALIAS);
