@@ -50,7 +50,9 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         /** The target queue of an outbox takes no messages; counts attempts. */
         FORWARDING_STALLED,
         /** A limit that is only observed was exceeded; counts seconds. */
-        LIMIT_OBSERVED;
+        LIMIT_OBSERVED,
+        /** A consumer does not ack its oldest message; counts the checks that found it so. */
+        CONSUMER_HUNG;
 
         /** As it appears in answers. */
         public String label() {

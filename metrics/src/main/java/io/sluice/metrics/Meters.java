@@ -60,7 +60,7 @@ public interface Meters {
 
     /**
      * Like {@link Meters}, every series tagged with one tenant. A counter or timer is exposed from its first count on:
-     * what never happened has no series. Only acks, dead letters and drops are exposed at 0, for alarms.
+     * what never happened has no series. Only a few counters that alerts need are exposed at 0.
      */
     interface TenantMeters {
         Counter counter(String name, String description, String... tags);

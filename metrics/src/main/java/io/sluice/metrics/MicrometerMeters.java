@@ -32,8 +32,13 @@ public final class MicrometerMeters implements Meters, AutoCloseable {
 
     private static final String NODE = "";
     /** Alarms need the first count of these. They start at 0, since Prometheus sees no increase in a first value. */
-    private static final Set<String> ALARMED =
-            Set.of("sluice_acked", "sluice_dead_lettered", "sluice_dropped", "sluice_refused", "sluice_throttled_ms");
+    private static final Set<String> ALARMED = Set.of(
+            "sluice_acked",
+            "sluice_redelivered",
+            "sluice_dead_lettered",
+            "sluice_dropped",
+            "sluice_refused",
+            "sluice_throttled_ms");
 
     private final PrometheusMeterRegistry registry;
     private final DurationSummaries summaries;

@@ -6561,6 +6561,7 @@ components:
         - limit-observed
         - quota-used-up
         - messages-dropped
+        - consumer-hung
         - dead-letters-refused
         - forwarding-stalled
         - group-quarantined
@@ -7556,6 +7557,7 @@ components:
             - tenant-waits
             - tenant-held-back
             - backlog-grows
+            - consumer-hung
             - expiry-held
             - zone-risk
             - fine

@@ -26,6 +26,7 @@ function remedies({ kind, tenant, cause }) {
       [`#tenant/${tenant}/limits`, `Limits of ${tenant}`], [`#tenant/${tenant}/queues`, "Its queues"],
     ],
     "backlog-grows": [[`#tenant/${tenant}/queues?sort=waiting`, `Backlogs of ${tenant}`]],
+    "consumer-hung": [[`#tenant/${tenant}/queues`, `Queues of ${tenant}`]],
     "node-silent": [["#cluster", "Cluster"]],
     "node-unhealthy": [["#cluster", "Cluster"]],
     "shard-without-leader": [["#cluster", "Cluster"]],

@@ -13,11 +13,14 @@ import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscription;
+import io.sluice.queuegroups.machine.subscription.OldestUnacked;
+import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +117,12 @@ public final class BacklogQueries {
                 stats.consumers(),
                 stats.unacked(),
                 stats.consumed(),
-                topic.paused() || stats.paused() || absentSession);
+                topic.paused() || stats.paused() || absentSession,
+                topic.paused() || stats.paused(),
+                topic.ackTimeoutMs(),
+                subscription.isDormant()
+                        ? List.of()
+                        : subscription.subscription().oldestUnacked());
     }
 
     /**
@@ -159,7 +167,26 @@ public final class BacklogQueries {
         }
         boolean parked = isPausedOrHasSubscriptions(queue)
                 || (lacksConsumer(stats) && needsNoConsumer(queue.definition(), stats));
-        return new ConsumerBacklog(null, stats.ready(), stats.consumers(), stats.unacked(), stats.consumed(), parked);
+        return new ConsumerBacklog(
+                null,
+                stats.ready(),
+                stats.consumers(),
+                stats.unacked(),
+                stats.consumed(),
+                parked,
+                queue.definition().paused() && named(queue, "", 1).isEmpty(),
+                queue.definition().ackTimeoutMs(),
+                oldestUnackedWithoutName(queue));
+    }
+
+    private static List<OldestUnacked> oldestUnackedWithoutName(Queue queue) {
+        NamedSubscriptions named = queue.namedSubscriptions();
+        Stream<Subscription> unnamed = named == null
+                ? queue.subscriptions().stream()
+                : named.topicSubscriptions().active().stream()
+                        .filter(each -> each.subscriptionName().isEmpty())
+                        .map(TopicSubscription::subscription);
+        return unnamed.flatMap(each -> each.oldestUnacked().stream()).toList();
     }
 
     /**

@@ -97,6 +97,12 @@ public final class QueueQueries {
         return queue == null ? Collections.emptyMap() : queue.totals().takeDeadLetters();
     }
 
+    /** Returns the number of publishes that found the queue full since the last call. */
+    public long takeFullRejections(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue == null ? 0 : queue.totals().takeFullRejections();
+    }
+
     /**
      * Returns the client's original name for the queue if it had to be mapped to a valid name; otherwise an empty
      * string.

@@ -210,6 +210,121 @@ final class StuckQueuesTest {
         assertThat(meters.series("sluice_stuck_left_out", 50)).containsExactly(Map.entry("tenant acme", 70.0));
     }
 
+    private int subscribe(long queueId, int prefetch, SubscriptionSpec spec) {
+        return Harness.only(h.apply(h.subscribe(++sender, queueId, prefetch, spec)), ShardEvent.Subscribed.class)
+                .get(0)
+                .epoch();
+    }
+
+    private void pass(long ms) {
+        walk();
+        h.tick(ms);
+    }
+
+    @Test
+    void aConsumerThatAcksNothingIsHungInEveryQueueType() {
+        queue(10, Map.of());
+        queue(11, Map.of("form", "topic", "subscriptions", Map.of("a", "#")));
+        queue(12, Map.of("form", "stream", "subscriptions", Map.of("a", "#")));
+        queue(13, Map.of("form", "topic"));
+        LongStream.of(10, 13).forEach(id -> subscribe(id, 100, SubscriptionSpec.NONE));
+        LongStream.of(11, 12).forEach(id -> subscribe(id, 100, new SubscriptionSpec("a", "", true)));
+        publish(5, 10, 11, 12, 13);
+        pass(59_000);
+        assertThat(having("stuck", 50)).isEmpty();
+
+        pass(1_000);
+        assertThat(having("stuck", 50)).containsExactlyInAnyOrder("q10", "q11 a", "q12 a", "q13");
+        assertThat(meters.series("sluice_subscription_hung_seconds", 50).values())
+                .containsExactly(60.0, 60.0);
+        node.publish((shard, uses) -> {});
+        assertThat(meters.gauge("acme/sluice_hung_queues")).isEqualTo(4);
+    }
+
+    @Test
+    void oneHungConsumerAmongWorkingOnesIsFoundAndASlowOneIsNot() {
+        queue(10, Map.of());
+        queue(11, Map.of());
+        subscribe(10, 1, SubscriptionSpec.NONE);
+        int working = subscribe(10, 100, SubscriptionSpec.NONE);
+        int slow = subscribe(11, 100, SubscriptionSpec.NONE);
+        publish(10, 10, 11);
+        for (int tag = 1; tag <= 4; tag++) {
+            pass(40_000);
+            h.apply(h.settle(sender - 1, working, tag, Harness.ack(tag, tag)));
+            h.apply(h.settle(sender, slow, tag, Harness.ack(tag, tag)));
+        }
+
+        assertThat(having("stuck", 50)).containsExactly("q10");
+    }
+
+    @Test
+    void anAckTimeoutAllowsLongJobsUntilItEndsWithoutAnAck() {
+        queue(10, Map.of("ackTimeoutMs", 3_600_000L));
+        int consumer = subscribe(10, 1, SubscriptionSpec.NONE);
+        publish(1, 10);
+        pass(3_599_000);
+        assertThat(having("stuck", 50)).isEmpty();
+
+        h.apply(h.settle(sender, consumer, 1, Harness.requeue(1, 1, 0)));
+        assertThat(having("hung_seconds", 50)).containsExactly("q10");
+
+        h.apply(h.settle(sender, consumer, 2, Harness.ack(2, 2)));
+        assertThat(having("stuck", 50)).isEmpty();
+    }
+
+    @Test
+    void aLeaseAllowsLongJobsUntilItExpires() {
+        queue(10, Map.of());
+        publish(2, 10);
+        for (long id = 1; id <= 2; id++) {
+            var request = new ReceiveCommand.Request(id, 10, "", 1, 1 << 20, 0, (int) id * 600_000);
+            h.apply(new ReceiveCommand(List.of(request)).from(TENANT, GROUP, ORIGIN, 9));
+        }
+        pass(599_000);
+        assertThat(having("stuck", 50)).isEmpty();
+
+        pass(2_000);
+        assertThat(having("hung_seconds", 50)).containsExactly("q10");
+    }
+
+    @Test
+    void pausesDropsAndRejectionsNameTheirQueue() {
+        queue(10, Map.of("paused", true));
+        queue(11, Map.of("maxMessages", 1L, "overflow", "drop-oldest"));
+        queue(12, Map.of("maxMessages", 1L));
+        queue(13, Map.of("form", "topic", "paused", true, "subscriptions", Map.of("a", "#")));
+        publish(1, 10, 11, 12, 13);
+        walk();
+        publish(1, 11, 12);
+
+        assertThat(having("paused", 50)).containsExactly("q10", "q13 a");
+        assertThat(ofQueues("new_drops")).containsExactly("q11");
+        assertThat(ofQueues("new_rejections")).containsExactly("q12");
+        h.nowMs += 301_000;
+        walk();
+        assertThat(ofQueues("new_drops")).isEmpty();
+    }
+
+    private List<String> ofQueues(String sign) {
+        return meters.series("sluice_queue_" + sign, 50).entrySet().stream()
+                .filter(series -> series.getValue() > 0)
+                .map(series -> series.getKey().replaceFirst("^.*?/", ""))
+                .toList();
+    }
+
+    @Test
+    void messagesForWhichAnExchangeHasNoQueueCountAsDropped() {
+        RoutedGroup group = new RoutedGroup().raised();
+        h = group.home();
+        walk();
+
+        group.publish("amq.direct", Harness.plain(1, 3));
+        walk();
+
+        assertThat(meters.count("acme/sluice_dropped_total/unrouted")).isEqualTo(3);
+    }
+
     @Test
     void messagesThatAreMeantToWaitAreNotStuck() {
         queue(10, Map.of());

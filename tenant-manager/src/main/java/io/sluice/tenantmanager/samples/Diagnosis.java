@@ -52,6 +52,7 @@ final class Diagnosis {
                         this::refused,
                         this::waits,
                         this::heldBack,
+                        this::consumerHung,
                         this::expiryHeld)
                 .map(Supplier::get)
                 .flatMap(Optional::stream)
@@ -66,6 +67,7 @@ final class Diagnosis {
                 .or(this::refused)
                 .or(this::heldBack)
                 .or(this::heldByRule)
+                .or(this::consumerHung)
                 .or(this::expiryHeld)
                 .orElseGet(() ->
                         Finding.of(Kind.FINE, name + " is not throttled", "The tenant is within all its limits."));
@@ -216,6 +218,18 @@ final class Diagnosis {
                         Kind.TENANT_HELD_BACK,
                         "A queue group, queue or API key of " + tenant.tenant() + " is at its limit",
                         "The tenant's events and limit rules show which limit is reached.",
+                        tenant.tenant(),
+                        "",
+                        ""));
+    }
+
+    private Optional<Finding> consumerHung() {
+        return max(tenant -> tenant.get(Figure.HUNG_QUEUES))
+                .map(tenant -> new Finding(
+                        Kind.CONSUMER_HUNG,
+                        "A consumer of " + tenant.tenant() + " does not ack its messages",
+                        "The tenant's events name the queue. Restart the consumer if it hangs. If jobs take over a"
+                                + " minute, set the queue's ackTimeoutMs above the longest job.",
                         tenant.tenant(),
                         "",
                         ""));

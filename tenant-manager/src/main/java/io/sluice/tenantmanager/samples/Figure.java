@@ -36,7 +36,8 @@ enum Figure {
     QUARANTINED_GROUPS(Kind.LEVEL, "sluice_quarantined_groups"),
     HELD_BY_RULES(Kind.EVENTS, "sluice_limit_enforced_total"),
     BACKLOG(Kind.LEVEL, "sluice_backlog"),
-    EXPIRY_HOLDS(Kind.LEVEL, "sluice_expiry_holds");
+    EXPIRY_HOLDS(Kind.LEVEL, "sluice_expiry_holds"),
+    HUNG_QUEUES(Kind.LEVEL, "sluice_hung_queues");
 
     static final int COUNT = values().length;
 

@@ -22,6 +22,7 @@ public record Finding(Kind kind, String title, String detail, String tenant, Str
         TENANT_WAITS("tenant-waits", Severity.WARNING),
         TENANT_HELD_BACK("tenant-held-back", Severity.WARNING),
         BACKLOG_GROWS("backlog-grows", Severity.WARNING),
+        CONSUMER_HUNG("consumer-hung", Severity.WARNING),
         EXPIRY_HELD("expiry-held", Severity.WARNING),
         ZONE_RISK("zone-risk", Severity.WARNING),
         FINE("fine", Severity.FINE);

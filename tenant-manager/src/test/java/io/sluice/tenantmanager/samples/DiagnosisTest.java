@@ -36,6 +36,8 @@ class DiagnosisTest {
         assertThat(kind(List.of(UP), List.of(LED), List.of(HELD, WAITS, FLOODS)))
                 .isEqualTo(Kind.TENANT_WAITS);
         assertThat(kind(List.of(UP), List.of(LED), List.of(HELD, FLOODS))).isEqualTo(Kind.TENANT_HELD_BACK);
+        TenantSample hung = tenant("hung", Map.of(Figure.HUNG_QUEUES, 1.0));
+        assertThat(kind(List.of(UP), List.of(LED), List.of(FLOODS, hung))).isEqualTo(Kind.CONSUMER_HUNG);
         TenantSample restored = tenant("restored", Map.of(Figure.EXPIRY_HOLDS, 1.0));
         assertThat(kind(List.of(UP), List.of(LED), List.of(FLOODS, restored))).isEqualTo(Kind.EXPIRY_HELD);
         assertThat(kind(List.of(UP), List.of(LED), List.of(FLOODS))).isEqualTo(Kind.FINE);

@@ -127,6 +127,7 @@ class CrossShardTransactionIT {
         Eventually.holds(
                 () -> node.local().admin("GET", billing.path("events"), "").contains("forwarding-stalled"),
                 () -> "no event names the full queue");
+        assertThat(node.local().admin("GET", "/metrics", "")).contains("sluice_forwarding_stalls_total{");
         assertBilled(2);
     }
 

@@ -49,6 +49,9 @@ public final class QueueTotals {
      */
     private @Nullable Map<String, Long> unreportedDeadLetters;
 
+    /** The publishes that found the queue full since {@link #takeFullRejections}. Not replicated state. */
+    private long unreportedFullCount;
+
     private QueueDefinition definition;
     private long messages;
     private long bytes;
@@ -359,6 +362,17 @@ public final class QueueTotals {
                     count,
                     Long::sum);
         }
+    }
+
+    public void countFullRejection() {
+        unreportedFullCount++;
+    }
+
+    /** Returns the number of publishes that found the queue full since the last call. */
+    public long takeFullRejections() {
+        long taken = unreportedFullCount;
+        unreportedFullCount = 0;
+        return taken;
     }
 
     /** Returns the number of dead letters that each subscription of a topic has produced since the last call. */

@@ -17,6 +17,9 @@ public final class ExchangeTraffic {
 
     private final TreeMap<String, Windows> byExchange = new TreeMap<>();
 
+    /** The messages that were confirmed without a route since {@link #takeDropped}. */
+    private long droppedCount;
+
     /** What an exchange did with a message. */
     enum Outcome {
         ROUTED,
@@ -67,6 +70,18 @@ public final class ExchangeTraffic {
             windows.present.unroutable += pass.outcome == Outcome.UNROUTABLE ? messages : 0;
             arrives = true;
         }
+    }
+
+    /** Counts messages that are not mandatory, and that reached no queue. */
+    public void countDropped(int messages) {
+        droppedCount += messages;
+    }
+
+    /** Returns the number of messages that were dropped since the last call. */
+    public long takeDropped() {
+        long taken = droppedCount;
+        droppedCount = 0;
+        return taken;
     }
 
     void removeExchange(String exchange) {

@@ -56,6 +56,12 @@ public final class GroupQueries {
         return group == null ? 0 : group.quarantinedIndex();
     }
 
+    /** Returns the number of messages that the group's exchanges have dropped without a route since the last call. */
+    public long takeUnrouted(long groupId) {
+        GroupMachine group = groups.find(groupId);
+        return group == null ? 0 : group.queues().exchanges().traffic().takeDropped();
+    }
+
     /**
      * Returns the exception that quarantined the group, for logging. Returns null if there was none, or if this replica
      * restored the quarantined group from a snapshot.

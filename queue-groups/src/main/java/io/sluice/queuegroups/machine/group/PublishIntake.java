@@ -107,6 +107,7 @@ record PublishIntake(GroupContext context, Queues queues) {
                 outcomes.confirm(1);
             } else if (queue.definition().isState()) {
                 // A full state queue may still accept updates of other message keys, so the loop continues.
+                queue.countFullRejection();
                 outcomes.rejectNext(ErrorCode.QUOTA_EXCEEDED, fullMessage(queue.definition()));
             } else {
                 rejectAsFull(queue, singles.size() - i, 1, outcomes);
@@ -138,6 +139,7 @@ record PublishIntake(GroupContext context, Queues queues) {
             if (refusedCount > 0 && each.partition() == 0) {
                 rejectAsFull(queue, refusedCount, 1, outcomes);
             } else if (refusedCount > 0) {
+                queue.countFullRejection();
                 outcomes.reject(
                         refusedCount, ErrorCode.QUOTA_EXCEEDED, PartitionOutboxes.fullMessage(queue, each.partition()));
             }
@@ -153,6 +155,7 @@ record PublishIntake(GroupContext context, Queues queues) {
      */
     void rejectAsFull(Queue queue, int count, long neededIds, PublishOutcomes outcomes) {
         if (queues.deduplication().tryFreeIdCapacity(queue, neededIds)) {
+            queue.countFullRejection();
             outcomes.reject(count, ErrorCode.QUOTA_EXCEEDED, fullMessage(queue.definition()));
         } else {
             outcomes.reject(

@@ -137,9 +137,10 @@ final class RoutingCommands {
         outcomes.finish();
     }
 
-    private static void recordOutcome(RoutedMessages.BatchOutcome batch, Routing routing, PublishOutcomes outcomes) {
+    private void recordOutcome(RoutedMessages.BatchOutcome batch, Routing routing, PublishOutcomes outcomes) {
         RoutingRefusal refusal = batch.refusal();
         if (refusal == null || batch.isUnrouted() && !routing.mandatory()) {
+            queues.exchanges().traffic().countDropped(refusal == null ? 0 : batch.count());
             outcomes.confirm(batch.count());
             return;
         }
@@ -163,6 +164,7 @@ final class RoutingCommands {
             BiConsumer<Queue, List<NewRun>> planned,
             Consumer<ShardEvent> returned) {
         RoutingBudget budget = new RoutingBudget(context, true);
+        int droppedCount = 0;
         RoutedMessages messages = new RoutedMessages(context, queues, scanner, command.entry(), budget);
         RoutingRefusal refusal = null;
         int done = 0;
@@ -176,6 +178,8 @@ final class RoutingCommands {
                 if (batch.isUnrouted() && routing.mandatory()) {
                     returned.accept(
                             new ShardEvent.Returned(command.sender(), publish.firstSequence(), done, batch.count()));
+                } else if (batch.isUnrouted()) {
+                    droppedCount += batch.count();
                 }
                 done += batch.count();
             }
@@ -187,6 +191,7 @@ final class RoutingCommands {
             outcomes.reject(1, refusal.code(), refusal.message());
         } else {
             messages.countTraffic();
+            queues.exchanges().traffic().countDropped(droppedCount);
         }
         return refusal == null;
     }

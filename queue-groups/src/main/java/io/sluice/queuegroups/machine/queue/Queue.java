@@ -52,6 +52,12 @@ public interface Queue {
     /** Marks the queue as changed in the shard's {@code ChangeTracker}, so that its statistics are read again. */
     void markChanged();
 
+    /** Records for the statistics that a publish was rejected because the queue is full. */
+    default void countFullRejection() {
+        totals().countFullRejection();
+        markChanged();
+    }
+
     /** Returns the subscriptions, except the dormant ones of a topic, stream or state queue. */
     Collection<Subscription> subscriptions();
 

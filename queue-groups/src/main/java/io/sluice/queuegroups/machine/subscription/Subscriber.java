@@ -56,6 +56,9 @@ public final class Subscriber {
     private long settledFrames;
     private long unackedMessages;
     private long unackedBytes;
+    /** How often the subscriber has acked or discarded. It may wrap around, and is not replicated state. */
+    private int finishCount;
+
     private boolean resumable = true;
     private boolean part;
 
@@ -441,6 +444,18 @@ public final class Subscriber {
     public long oldestPublishedMs() {
         Lease first = leases.first();
         return first == null ? Run.NEVER : first.run().publishedMs();
+    }
+
+    void countFinish() {
+        finishCount++;
+    }
+
+    /** Returns null if the subscriber is detached, or has no unacked message. */
+    public @Nullable OldestUnacked oldestUnacked() {
+        Lease first = attached() ? leases.first() : null;
+        return first == null
+                ? null
+                : new OldestUnacked(subscriptionId, client, first.endMs() != Run.NEVER, first.firstTag(), finishCount);
     }
 
     public long unackedMessages() {

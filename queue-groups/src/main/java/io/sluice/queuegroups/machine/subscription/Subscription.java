@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -134,6 +135,16 @@ public final class Subscription {
             all.add(pulls.holder());
         }
         return all;
+    }
+
+    /** Returns the oldest unacked message of each attached consumer that has one, and that of the pull receives. */
+    public List<OldestUnacked> oldestUnacked() {
+        return unacked() == 0
+                ? List.of()
+                : leaseHolders().stream()
+                        .map(Subscriber::oldestUnacked)
+                        .filter(Objects::nonNull)
+                        .toList();
     }
 
     /** Returns the state of the pull receives, or null if the subscription never had one. */
@@ -252,6 +263,9 @@ public final class Subscription {
         long count = consumers.settle(subscriber, settlement);
         if (settlement.outcome() == Outcome.ACK) {
             context.shard().usage().countAcked(context, totals.definition(), count);
+        }
+        if (count > 0 && (settlement.outcome() == Outcome.ACK || settlement.outcome() == Outcome.DISCARD)) {
+            subscriber.countFinish();
         }
         return count;
     }

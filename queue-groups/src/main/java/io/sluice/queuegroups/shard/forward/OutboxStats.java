@@ -28,6 +28,7 @@ public final class OutboxStats {
 
     private final Map<OutboxId, Depth> outboxes = new ConcurrentHashMap<>();
     private final TenantLookup tenants;
+    private final Meters meters;
     private final Events events;
     private final LongSupplier nowMs;
 
@@ -36,6 +37,7 @@ public final class OutboxStats {
     /** @param nowMs the shard's time */
     public OutboxStats(int shard, Meters meters, TenantLookup tenants, LongSupplier nowMs) {
         this.tenants = tenants;
+        this.meters = meters;
         this.events = meters.events();
         this.nowMs = nowMs;
         String number = Integer.toString(shard);
@@ -67,6 +69,11 @@ public final class OutboxStats {
             return;
         }
         String tenant = tenants.name(id.tenantId());
+        if (!tenant.isEmpty()) {
+            meters.tenant(tenant)
+                    .counter("sluice_forwarding_stalls_total", "Attempts to forward that the target did not accept")
+                    .add(1);
+        }
         String text = describe(head, queue);
         if (events.happened(Event.Kind.FORWARDING_STALLED, tenant, queue, text, 1)) {
             LOG.info("tenant {}: {}", tenant, text);

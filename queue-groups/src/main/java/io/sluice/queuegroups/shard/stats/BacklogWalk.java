@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.BacklogQueries;
 import io.sluice.queuegroups.machine.ConsumerBacklog;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.shard.stats.StuckItem.Incidents;
 import io.sluice.queuegroups.shard.stats.StuckItem.Key;
 import io.sluice.queuegroups.shard.stats.StuckItem.Signs;
 import it.unimi.dsi.fastutil.longs.Long2LongMap;
@@ -17,8 +18,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the stuck queues and subscriptions of one shard. It visits only queues that hold messages or have new dead
- * letters, in short steps. Times are those of the cluster's clock.
+ * Finds the stuck queues and subscriptions of one shard. It visits only queues that hold messages or have recent
+ * incidents, in short steps. Times are those of the cluster's clock.
  *
  * <p><em>Confined to:</em> the reader of the machine.
  */
@@ -34,6 +35,7 @@ final class BacklogWalk {
     private static final int MIN_MARKS_OF_A_TENANT = 10;
     private static final int DEFINITIONS_PER_UNIT = 10;
     private static final int MAX_EPISODES_OF_A_QUEUE = 100;
+    private static final int MAX_HUNG_EVENTS_OF_A_TENANT = 5;
     private static final long OLD_MS = 60_000;
     private static final long PROGRESS_MS = 60_000;
     private static final long EPISODE_MS = 5 * 60_000;
@@ -45,11 +47,18 @@ final class BacklogWalk {
     /** By queue, then by subscription. */
     private final Map<Long, Map<String, Episode>> episodes = new HashMap<>();
 
+    /** By queue: its drops and rejections, which end apart from its dead letters. */
+    private final Map<Long, Losses> losses = new HashMap<>();
+
+    private final HungConsumers hung;
     private Map<Key, Mark> marks = new HashMap<>();
     private @Nullable Round round;
 
     /** Dead letters that came less than {@link #EPISODE_MS} apart. */
     private record Episode(long count, long lastMs) {}
+
+    /** Drops and rejections that came less than {@link #EPISODE_MS} apart. */
+    private record Losses(Incidents counts, long lastMs) {}
 
     /** What an earlier walk saw of a backlog. @param progressMs when a pull receiver last finished a message */
     private record Mark(long tenantId, long consumed, boolean consumers, long progressMs, long seenMs) {}
@@ -57,11 +66,12 @@ final class BacklogWalk {
     BacklogWalk(int shard, NodeStats node) {
         this.shard = shard;
         this.node = node;
+        this.hung = new HungConsumers(() -> MAX_MARKS / node.stuck().shardCount());
     }
 
     /** A queue changed. */
     void note(long groupId, long queueId, boolean holdsMessages) {
-        if (holdsMessages || episodes.containsKey(queueId)) {
+        if (holdsMessages || episodes.containsKey(queueId) || losses.containsKey(queueId)) {
             holding.put(queueId, groupId);
         } else {
             holding.remove(queueId);
@@ -78,9 +88,21 @@ final class BacklogWalk {
                 (earlier, later) -> new Episode(earlier.count + later.count, later.lastMs));
     }
 
+    /** Records that a queue dropped messages, or rejected publishes as full. Comes before {@link #note}. */
+    void lost(long queueId, long dropCount, long rejectionCount, long nowMs) {
+        if (dropCount + rejectionCount > 0) {
+            losses.merge(
+                    queueId,
+                    new Losses(new Incidents(0, dropCount, rejectionCount), nowMs),
+                    (earlier, later) -> new Losses(earlier.counts.plus(later.counts), later.lastMs));
+        }
+    }
+
     /** Drops what only a leader knows. */
     void following() {
         episodes.clear();
+        losses.clear();
+        hung.clear();
         marks = new HashMap<>();
         round = null;
     }
@@ -133,6 +155,7 @@ final class BacklogWalk {
         private final Shortlist subscriptions = node.stuck().subscriptionShortlist(leftOut);
         private final LongSet stuckIds = new LongOpenHashSet();
         private final LongSet unattendedIds = new LongOpenHashSet();
+        private final Map<Long, Long> hungCounts = new HashMap<>();
         private final Allowance marked = new Allowance();
         private Long2LongMap.@Nullable Entry at = firstFrom(Long.MIN_VALUE);
         private @Nullable Visit visit;
@@ -140,6 +163,8 @@ final class BacklogWalk {
         private String after = "";
         /** Of the visited queue, the dead letters that its subscriptions account for. */
         private long explained;
+        /** The consumers that were compared since the step's budget was last charged. */
+        private int comparedCount;
 
         /** @return whether another step is needed */
         boolean step(ShardMachine machine, long nowMs) {
@@ -157,10 +182,12 @@ final class BacklogWalk {
                     left -= page.size();
                     if (left == 0 || !group.readRoutesFor(queueId, visit.stats, left * DEFINITIONS_PER_UNIT)) {
                         group.takeScannedCount();
+                        comparedCount = 0;
                         return true;
                     }
                     judgeQueue(visit, group.ofQueue(queueId, visit.stats), nowMs);
-                    left -= group.takeScannedCount() / DEFINITIONS_PER_UNIT;
+                    left -= (group.takeScannedCount() + comparedCount) / DEFINITIONS_PER_UNIT;
+                    comparedCount = 0;
                 }
                 left--;
                 visit = null;
@@ -177,6 +204,8 @@ final class BacklogWalk {
                 ofQueue.values().removeIf(episode -> nowMs - episode.lastMs > EPISODE_MS);
                 return stats == null || ofQueue.isEmpty() ? null : ofQueue;
             });
+            losses.computeIfPresent(
+                    queueId, (any, recent) -> stats == null || nowMs - recent.lastMs > EPISODE_MS ? null : recent);
             if (stats == null) {
                 holding.remove(queueId);
                 return null;
@@ -200,7 +229,7 @@ final class BacklogWalk {
                     topic,
                     backlog,
                     stats == null ? null : stats.agedBy(Math.max(0, nowMs - machineMs)),
-                    deadLetters,
+                    new Incidents(deadLetters, 0, 0),
                     nowMs);
         }
 
@@ -211,7 +240,9 @@ final class BacklogWalk {
                 deadLetters += episode.count;
             }
             if (backlog != null) {
-                judge(queue, backlog, null, Math.max(0, deadLetters), nowMs);
+                Losses lost = losses.get(queue.queueId);
+                Incidents recent = new Incidents(Math.max(0, deadLetters), 0, 0);
+                judge(queue, backlog, null, lost == null ? recent : recent.plus(lost.counts), nowMs);
             }
         }
 
@@ -219,7 +250,7 @@ final class BacklogWalk {
                 Visit queue,
                 ConsumerBacklog backlog,
                 @Nullable SubscriptionStats subscription,
-                long deadLetters,
+                Incidents recent,
                 long nowMs) {
             Key key = new Key(queue.queueId, backlog.name());
             long tenantId = queue.tenantId;
@@ -235,19 +266,29 @@ final class BacklogWalk {
                 old = (subscription == null ? queue.stats.oldestAgeMs() : subscription.oldestAgeMs()) >= OLD_MS
                         && !keepsUp;
             }
-            if (!unattended && !old && deadLetters == 0) {
+            comparedCount += backlog.oldestUnacked().size();
+            long hungMs = backlog.paused() ? 0 : hung.hungMs(tenantId, queue.queueId, backlog, nowMs);
+            boolean paused = backlog.paused() && backlog.ready() > 0;
+            Signs signs = new Signs(unattended || old || hungMs > 0, unattended, hungMs, paused, recent);
+            if (!signs.equals(Signs.NONE) || (subscription == null && queue.stats.failing() > 0)) {
+                list(new StuckItem(key, tenantId, queue.place, queue.stats, subscription, signs));
+            }
+        }
+
+        private void list(StuckItem item) {
+            if (item.signs().stuck()) {
+                stuckIds.add(item.key().queueId());
+            }
+            if (item.signs().unattended()) {
+                unattendedIds.add(item.key().queueId());
+            }
+            if (!node.stuck().isWatched(item.tenantId())) {
                 return;
             }
-            if (unattended || old) {
-                stuckIds.add(queue.queueId);
-            }
-            if (unattended) {
-                unattendedIds.add(queue.queueId);
-            }
-            if (node.stuck().isWatched(tenantId)) {
-                Signs signs = new Signs(unattended || old, unattended, deadLetters);
-                (subscription == null ? queues : subscriptions)
-                        .add(new StuckItem(key, tenantId, queue.place, queue.stats, subscription, signs));
+            (item.subscription() == null ? queues : subscriptions).add(item);
+            if (item.signs().hungMs() > 0
+                    && hungCounts.merge(item.tenantId(), 1L, Long::sum) <= MAX_HUNG_EVENTS_OF_A_TENANT) {
+                node.stuck().reportHung(item);
             }
         }
 
@@ -273,7 +314,9 @@ final class BacklogWalk {
                 }
             });
             marks = newMarks;
-            return new StuckItems.Found(queues.best(), subscriptions.best(), leftOut, stuckIds, unattendedIds);
+            hung.endWalk();
+            return new StuckItems.Found(
+                    queues.best(), subscriptions.best(), leftOut, stuckIds, unattendedIds, hungCounts);
         }
     }
 }

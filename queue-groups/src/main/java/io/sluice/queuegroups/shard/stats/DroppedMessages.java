@@ -82,6 +82,15 @@ public final class DroppedMessages {
         tell(Kind.MESSAGES_DROPPED, ended.tenantId(), ended.queue(), text, ended.messages());
     }
 
+    /** Counts messages that were confirmed although their exchange had no queue for them. */
+    void unrouted(ShardMachine machine, long tenantId, long groupId, long count) {
+        String group = address(machine, groupId, 0);
+        stats.tenant(tenantId).dropped(DropReason.UNROUTED, count);
+        String text = "An exchange of queue group " + group + " has no queue for some of its messages. Check the"
+                + " bindings and the routing keys, or publish with mandatory.";
+        tell(Kind.MESSAGES_DROPPED, tenantId, group, text, count);
+    }
+
     public void timedOut(Effect.TransactionTimedOut transaction) {
         String name = transaction.name();
         String shown = CONTROLS.matcher(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))

@@ -43,7 +43,7 @@ public final class NodeStats {
         this.meters = meters;
         this.tenants = tenants;
         this.census = new TenantCensus(tenants);
-        this.stuck = new StuckItems(tenants);
+        this.stuck = new StuckItems(tenants, meters.events());
         this.traffic = new QueueTraffic(() -> System.nanoTime() / 1_000_000, stuck::queues);
         this.lags = new SubscriptionLags(stuck::subscriptions);
         stuck.show(meters);
@@ -102,7 +102,8 @@ public final class NodeStats {
         return known != null
                 ? known
                 : byTenant.computeIfAbsent(
-                        isNamed(tenantId) ? tenantId : UNKNOWN, id -> TenantShardStats.of(meters, nameOf(id)));
+                        isNamed(tenantId) ? tenantId : UNKNOWN,
+                        id -> new TenantShardStats(meters.tenant(nameOf(id)), () -> stuck.hungCount(id)));
     }
 
     private boolean isNamed(long tenantId) {

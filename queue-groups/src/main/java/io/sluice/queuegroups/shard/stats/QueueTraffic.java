@@ -47,9 +47,16 @@ public final class QueueTraffic {
             new Meters.Column("sluice_queue_oldest_age_seconds", "Age of the oldest message that waits or is unacked"),
             new Meters.Column("sluice_queue_consumed_total", "Messages that clients have finished"),
             new Meters.Column("sluice_queue_dead_lettered_total", "Messages that left as dead letters"),
-            new Meters.Column("sluice_queue_stuck", "1 while messages wait without a consumer, or for over a minute"),
+            new Meters.Column(
+                    "sluice_queue_stuck",
+                    "1 while messages wait without a consumer, or for over a minute, or a consumer hangs"),
             new Meters.Column("sluice_queue_unattended", "1 while messages wait and no client takes them"),
-            new Meters.Column("sluice_queue_new_dead_letters", "Dead letters since five minutes passed without one"));
+            new Meters.Column("sluice_queue_new_dead_letters", "Dead letters since five minutes passed without one"),
+            new Meters.Column("sluice_queue_hung_seconds", "Longest time that a hung consumer has made no progress"),
+            new Meters.Column("sluice_queue_paused", "1 while messages wait in a paused queue"),
+            new Meters.Column("sluice_queue_failing", "Messages that failed maxDeliveries times and stay"),
+            new Meters.Column("sluice_queue_new_drops", "Messages that recently expired or overflowed"),
+            new Meters.Column("sluice_queue_new_rejections", "Publishes that recently found the queue full"));
 
     private final LongSupplier steadyMs;
     private final IntFunction<List<StuckItem>> stuck;
@@ -231,6 +238,11 @@ public final class QueueTraffic {
                         (double) stats.counters().deadLettered(),
                         signs.stuck() ? 1.0 : 0.0,
                         signs.unattended() ? 1.0 : 0.0,
-                        (double) signs.deadLetters()));
+                        (double) signs.recent().deadLetters(),
+                        signs.hungMs() / MS_PER_SECOND,
+                        signs.paused() ? 1.0 : 0.0,
+                        (double) stats.failing(),
+                        (double) signs.recent().drops(),
+                        (double) signs.recent().rejections()));
     }
 }

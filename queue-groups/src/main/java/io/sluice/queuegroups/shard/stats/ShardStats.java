@@ -4,6 +4,7 @@ import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueStats;
@@ -217,7 +218,11 @@ public final class ShardStats implements ChangeVisitor {
                 groupId,
                 queueId,
                 isNews && stats != null ? dropped.count(machine(), groupId, queueId, tenantId, before, stats) : 0);
-        walk.note(groupId, queueId, stats != null && stats.ready() + level.backlog() > 0);
+        noteLosses(groupId, queueId, isNews, before, stats);
+        walk.note(
+                groupId,
+                queueId,
+                stats != null && stats.ready() + stats.unacked() + stats.failing() + level.backlog() > 0);
         if (leads && stats != null && stats.ready() > 0) {
             dropped.lookForHoldUp(machine(), tenantId, groupId, queueId);
         }
@@ -253,6 +258,20 @@ public final class ShardStats implements ChangeVisitor {
         }
         if (left > 0) {
             walk.deadLettered(queueId, "", left, machine().timeMs());
+        }
+    }
+
+    /** Every replica takes the queue's count of rejections, so that a new leader finds nothing old. */
+    private void noteLosses(
+            long groupId, long queueId, boolean isNews, @Nullable QueueStats before, @Nullable QueueStats now) {
+        long rejectionCount = machine().queues().takeFullRejections(groupId, queueId);
+        if (isNews && before != null && now != null) {
+            QueueCounters since = now.counters().since(before.counters());
+            walk.lost(
+                    queueId,
+                    Math.max(0, since.expired() + since.overflowed()),
+                    rejectionCount,
+                    machine().timeMs());
         }
     }
 
@@ -298,6 +317,10 @@ public final class ShardStats implements ChangeVisitor {
         }
         if (leads && !now.equals(before)) {
             node.changed(tenantId);
+        }
+        long unroutedCount = machine().groups().takeUnrouted(groupId);
+        if (counts && unroutedCount > 0) {
+            dropped.unrouted(machine(), tenantId, groupId, unroutedCount);
         }
         dropped.lookForQuarantine(machine(), groupId);
         if (machine().groups().tenantOf(groupId) == 0) {

@@ -5,7 +5,7 @@ import io.sluice.queuegroups.api.SubscriptionStats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue or named subscription that an alert may have to name, because it is stuck or has new dead letters. Immutable.
+ * A queue or named subscription that an alert may have to name, because its messages do not flow. Immutable.
  *
  * @param queue the queue's statistics, without the messages that a stream only retains
  * @param subscription null for a queue
@@ -24,17 +24,33 @@ record StuckItem(
     record Key(long queueId, String subscription) {}
 
     /**
-     * @param stuck whether messages wait, and it is unattended or its oldest message is a minute old
+     * @param stuck whether it has a hung consumer, or messages wait and it is unattended or its oldest message is a
+     *     minute old
      * @param unattended whether messages wait, and no client consumes or receives them
-     * @param deadLetters made since five minutes passed without one
+     * @param hungMs the longest time that a hung consumer has been without progress; 0 if no consumer is hung
+     * @param paused whether messages wait while it is paused
      */
-    record Signs(boolean stuck, boolean unattended, long deadLetters) {
-        static final Signs NONE = new Signs(false, false, 0);
+    record Signs(boolean stuck, boolean unattended, long hungMs, boolean paused, Incidents recent) {
+        static final Signs NONE = new Signs(false, false, 0, false, Incidents.NONE);
     }
 
-    /** Whether an alarm needs its series now or soon. The others are only somewhat behind. */
+    /**
+     * What happened to messages since five minutes passed without any of it.
+     *
+     * @param drops messages that expired or overflowed
+     * @param rejections publishes that found the queue full
+     */
+    record Incidents(long deadLetters, long drops, long rejections) {
+        static final Incidents NONE = new Incidents(0, 0, 0);
+
+        Incidents plus(Incidents more) {
+            return new Incidents(deadLetters + more.deadLetters, drops + more.drops, rejections + more.rejections);
+        }
+    }
+
+    /** Whether an alarm needs its series now or soon, and has no series of the whole tenant to fall back on. */
     boolean isUrgent() {
-        return signs.unattended || signs.deadLetters > 0 || oldestAgeMs() >= URGENT_AGE_MS;
+        return signs.unattended || signs.recent.deadLetters > 0 || (signs.stuck && oldestAgeMs() >= URGENT_AGE_MS);
     }
 
     long oldestAgeMs() {

@@ -1,6 +1,9 @@
 package io.sluice.queuegroups.shard.stats;
 
+import io.sluice.metrics.Event;
+import io.sluice.metrics.Events;
 import io.sluice.metrics.Meters;
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.shard.stats.StuckItem.Key;
@@ -33,6 +36,7 @@ public final class StuckItems {
     private static final int MAX_OF_A_SHARD = 1_000;
 
     private final TenantLookup tenants;
+    private final Events events;
     private final Map<Integer, Found> byShard = new ConcurrentHashMap<>();
     private final Choice queues = new Choice(Found::queues);
     private final Choice subscriptions = new Choice(Found::subscriptions);
@@ -43,15 +47,18 @@ public final class StuckItems {
      * @param leftOut by tenant, how many more urgent items there are
      * @param stuckIds all queues that are stuck, or have a subscription that is
      * @param unattendedIds the same for unattended ones
+     * @param hungCounts by tenant, how many queues and subscriptions have a hung consumer
      */
     record Found(
             List<StuckItem> queues,
             List<StuckItem> subscriptions,
             Map<Long, Long> leftOut,
             LongSet stuckIds,
-            LongSet unattendedIds) {}
+            LongSet unattendedIds,
+            Map<Long, Long> hungCounts) {}
 
-    StuckItems(TenantLookup tenants) {
+    StuckItems(TenantLookup tenants, Events events) {
+        this.events = events;
         this.tenants = tenants;
     }
 
@@ -65,6 +72,24 @@ public final class StuckItems {
 
     void following(int shard) {
         byShard.remove(shard);
+    }
+
+    /** Returns the number of the tenant's queues and subscriptions that have a hung consumer. */
+    long hungCount(long tenantId) {
+        long count = 0;
+        for (Found found : byShard.values()) {
+            count += found.hungCounts.getOrDefault(tenantId, 0L);
+        }
+        return count;
+    }
+
+    void reportHung(StuckItem item) {
+        String queue = Partitions.plain(item.place().address());
+        String subscription = item.key().subscription();
+        String text = "A consumer of " + queue + (subscription.isEmpty() ? "" : ", subscription " + subscription + ",")
+                + " has not acked its oldest message for over a minute. Restart the consumer if it hangs. If jobs take"
+                + " that long, set the queue's ackTimeoutMs above the longest job.";
+        events.happened(Event.Kind.CONSUMER_HUNG, tenants.name(item.tenantId()), queue, text, 1);
     }
 
     /** The shards that lead here and have been walked; at least 1. */

@@ -30,10 +30,14 @@ final class SubscriptionLags {
                     "sluice_subscription_oldest_age_seconds", "Age of the oldest message that it is not done with"),
             new Meters.Column("sluice_subscription_consumed_total", "Messages that it is done with and did not miss"),
             new Meters.Column(
-                    "sluice_subscription_stuck", "1 while messages wait without a consumer, or for over a minute"),
+                    "sluice_subscription_stuck",
+                    "1 while messages wait without a consumer, or for over a minute, or a consumer hangs"),
             new Meters.Column("sluice_subscription_unattended", "1 while messages wait and no client takes them"),
             new Meters.Column(
-                    "sluice_subscription_new_dead_letters", "Dead letters since five minutes passed without one"));
+                    "sluice_subscription_new_dead_letters", "Dead letters since five minutes passed without one"),
+            new Meters.Column(
+                    "sluice_subscription_hung_seconds", "Longest time that a hung consumer has made no progress"),
+            new Meters.Column("sluice_subscription_paused", "1 while messages wait for a paused subscription"));
 
     private final Map<Integer, Map<Long, Topic>> byShard = new ConcurrentHashMap<>();
     private final IntFunction<List<StuckItem>> stuck;
@@ -69,7 +73,9 @@ final class SubscriptionLags {
                             (double) stats.consumed(),
                             signs.stuck() ? 1.0 : 0.0,
                             signs.unattended() ? 1.0 : 0.0,
-                            (double) signs.deadLetters()));
+                            (double) signs.recent().deadLetters(),
+                            signs.hungMs() / 1e3,
+                            signs.paused() ? 1.0 : 0.0));
         }
     }
 

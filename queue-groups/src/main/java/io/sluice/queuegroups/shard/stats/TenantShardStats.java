@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.DoubleSupplier;
 
 /**
  * One tenant's meters over all shards of this node. The gauges of its stored data appear once the tenant first stores
@@ -16,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class TenantShardStats {
     private final TenantMeters meters;
+    private final DoubleSupplier hungCount;
     private final Counter published;
     private final Counter confirmed;
     private final Counter delivered;
@@ -42,7 +44,8 @@ public final class TenantShardStats {
     private volatile TenantTotals totals = TenantTotals.NONE;
     private boolean shown;
 
-    TenantShardStats(TenantMeters meters) {
+    TenantShardStats(TenantMeters meters, DoubleSupplier hungCount) {
+        this.hungCount = hungCount;
         this.meters = meters;
         published = meters.counter("sluice_published_total", "Messages handed to the log");
         confirmed = meters.counter("sluice_confirmed_total", "Messages on disk on a majority");
@@ -74,7 +77,7 @@ public final class TenantShardStats {
     }
 
     public static TenantShardStats of(Meters meters, String tenant) {
-        return new TenantShardStats(meters.tenant(tenant));
+        return new TenantShardStats(meters.tenant(tenant), () -> 0);
     }
 
     public void published(long count) {
@@ -188,6 +191,7 @@ public final class TenantShardStats {
                 "sluice_backlog_memory_bytes",
                 "Heap for references to waiting messages, and for ids that find repeats",
                 () -> totals.heap().backlogBytes());
+        meters.gauge("sluice_hung_queues", "Queues and subscriptions that have a hung consumer", hungCount);
         meters.gauge("sluice_consumers", "Consumers subscribed", () -> totals.consumers());
         meters.gauge("sluice_quarantined_groups", "Queue groups stopped by a bug", () -> totals.quarantinedGroups());
     }

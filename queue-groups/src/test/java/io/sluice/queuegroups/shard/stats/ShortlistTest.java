@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.shard.stats.StuckItem.Incidents;
 import io.sluice.queuegroups.shard.stats.StuckItem.Key;
 import io.sluice.queuegroups.shard.stats.StuckItem.Signs;
 import java.util.HashMap;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.Test;
 /** Sixty tenants compete for fifty series. */
 final class ShortlistTest {
     private static final QueueStats STATS = new QueueStats(1, 0, 1, 0, 0, 0, 1, 120_000, 0, 0, QueueCounters.NONE);
-    private static final Signs BEHIND = new Signs(true, false, 0);
-    private static final Signs UNATTENDED = new Signs(true, true, 0);
+    private static final Signs BEHIND = new Signs(true, false, 0, false, Incidents.NONE);
+    private static final Signs UNATTENDED = new Signs(true, true, 0, false, Incidents.NONE);
 
     private final Map<Long, Long> leftOut = new HashMap<>();
     private final Set<Key> shown =
@@ -38,7 +39,7 @@ final class ShortlistTest {
     void urgentQueuesComeBeforeTheLaggingOnesOfAllTenants() {
         LongStream.range(0, 60).forEach(id -> add(id, id, BEHIND));
         add(20, 100, UNATTENDED);
-        add(20, 101, new Signs(false, false, 1));
+        add(20, 101, new Signs(false, false, 0, false, new Incidents(1, 0, 0)));
 
         assertThat(best()).hasSize(50).startsWith(100L, 101L);
         assertThat(leftOut).isEmpty();

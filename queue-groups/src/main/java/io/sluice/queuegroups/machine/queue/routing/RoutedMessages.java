@@ -410,11 +410,14 @@ public final class RoutedMessages {
 
     private RoutingRefusal shortageRefusal(AtomicMessages.Shortage shortage) {
         String name = shortage.queue().definition().name();
-        return queues.deduplication().tryFreeIdCapacity(shortage.queue(), shortage.ids())
-                ? new RoutingRefusal(ErrorCode.QUEUE_FULL, "queue " + name + " is full: consume it, or raise its bound")
-                : new RoutingRefusal(
-                        ErrorCode.THROTTLED,
-                        "the tenant remembers too many ids of messages: lower dedupeWindowMs of queue " + name);
+        if (queues.deduplication().tryFreeIdCapacity(shortage.queue(), shortage.ids())) {
+            shortage.queue().countFullRejection();
+            return new RoutingRefusal(
+                    ErrorCode.QUEUE_FULL, "queue " + name + " is full: consume it, or raise its bound");
+        }
+        return new RoutingRefusal(
+                ErrorCode.THROTTLED,
+                "the tenant remembers too many ids of messages: lower dedupeWindowMs of queue " + name);
     }
 
     /**

@@ -1,0 +1,13 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.queuegroups.machine.context.ClientKey;
+
+/**
+ * The oldest unacked message of one consumer, or of all pull receives of a subscription. Two of these, taken at
+ * different times, show whether the consumer has made progress in between. Immutable.
+ *
+ * @param client identifies a consumer; meaningless for pull receives
+ * @param pulled whether a pull receive has the message, under a lease that expires
+ * @param finishCount changes when the consumer acks or discards any message
+ */
+public record OldestUnacked(long subscriptionId, ClientKey client, boolean pulled, long tag, int finishCount) {}
