@@ -407,6 +407,7 @@ final class NodeStarter {
         tenants.showClients(gateway.clients());
         tenants.showTraces(gateway.traces());
         tenants.showOwners();
+        tenants.showCluster(config.cluster().name(), config.node().id());
         if (!ports.tcp(BrokerProtocol.KAFKA).isEmpty()) {
             parts.add("lag", tenants.watchLag(config.metrics().maxQueueSeries()));
         }

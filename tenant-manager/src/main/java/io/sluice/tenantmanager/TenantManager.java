@@ -15,6 +15,7 @@ import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.RefusedLogins;
 import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
@@ -41,6 +42,7 @@ import io.sluice.tenantmanager.rest.access.Access;
 import io.sluice.tenantmanager.rest.access.BodyCharge;
 import io.sluice.tenantmanager.rest.access.OperationCharge;
 import io.sluice.tenantmanager.rest.identity.SignInRoutes;
+import io.sluice.tenantmanager.rest.monitoring.ClusterSeries;
 import io.sluice.tenantmanager.rest.monitoring.OwnerSeries;
 import io.sluice.tenantmanager.rest.rabbit.ManagementRoutes;
 import io.sluice.tenantmanager.samples.Samples;
@@ -134,6 +136,7 @@ public final class TenantManager implements AutoCloseable {
         this.replicas = new ReplicaUpkeep(parts.vertx(), control, parts.cluster());
         this.backups = new Backups(parts, control.state());
         control.directory().onRevokedKey(this::revokedKeyUsed);
+        control.directory().onRefusedLogin((tenant, code) -> RefusedLogins.count(parts.meters(), tenant, code));
         control.directory().onChange(admission::changed);
         control.directory().onChange(this::forget);
         control.directory().providers().trust(settings.providerCa());
@@ -307,6 +310,11 @@ public final class TenantManager implements AutoCloseable {
     /** Shows the owners and contacts of tenants in the metrics. */
     public void showOwners() {
         OwnerSeries.show(parts.meters(), control.state());
+    }
+
+    /** Shows the members and leaders of the cluster in the metrics. */
+    public void showCluster(String clusterName, String self) {
+        ClusterSeries.show(parts.meters(), clusterName, self, parts.cluster());
     }
 
     /** Shows the lag of so many consumer groups in the metrics, until the result is closed. */

@@ -88,6 +88,16 @@ final class Destinations {
 
     /** A missing queue is made, if the key may manage it. A sender also finds a temporary one that has ended. */
     Future<FoundQueue> find(AmqpAddress address, Use use) {
+        Future<FoundQueue> found = findOrMake(address, use);
+        return use == Use.SEND ? found.onFailure(cause -> countRejected(address.queue())) : found;
+    }
+
+    private void countRejected(QueueAddress queue) {
+        boolean permitted = caller.key().permissions().mayPublish(queue.group(), queue.queue());
+        connection.core.countRejected(permitted ? ErrorCode.NOT_FOUND : ErrorCode.FORBIDDEN, 1);
+    }
+
+    private Future<FoundQueue> findOrMake(AmqpAddress address, Use use) {
         QueueAddress queue = address.queue();
         Permissions may = caller.key().permissions();
         boolean sends = use == Use.SEND;

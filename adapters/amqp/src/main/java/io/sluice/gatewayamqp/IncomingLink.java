@@ -147,6 +147,7 @@ final class IncomingLink implements LinkRole {
         link.container.gatheredBytes += part.remaining();
         gathered = (gathered == null ? Unpooled.buffer(part.remaining()) : gathered).writeBytes(part);
         if (gathered.readableBytes() > max) {
+            link.connection.core.countRejected(ErrorCode.TOO_LARGE, 1);
             arrival.fault = AmqpFault.of(
                     ErrorCode.TOO_LARGE, "the message has more than " + max + " bytes: split or compress it");
             abandon();

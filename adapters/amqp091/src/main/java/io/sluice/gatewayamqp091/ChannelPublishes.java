@@ -122,6 +122,7 @@ final class ChannelPublishes {
         if (!queue.equals(permittedQueue)) {
             Principal key = session.host.caller().key();
             if (!key.permissions().mayPublish(session.host.group(), MappedNames.queue(queue))) {
+                session.connection.core.countRejected(ErrorCode.FORBIDDEN, 1);
                 throw ReplyCode.ACCESS_REFUSED.because(
                         "key " + key.keyName() + " may not publish to " + session.host.address(queue));
             }

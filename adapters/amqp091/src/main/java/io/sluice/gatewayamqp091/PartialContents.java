@@ -1,15 +1,16 @@
 package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gatewayamqp091.codec.ContentProperties;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.FrameLayout;
 import io.sluice.gatewayamqp091.codec.MethodId;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.message.RabbitMessage;
+import io.sluice.protocol.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers the frames of the messages that a connection publishes. Those of different channels may interleave. */
@@ -18,13 +19,13 @@ final class PartialContents {
     private static final int MAX_LARGEST = 4;
 
     private final long nodeMaxBytes;
-    private final IntSupplier tenantMaxBytes;
+    private final ClientConnection core;
     private long announcedBytes;
     private long gatheredBytes;
 
-    PartialContents(int nodeMaxBytes, IntSupplier tenantMaxBytes) {
+    PartialContents(int nodeMaxBytes, ClientConnection core) {
         this.nodeMaxBytes = nodeMaxBytes;
-        this.tenantMaxBytes = tenantMaxBytes;
+        this.core = core;
     }
 
     /** Memory is reserved ahead for one largest message; beyond that, for a frame at a time. */
@@ -90,8 +91,9 @@ final class PartialContents {
                         "expected content header for class 60, got one for class " + classId);
             }
             long size = in.skip(2).i64();
-            int max = tenantMaxBytes.getAsInt();
+            int max = core.maxMessageBytes();
             if (size < 0 || size > max) {
+                core.countRejected(ErrorCode.TOO_LARGE, 1);
                 throw ReplyCode.PRECONDITION_FAILED.because("message size " + Long.toUnsignedString(size)
                         + " is larger than configured max size " + max + ": split it, or raise the limit");
             }

@@ -46,7 +46,7 @@ final class RabbitSession {
         this.gateway = connection.gateway;
         this.requests = gateway.requests;
         this.decoder = new RabbitDecoder(host.caller().key().tenant(), connection.node.nowMs());
-        this.contents = new PartialContents(maxMessageBytes, connection.core::maxMessageBytes);
+        this.contents = new PartialContents(maxMessageBytes, connection.core);
         this.blocking = new BlockedNotice(connection);
         this.replies = new DirectReplies(requests, decoder, connection.wire);
         this.queues = new QueueMethods(host, requests, connection.node.admin(), replies);

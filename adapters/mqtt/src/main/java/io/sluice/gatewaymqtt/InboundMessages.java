@@ -12,6 +12,7 @@ import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Publish;
@@ -164,8 +165,10 @@ final class InboundMessages {
     private boolean allows(String topic, Incoming incoming) {
         QueueAddress queue = MqttAccess.queueOf(topic);
         if (!MqttAccess.isValid(topic)) {
+            context.link().core.countRejected(ErrorCode.NOT_FOUND, 1);
             incoming.end(ReasonCode.BAD_TOPIC, MqttAccess.RULE);
         } else if (!context.access().mayPublish(topic)) {
+            context.link().core.countRejected(ErrorCode.FORBIDDEN, 1);
             incoming.end(
                     ReasonCode.NOT_AUTHORIZED,
                     context.access()
@@ -173,6 +176,7 @@ final class InboundMessages {
                                     "publish to",
                                     topic.substring(0, Math.min(topic.length(), QueueAddress.MAX_CHARS))));
         } else if (queue != null && !hasGroup(queue.group())) {
+            context.link().core.countRejected(ErrorCode.NOT_FOUND, 1);
             incoming.end(ReasonCode.BAD_TOPIC, "there is no queue " + queue);
         } else {
             allowedTopic = topic;
@@ -200,6 +204,7 @@ final class InboundMessages {
                         ByteBufUtil.getBytes(packet.payload()),
                         maxBytes);
         if (message.remaining() > maxBytes) {
+            context.link().core.countRejected(ErrorCode.TOO_LARGE, 1);
             throw new PacketRefused(
                     ReasonCode.TOO_LARGE,
                     "the message takes " + message.remaining() + " bytes; the most are " + maxBytes);

@@ -76,6 +76,7 @@ final class MqttLink extends WiredClient {
                 return 0;
             }
             if (size > maxPacketBytes) {
+                core.countRejected(ErrorCode.TOO_LARGE, 1);
                 throw new PacketRefused(
                         ReasonCode.TOO_LARGE, "the packet has " + size + " bytes; the most are " + maxPacketBytes);
             }

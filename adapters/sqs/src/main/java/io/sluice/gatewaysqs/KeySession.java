@@ -94,6 +94,11 @@ final class KeySession implements AdapterClient {
         }
     }
 
+    /** Counts a message that the adapter has rejected by itself. */
+    void countRejected(ErrorCode code) {
+        gateway.core.countRejected(code, 1);
+    }
+
     /** The caller of a send has hung up. */
     void senderLeft() {
         gateway.reportIfHeld("a caller hung up");

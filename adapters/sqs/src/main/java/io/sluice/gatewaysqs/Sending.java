@@ -10,6 +10,7 @@ import io.sluice.gatewaysqs.wire.Action;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.Fault.Code;
 import io.sluice.gatewaysqs.wire.Parameters;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
@@ -41,7 +42,7 @@ final class Sending {
         MessageToSend outgoing = MessageToSend.read(parameters);
         if (target != null) {
             parameters.check(checkIds(outgoing, target.settings));
-            parameters.check(check(outgoing, target.settings));
+            parameters.check(check(outgoing, target));
         }
         if (!request.isRefused() && target != null) {
             Reply reply = request.reply();
@@ -68,6 +69,7 @@ final class Sending {
             }
         }
         if (bytes > MAX_BATCH_BYTES) {
+            request.session().countRejected(ErrorCode.TOO_LARGE);
             request.reply()
                     .refuse(new Fault(
                             Code.BATCH_REQUEST_TOO_LONG,
@@ -78,7 +80,7 @@ final class Sending {
         for (int i = 0; i < toSend.length; i++) {
             int index = i;
             Parameters entry = entries.get(i);
-            entry.check(check(toSend[i], target.settings));
+            entry.check(check(toSend[i], target));
             Fault fault = entry.fault();
             if (fault == null) {
                 publish(
@@ -95,11 +97,16 @@ final class Sending {
     private static @Nullable Target target(SqsRequest request) {
         SqsRequest.Found queue = request.queue();
         request.reply().whenGone(request.session()::senderLeft);
+        if (queue == null) {
+            request.session().countRejected(ErrorCode.NOT_FOUND);
+        }
         return queue == null ? null : new Target(request, queue.address(), queue.settings());
     }
 
-    private static @Nullable Fault check(MessageToSend outgoing, QueueSettings settings) {
+    private static @Nullable Fault check(MessageToSend outgoing, Target target) {
+        QueueSettings settings = target.settings;
         if (outgoing.sizeBytes() > settings.maxMessageBytes()) {
+            target.request.session().countRejected(ErrorCode.TOO_LARGE);
             return Fault.invalid("One or more parameters are invalid. Reason: Message must be shorter than "
                     + settings.maxMessageBytes() + " bytes.");
         }

@@ -438,6 +438,13 @@ final class Connection implements ClientConnection, ClientList.Listed {
         return Objects.requireNonNull(acceptedLogin).heap().unacked;
     }
 
+    @Override
+    public void countRejected(ErrorCode code, int count) {
+        if (acceptedLogin != null) {
+            acceptedLogin.flow().stats.rejected(code).add(count);
+        }
+    }
+
     /** Returns 0 before the login. */
     @Override
     public int maxMessageBytes() {

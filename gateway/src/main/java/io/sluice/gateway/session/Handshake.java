@@ -73,11 +73,15 @@ final class Handshake {
         AuthResult.Granted granted = (AuthResult.Granted) auth;
         Principal principal = granted.principal();
         if (admit(principal.tenantId(), link, granted.heapBytes()) instanceof Verdict.Refused refused) {
+            if (refused.code() == ErrorCode.QUOTA_EXCEEDED) {
+                loop.node().meters().loginOverLimit(principal.tenant());
+            }
             throw Refusal.of(refused);
         }
         if (!link.peer().login(principal.tenantId(), loop.weight(principal.tenantId()))) {
             loop.node().admission().gate(principal.tenantId()).disconnected();
             loop.node().meters().refusedConnections.add(1);
+            loop.node().meters().loginOverLimit(principal.tenant());
             throw Refusal.of(
                     ErrorCode.QUOTA_EXCEEDED,
                     "the node has no room for another session of this tenant, which may have as many as are"

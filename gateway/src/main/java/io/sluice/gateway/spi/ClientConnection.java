@@ -1,5 +1,6 @@
 package io.sluice.gateway.spi;
 
+import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
@@ -73,6 +74,12 @@ public interface ClientConnection {
 
     /** The largest message in wire form that the node and the client's tenant allow now. */
     int maxMessageBytes();
+
+    /**
+     * Counts messages that the protocol has rejected by itself, for the tenant's metrics. The core counts those that it
+     * rejects. Does nothing before the login.
+     */
+    void countRejected(ErrorCode code, int count);
 
     /** Replaces {@link Login#silenceMs}, for protocols that agree on heartbeats after the login. */
     void permitSilence(int silenceMs);

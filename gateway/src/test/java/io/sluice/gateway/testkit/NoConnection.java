@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.PublishRules;
 import io.sluice.gateway.spi.StreamReader;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
@@ -27,6 +28,9 @@ public abstract class NoConnection implements ClientConnection {
 
     @Override
     public void received(int bytes) {}
+
+    @Override
+    public void countRejected(ErrorCode code, int count) {}
 
     @Override
     public void run(Consumer<Operations> task) {}

@@ -15,13 +15,27 @@ final class RevokedKeys {
     /** Tenants may have the same supplied secret. */
     private record Shown(String tenant, String hash) {}
 
-    private final Map<Shown, String> keyNames = new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Shown, String> eldest) {
-            return size() > MAX;
-        }
-    };
+    private final Map<Shown, String> keyNames = newest();
+    private final Map<String, String> tenantsByAccessKeyId = newest();
     private volatile BiConsumer<String, String> listener = (tenant, key) -> {};
+
+    private static <K> Map<K, String> newest() {
+        return new LinkedHashMap<>() {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<K, String> eldest) {
+                return size() > MAX;
+            }
+        };
+    }
+
+    synchronized void addSigner(String accessKeyId, String tenant) {
+        tenantsByAccessKeyId.put(accessKeyId, tenant);
+    }
+
+    /** Returns the tenant that had this signing key, or an empty string. A signed request names no tenant. */
+    synchronized String tenantOf(String accessKeyId) {
+        return tenantsByAccessKeyId.getOrDefault(accessKeyId, "");
+    }
 
     /** @param told the names of tenant and key, each time that somebody uses a revoked secret */
     void onUse(BiConsumer<String, String> told) {

@@ -59,6 +59,7 @@ public final class TenantDirectory implements Directory {
     private final RevokedKeys revoked = new RevokedKeys();
     private final RecentLogins recent = new RecentLogins(() -> System.nanoTime() / 1_000_000);
     private final AtomicLong changeCount = new AtomicLong();
+    private volatile BiConsumer<String, ErrorCode> refusedLogins = (tenant, code) -> {};
     private volatile boolean caughtUp;
     private volatile boolean stale;
     private volatile boolean outdated;
@@ -178,8 +179,39 @@ public final class TenantDirectory implements Directory {
         revoked.onUse(told);
     }
 
+    /** @param listener gets the tenant's name and the error of each refused login that names an existing tenant */
+    public void onRefusedLogin(BiConsumer<String, ErrorCode> listener) {
+        refusedLogins = listener;
+    }
+
     @Override
     public AuthResult authenticate(Credential credential) {
+        AuthResult result = decide(credential);
+        if (result instanceof AuthResult.Refused refused && !refused.code().retryable()) {
+            String tenant = claimedTenant(credential);
+            if (byName.containsKey(tenant)) {
+                refusedLogins.accept(tenant, refused.code());
+            }
+        }
+        return result;
+    }
+
+    /** Returns the name of the tenant that a credential claims to belong to, or an empty string. */
+    private String claimedTenant(Credential credential) {
+        if (credential instanceof Credential.Key key) {
+            return key.tenant();
+        } else if (credential instanceof Credential.Certificate certificate) {
+            return certificate.tenant();
+        } else if (credential instanceof Credential.Signature signature) {
+            KnownKey key = signingKey(signature.accessKeyId());
+            return key == null
+                    ? revoked.tenantOf(signature.accessKeyId())
+                    : key.principal().tenant();
+        }
+        return "";
+    }
+
+    private AuthResult decide(Credential credential) {
         if (outdated) {
             return new AuthResult.Refused(ErrorCode.UNAVAILABLE, OUTDATED);
         }
@@ -356,9 +388,12 @@ public final class TenantDirectory implements Directory {
         List<String> staying =
                 after.stream().map(TenantEntry.Signer::accessKeyId).toList();
         before.stream()
-                .map(TenantEntry.Signer::accessKeyId)
-                .filter(id -> !staying.contains(id))
-                .forEach(byAccessKeyId::remove);
+                .filter(signer -> !staying.contains(signer.accessKeyId()))
+                .forEach(signer -> {
+                    revoked.addSigner(
+                            signer.accessKeyId(), signer.known().principal().tenant());
+                    byAccessKeyId.remove(signer.accessKeyId());
+                });
     }
 
     /** Takes over everything, after a restore. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Collects the series of one tenant's consumer groups, one question at a time. Used once. */
 public final class LagWalk {
@@ -19,6 +20,7 @@ public final class LagWalk {
     private final int max;
     private final Set<Integer> silentShards;
     private final Iterator<GroupRecord> homes;
+    private BiConsumer<String, ConsumerLags.Group> observer = (home, group) -> {};
     private List<LagSeries> series = List.of();
     private int pageCount;
     private int cost;
@@ -36,6 +38,12 @@ public final class LagWalk {
         this.max = max;
         this.silentShards = silentShards;
         this.homes = tenant.homeGroups().values().iterator();
+    }
+
+    /** @param each gets every consumer group that the walk reads, with the name of its queue group */
+    LagWalk observedBy(BiConsumer<String, ConsumerLags.Group> each) {
+        observer = each;
+        return this;
     }
 
     /** Never fails. A topic has no series while one of its shards does not answer. */
@@ -64,6 +72,7 @@ public final class LagWalk {
     private void add(GroupRecord home, ConsumerLags.Page page) {
         List<LagSeries> all = new ArrayList<>(series);
         for (ConsumerLags.Group group : page.groups()) {
+            observer.accept(home.name(), group);
             group.topics().stream()
                     .filter(TopicLag::isKnown)
                     .forEach(topic -> all.add(LagSeries.of(tenant.name(), home.name(), group, topic)));

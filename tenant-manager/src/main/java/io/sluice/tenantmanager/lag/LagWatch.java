@@ -33,6 +33,7 @@ public final class LagWatch implements AutoCloseable {
     private final int max;
     private volatile List<LagSeries> shown = List.of();
     private volatile List<TransactionSeries> shownTransactions = List.of();
+    private volatile List<Meters.Row> shownStalls = List.of();
     private volatile boolean closed;
 
     /** @param max series of each name */
@@ -50,7 +51,8 @@ public final class LagWatch implements AutoCloseable {
                 TransactionSeries.OF_TENANT,
                 () -> shownTransactions.stream().map(TransactionSeries::row));
         show(meters, TransactionSeries.OF_NAMED, () -> TransactionSeries.namedRows(shownTransactions));
-        pause(PAUSE_MS);
+        show(meters, StalledPartitions.COLUMNS, () -> shownStalls.stream());
+        pause(PAUSE_MS, new StalledPartitions());
         return this;
     }
 
@@ -60,8 +62,8 @@ public final class LagWatch implements AutoCloseable {
                 limit -> rows.get().limit(leads.getAsBoolean() ? limit : 0).toList());
     }
 
-    private void pause(long ms) {
-        vertx.setTimer(ms, timer -> new Round().after(""));
+    private void pause(long ms, StalledPartitions stalls) {
+        vertx.setTimer(ms, timer -> new Round(stalls).after(""));
     }
 
     @Override
@@ -73,8 +75,20 @@ public final class LagWatch implements AutoCloseable {
     private final class Round {
         private final long startNs = System.nanoTime();
         private final Set<Integer> silentShards = new HashSet<>();
+        private final StalledPartitions stalls;
         private List<LagSeries> found = List.of();
         private List<TransactionSeries> transactions = List.of();
+
+        Round(StalledPartitions stalls) {
+            this.stalls = stalls;
+        }
+
+        private Future<LagWalk.Result> walk(TenantRecord tenant) {
+            return new LagWalk(lags, tenant, MAX_OF_A_TENANT, silentShards)
+                    .observedBy((home, group) ->
+                            stalls.compare(tenant.name(), home, group, TimeUnit.NANOSECONDS.toMillis(startNs)))
+                    .run();
+        }
 
         void after(String tenant) {
             if (closed) {
@@ -84,16 +98,17 @@ public final class LagWatch implements AutoCloseable {
             if (next == null || max == 0 || !leads.getAsBoolean()) {
                 shown = found;
                 shownTransactions = transactions;
+                shownStalls = stalls.rows(MAX_OF_A_TENANT, max);
                 // Many tenants make the rounds rarer.
                 long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-                pause(Math.min(LONGEST_PAUSE_MS, PAUSE_MS + 10 * tookMs));
+                pause(Math.min(LONGEST_PAUSE_MS, PAUSE_MS + 10 * tookMs), stalls.nextRound());
                 return;
             }
             Context context = vertx.getOrCreateContext();
             Future<TransactionSeries> unfinished = TransactionSeries.collect(
                     new TransactionReader(lags.state(), lags.shards()), next.getValue(), silentShards);
             unfinished
-                    .compose(asked -> new LagWalk(lags, next.getValue(), MAX_OF_A_TENANT, silentShards).run())
+                    .compose(asked -> walk(next.getValue()))
                     .onComplete(walked -> context.runOnContext(turn -> {
                         if (walked.succeeded() && !walked.result().series().isEmpty()) {
                             add(walked.result().series());

@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.topics.TopicConfigs;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.RequestFields;
+import io.sluice.protocol.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -77,6 +78,9 @@ final class MetadataHandler implements KafkaHandler {
         String problem = null;
         for (String name : names) {
             TopicLookup.Found found = topics.find(name, TopicAccess.DESCRIBE);
+            if (mayCreate && found.topic() == null && !INTERNAL.contains(name)) {
+                countRejected(client, topics, name, creates);
+            }
             if (found.error() != KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
                 problem = found.topic() == null ? found.message() : problem;
             } else if (creates && !topics.may(name, TopicAccess.MANAGE)) {
@@ -98,6 +102,15 @@ final class MetadataHandler implements KafkaHandler {
         client.services().timers().after(CREATION_WAIT_MS, over::tryComplete);
         Future.all(made).onSuccess(all -> over.tryComplete()).onFailure(over::tryFail);
         return over.future();
+    }
+
+    /** Counts a topic that a producer cannot use as one rejected message, since it never sends its records. */
+    private static void countRejected(KafkaClient client, TopicLookup topics, String name, boolean creates) {
+        if (!topics.may(name, TopicAccess.DESCRIBE)) {
+            client.gateway().core.countRejected(ErrorCode.FORBIDDEN, 1);
+        } else if (topics.may(name, TopicAccess.PUBLISH) && !(creates && topics.may(name, TopicAccess.MANAGE))) {
+            client.gateway().core.countRejected(ErrorCode.NOT_FOUND, 1);
+        }
     }
 
     private Future<AdminOutcome> create(

@@ -205,10 +205,12 @@ final class ProduceLane {
             return false;
         }
         if (!refusal.lacksTopic()) {
+            owner.countRejected(next(), refusal);
             refuseWaiting(refusal);
         } else if (failureCount < TOPIC_ATTEMPTS) {
             backOff(refusal.message());
         } else {
+            owner.countRejected(next(), refusal);
             askForRetry(refusal);
         }
         return true;

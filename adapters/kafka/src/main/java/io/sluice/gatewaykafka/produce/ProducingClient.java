@@ -362,11 +362,26 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
                 client.gateway().maxPublishBytes(),
                 client.node().nowMs().getAsLong());
         inflatedBytes += batch.inflatedBytes();
+        if (refusal != null) {
+            countRejected(batch, refusal);
+        }
         if (refusal != null && refusal.error() == KafkaError.MESSAGE_TOO_LARGE) {
             // Most clients drop the text of an error. The event has no size, so that its repeats merge.
             client.report("a batch was refused: " + refusal.message().replaceFirst("has \\d+ bytes", "is too large"));
         }
         return refusal;
+    }
+
+    /** Counts the records of a batch that is refused before it reaches the gateway's core. */
+    void countRejected(PendingBatch batch, BatchRefusal refusal) {
+        ErrorCode code = switch (refusal.error()) {
+            case MESSAGE_TOO_LARGE -> ErrorCode.TOO_LARGE;
+            case TOPIC_AUTHORIZATION_FAILED -> ErrorCode.FORBIDDEN;
+            case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, INVALID_TOPIC_EXCEPTION -> ErrorCode.NOT_FOUND;
+            default -> ErrorCode.BAD_FRAME;
+        };
+        // Only a decoded batch has a count that was checked.
+        client.gateway().core.countRejected(code, Math.max(1, batch.count()));
     }
 
     long[] hashes(PendingBatch batch) {

@@ -8,6 +8,8 @@ import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Events;
 import io.sluice.metrics.Meters;
 import io.sluice.metrics.Meters.Counter;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.RefusedLogins;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,6 +132,11 @@ public final class GatewayMeters {
     public void displaced(long count) {
         displacedConnections.add(count);
         refusedConnections.add(count);
+    }
+
+    /** Counts a login with a valid credential, for which the tenant's quota, its heap or the node had no capacity. */
+    public void loginOverLimit(String tenant) {
+        RefusedLogins.count(meters, tenant, ErrorCode.QUOTA_EXCEEDED);
     }
 
     /** Counts a login or a renewal whose credential was refused. */

@@ -79,7 +79,17 @@ public final class SessionProducers {
         }
     }
 
+    /** Counts a refusal as one rejected message, since the client's messages will not reach a producer. */
     private Future<ClientProducer> open(ClientProducer.OpenRequest request, ClientProducer.Listener listener) {
+        try {
+            return checkAndOpen(request, listener);
+        } catch (Refusal refusal) {
+            scope.flow.stats.rejected(refusal.code).add(1);
+            throw refusal;
+        }
+    }
+
+    private Future<ClientProducer> checkAndOpen(ClientProducer.OpenRequest request, ClientProducer.Listener listener) {
         int max = scope.loop.settings().maxProducersPerConnection();
         String name = request.name();
         GroupView group = lookup.group(request.group());

@@ -1,0 +1,118 @@
+package io.sluice.tenantmanager.lag;
+
+import io.sluice.metrics.Meters;
+import io.sluice.protocol.ConsumerGroupEntries;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Finds the partitions in which a Kafka consumer group with members commits no progress although records wait. The sums
+ * of {@link LagSeries} hide such a partition while other partitions advance. An instance serves one round of
+ * {@link LagWatch}, and compares the offsets with those of the round before. It also finds groups with members that
+ * have no committed offset at all; only their coordinator has the topics that they read.
+ *
+ * <p><em>Confined to:</em> one round, which calls it for one tenant at a time.
+ */
+final class StalledPartitions {
+    static final List<Meters.Column> COLUMNS = List.of(new Meters.Column(
+            "sluice_consumer_group_stalled_seconds",
+            "Time for which a consumer group has not advanced in a partition"));
+
+    private static final int NONE = -1;
+    private static final long STALLED_MS = 60_000;
+    private static final int MAX_MARKS_OF_A_TENANT = 2_000;
+
+    /** Once all tenants have so many marks, each further tenant gets {@link #MIN_MARKS_OF_A_TENANT}. */
+    private static final int MAX_MARKS = 20_000;
+
+    private static final int MIN_MARKS_OF_A_TENANT = 50;
+
+    /** When each partition that had lag in the round before was first seen at its offset. */
+    private final Map<Position, Long> earlier;
+
+    private final Map<Position, Long> marks = new HashMap<>();
+    private final Map<String, Integer> markCounts = new HashMap<>();
+    private final Map<String, List<Stall>> stalls = new HashMap<>();
+
+    /** For a group without offsets, {@code queue} is its queue group and the partition is {@link #NONE}. */
+    private record Position(String tenant, String queue, String group, int partition, long offset) {}
+
+    private record Stall(Position at, long ms) {
+        static final Comparator<Stall> LONGEST_FIRST = Comparator.comparingLong(stall -> -stall.ms);
+
+        Meters.Row row() {
+            List<String> labels = new ArrayList<>(List.of("tenant", at.tenant, "consumer_group", at.group));
+            labels.addAll(
+                    at.partition == NONE
+                            ? List.of("group", at.queue)
+                            : List.of("queue", at.queue, "partition", Integer.toString(at.partition)));
+            return new Meters.Row(labels, List.of(ms / 1e3));
+        }
+    }
+
+    StalledPartitions() {
+        this(Map.of());
+    }
+
+    private StalledPartitions(Map<Position, Long> earlier) {
+        this.earlier = earlier;
+    }
+
+    StalledPartitions nextRound() {
+        return new StalledPartitions(marks);
+    }
+
+    /** @param home the queue group of the consumer group @param nowMs by a monotonic clock */
+    void compare(String tenant, String home, ConsumerLags.Group group, long nowMs) {
+        if (group.memberCount() == 0) {
+            return;
+        }
+        String id = LagSeries.label(group.id());
+        if (group.topics().isEmpty()
+                && ConsumerGroupEntries.shownType(group.protocolType()).equals(ConsumerGroupEntries.CONSUMER_TYPE)) {
+            markAll(Stream.of(new Position(tenant, home, id, NONE, 0)), nowMs);
+        }
+        for (TopicLag topic : group.topics()) {
+            String queue = home + "/" + topic.queue();
+            markAll(
+                    topic.partitions().stream()
+                            .filter(each -> each.lag() > 0)
+                            .map(each -> new Position(tenant, queue, id, each.partition(), each.offset())),
+                    nowMs);
+        }
+    }
+
+    /** Marks the positions, and records the longest stall among them. */
+    private void markAll(Stream<Position> positions, long nowMs) {
+        positions
+                .map(at -> mark(at, nowMs))
+                .filter(stall -> stall.ms >= STALLED_MS)
+                .min(Stall.LONGEST_FIRST)
+                .ifPresent(stall -> stalls.computeIfAbsent(stall.at.tenant, any -> new ArrayList<>())
+                        .add(stall));
+    }
+
+    private Stall mark(Position at, long nowMs) {
+        long sinceMs = earlier.getOrDefault(at, nowMs);
+        int max = marks.size() < MAX_MARKS ? MAX_MARKS_OF_A_TENANT : MIN_MARKS_OF_A_TENANT;
+        if (markCounts.merge(at.tenant, 1, Integer::sum) <= max) {
+            marks.put(at, sinceMs);
+        }
+        return new Stall(at, nowMs - sinceMs);
+    }
+
+    /** Returns one row for each consumer group and topic, the longest stalls first. */
+    List<Meters.Row> rows(int maxOfATenant, int max) {
+        return stalls.values().stream()
+                .flatMap(ofTenant ->
+                        ofTenant.stream().sorted(Stall.LONGEST_FIRST).limit(maxOfATenant))
+                .sorted(Stall.LONGEST_FIRST)
+                .limit(max)
+                .map(Stall::row)
+                .toList();
+    }
+}

@@ -1,0 +1,44 @@
+package io.sluice.tenantmanager.rest.monitoring;
+
+import io.sluice.metrics.Meters;
+import io.sluice.tenantmanager.spi.ClusterView;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The series of the cluster's members and leaders, as one node sees them. Prometheus has no series for a node that its
+ * service discovery no longer lists, so the alerts learn from the other nodes which nodes should exist.
+ */
+public final class ClusterSeries {
+    private final Meters meters;
+    private final String clusterName;
+
+    private ClusterSeries(Meters meters, String clusterName) {
+        this.meters = meters;
+        this.clusterName = clusterName;
+    }
+
+    public static void show(Meters meters, String clusterName, String self, ClusterView cluster) {
+        ClusterSeries series = new ClusterSeries(meters, clusterName);
+        series.show(
+                new Meters.Column("sluice_node_identity", "1, with the id of this node and the name of its cluster"),
+                () -> Stream.of(series.row("member", self, true)));
+        series.show(
+                new Meters.Column("sluice_cluster_member_up", "1 while the member reports to this node"),
+                () -> cluster.nodes().stream().map(node -> series.row("member", node.id(), node.alive())));
+        series.show(
+                new Meters.Column("sluice_cluster_leader_known", "1 while this node knows a leader of the log"),
+                () -> cluster.shards().stream()
+                        .map(shard ->
+                                series.row("log", shard.name(), !shard.leader().isEmpty())));
+    }
+
+    private void show(Meters.Column column, Supplier<Stream<Meters.Row>> rows) {
+        meters.table(List.of(column), max -> rows.get().toList());
+    }
+
+    private Meters.Row row(String label, String name, boolean holds) {
+        return new Meters.Row(List.of("cluster_name", clusterName, label, name), List.of(holds ? 1.0 : 0.0));
+    }
+}
