@@ -1,14 +1,54 @@
 # Alerting rules for Prometheus. reference/alerts.md explains them, and operations/runbooks.md has the remedies.
+# The job must be named sluice. If one Prometheus scrapes several clusters, the label cluster or namespace must differ.
 groups:
   - name: sluice-nodes
     rules:
+      # The nodes that were scraped within the last day: those that their cluster has removed, and the others.
+      - record: sluice:removed_nodes
+        expr: |
+          last_over_time(sluice_node_identity[1d])
+          and on (cluster, namespace, cluster_name) sluice_cluster_member_up
+          unless on (cluster, namespace, cluster_name, member) sluice_cluster_member_up
+      - record: sluice:known_nodes
+        expr: last_over_time(sluice_node_identity[1d]) unless sluice:removed_nodes
       - alert: SluiceNodeDown
-        expr: up{job="sluice"} == 0
+        expr: |
+          up{job="sluice"} == 0 unless on (cluster, namespace, job, instance)
+            (sluice:removed_nodes unless on (cluster, namespace, job, instance) sluice:known_nodes)
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "Node {{ $labels.instance }} does not answer"
-          runbook: operations/runbooks.md#a-node-does-not-come-back
+          summary: "Node {{ $labels.instance }} is down, or refuses scrapes"
+          runbook: operations/alert-runbooks.md#a-node-is-down-or-missing
+      - alert: SluiceNodeMissing
+        # The first part finds members that do not report to the others, and the second those that left discovery.
+        expr: |
+          (
+            max without (instance, pod) (sluice_cluster_member_up) == 0
+            or on (cluster, namespace, cluster_name, member)
+            max without (instance, pod) (sluice_cluster_member_up)
+              and on (cluster, namespace, cluster_name, member) sluice:known_nodes
+              unless on (cluster, namespace, cluster_name, member)
+                (sluice:known_nodes and on (cluster, namespace, job, instance) up)
+          )
+          unless on (cluster, namespace, cluster_name, member)
+            (sluice:known_nodes and on (cluster, namespace, job, instance) up == 0)
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "Node {{ $labels.member }} is a member of its cluster, but is down or not scraped"
+          runbook: operations/alert-runbooks.md#a-node-is-down-or-missing
+      - alert: SluiceClusterMissing
+        expr: |
+          group by (cluster, namespace, cluster_name) (sluice:known_nodes)
+          unless group by (cluster, namespace, cluster_name)
+            (sluice:known_nodes and on (cluster, namespace, job, instance) up == 1)
+          or on () absent(up{job="sluice"})
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "No node of the cluster can be scraped, so its other alerts cannot fire"
+          runbook: operations/alert-runbooks.md#a-node-is-down-or-missing
       - alert: SluiceNodeUnhealthy
         expr: max_over_time(sluice_node_unhealthy[30s]) == 1
         for: 1m
@@ -17,7 +57,12 @@ groups:
           summary: "Node {{ $labels.instance }} is unhealthy: {{ $labels.reason }}"
           runbook: operations/runbooks.md#a-node-is-unhealthy
       - alert: SluiceShardWithoutLeader
-        expr: sum by (log) (sluice_log_leading) == 0
+        # The second part is for nodes before version 0.6.0.
+        expr: |
+          max without (instance, pod) (sluice_cluster_leader_known) == 0
+          or on (cluster, namespace, log)
+          sum by (cluster, namespace, log) (sluice_log_leading) == 0
+            unless on (cluster, namespace, log) sluice_cluster_leader_known
         for: 30s
         labels: {severity: page}
         annotations:
@@ -68,12 +113,21 @@ groups:
           summary: "Confirms of shard {{ $labels.shard }} take {{ $value | humanizeDuration }}"
           runbook: operations/runbooks.md#tenant-x-is-slow
       - alert: SluiceReplicaBehind
-        expr: max by (log) (sluice_log_last_index) - min by (log) (sluice_log_applied_index) > 100000
+        expr: |
+          max by (cluster, namespace, log) (sluice_log_last_index)
+          - min by (cluster, namespace, log) (sluice_log_applied_index) > 100000
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "A replica of {{ $labels.log }} is {{ $value }} entries behind"
           runbook: operations/runbooks.md#a-node-does-not-come-back
+      - alert: SluiceMoveStalled
+        expr: max by (cluster, namespace, shard) (sluice_shard_moves_groups) == 1
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A queue group has been moving into or out of shard {{ $labels.shard }} for 30 minutes"
+          runbook: operations/alert-runbooks.md#messages-wait-between-shards
       - alert: SluiceRatesPerNode
         expr: sluice_limits_grid_available == 0
         for: 5m
@@ -106,6 +160,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "Somebody keeps trying wrong keys on {{ $labels.instance }}, or uses a key that has ended"
+          runbook: operations/alert-runbooks.md#logins-are-refused
 
   # Each alert about a tenant has the form "X * owners or X": it gets the labels owner and contact if the tenant has
   # them, and fires without them too. A long X is recorded first. While a shard changes its leader, its series may be
@@ -114,22 +169,24 @@ groups:
     rules:
       - record: sluice:owners
         expr: |
-          topk by (tenant) (1, group by (tenant, owner, contact) (sluice_tenant_owner))
-          or on (tenant)
-          topk by (tenant) (1, group by (tenant, owner, contact) (last_over_time(sluice_tenant_owner[5m])))
+          topk by (cluster, namespace, tenant) (1, group by (cluster, namespace, tenant, owner, contact)
+            (sluice_tenant_owner))
+          or on (cluster, namespace, tenant)
+          topk by (cluster, namespace, tenant) (1, group by (cluster, namespace, tenant, owner, contact)
+            (last_over_time(sluice_tenant_owner[5m])))
       - record: sluice:queue_without_consumer
         # The second half exempts queues whose clients connect only occasionally.
         expr: |
-          max by (tenant, queue, alias, subscription) (
+          max by (cluster, namespace, tenant, queue, alias, subscription) (
             (last_over_time(sluice_queue_unattended[2m]) or last_over_time(sluice_subscription_unattended[2m])) == 1
-            unless on (tenant, queue, subscription, partition) (
+            unless on (cluster, namespace, tenant, queue, subscription, partition) (
               changes(sluice_queue_consumed_total[5m]) > 0 or changes(sluice_subscription_consumed_total[5m]) > 0
             )
           )
       - alert: SluiceQueueWithoutConsumer
         expr: |
-          sluice:queue_without_consumer * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant) sluice:queue_without_consumer
+          sluice:queue_without_consumer * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:queue_without_consumer
         for: 10m
         labels: {severity: ticket}
         annotations:
@@ -139,15 +196,15 @@ groups:
           runbook: operations/runbooks.md#queue-y-grows
       - record: sluice:queue_backlog_old
         expr: |
-          max by (tenant, queue, alias, subscription) (
+          max by (cluster, namespace, tenant, queue, alias, subscription) (
             last_over_time(sluice_queue_oldest_age_seconds[2m]) and last_over_time(sluice_queue_stuck[2m]) == 1
             or last_over_time(sluice_subscription_oldest_age_seconds[2m])
               and last_over_time(sluice_subscription_stuck[2m]) == 1
           ) > 15 * 60
       - alert: SluiceQueueBacklogOld
         expr: |
-          sluice:queue_backlog_old * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant) sluice:queue_backlog_old
+          sluice:queue_backlog_old * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:queue_backlog_old
         for: 5m
         labels: {severity: ticket}
         annotations:
@@ -158,32 +215,202 @@ groups:
       - record: sluice:queue_dead_letters
         # The last two parts are for a tenant's own scrape, which has only the counter. That may start above 0.
         expr: |
-          sum by (tenant, queue, alias, subscription) (max by (tenant, queue, alias, subscription, partition) (
+          sum by (cluster, namespace, tenant, queue, alias, subscription)
+            (max by (cluster, namespace, tenant, queue, alias, subscription, partition) (
             max_over_time(sluice_queue_new_dead_letters[10m])
             or max_over_time(sluice_subscription_new_dead_letters[10m])
           )) > 0
-          or on (tenant, queue) max by (tenant, queue) (increase(sluice_queue_dead_lettered_total[10m])) > 0
-          or on (tenant, queue) max by (tenant, queue) (max_over_time((
-            sluice_queue_dead_lettered_total and on (tenant, queue) sluice_queue_up
-              unless on (tenant, queue) sluice_queue_up offset 2m
+          or on (cluster, namespace, tenant, queue) max by (cluster, namespace, tenant, queue)
+            (increase(sluice_queue_dead_lettered_total[10m])) > 0
+          or on (cluster, namespace, tenant, queue) max by (cluster, namespace, tenant, queue) (max_over_time((
+            sluice_queue_dead_lettered_total and on (cluster, namespace, tenant, queue) sluice_queue_up
+              unless on (cluster, namespace, tenant, queue) sluice_queue_up offset 2m
               and on (job, instance) up offset 2m == 1
           )[10m:1m])) > 0
       - alert: SluiceQueueDeadLetters
         expr: |
-          sluice:queue_dead_letters * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant) sluice:queue_dead_letters
+          sluice:queue_dead_letters * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:queue_dead_letters
         labels: {severity: ticket}
         annotations:
           summary: >-
             {{ $labels.tenant }}/{{ $labels.queue }}{{ with $labels.subscription }}, subscription {{ . }},{{ end }}
             has {{ $value | humanize }} new dead letters
           runbook: concepts/dead-letters.md
+      - record: sluice:consumer_hung
+        expr: |
+          max by (cluster, namespace, tenant, queue, alias, subscription) (
+            sluice_queue_hung_seconds or sluice_subscription_hung_seconds
+          ) > 10 * 60
+      - alert: SluiceConsumerHung
+        expr: |
+          sluice:consumer_hung * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:consumer_hung
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }}/{{ $labels.queue }}{{ with $labels.subscription }}, subscription {{ . }},{{ end }}
+            has a consumer that has made no progress for {{ $value | humanizeDuration }}
+          runbook: operations/alert-runbooks.md#a-consumer-hangs
+      - record: sluice:queue_paused
+        expr: |
+          max by (cluster, namespace, tenant, queue, alias, subscription) (
+            last_over_time(sluice_queue_paused[2m]) or last_over_time(sluice_subscription_paused[2m])
+          ) == 1
+      - alert: SluiceQueuePaused
+        expr: |
+          sluice:queue_paused * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:queue_paused
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }}/{{ $labels.queue }}{{ with $labels.subscription }}, subscription {{ . }},{{ end }}
+            is paused while messages wait
+          runbook: operations/alert-runbooks.md#a-queue-is-paused
+      - record: sluice:queue_full
+        expr: |
+          max by (cluster, namespace, tenant, queue, alias) (
+            changes(sluice_queue_new_rejections[3m]) > 0 and sluice_queue_new_rejections > 0
+          )
+      - alert: SluiceQueueFull
+        expr: |
+          sluice:queue_full * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:queue_full
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }}/{{ $labels.queue }} is full, and rejects publishes
+          runbook: operations/alert-runbooks.md#publishes-are-rejected
+      - record: sluice:queue_drops
+        expr: |
+          max by (cluster, namespace, tenant, queue, alias) (max_over_time(sluice_queue_new_drops[10m])) > 0
+      - alert: SluiceQueueDropsMessages
+        expr: |
+          sluice:queue_drops * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:queue_drops
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }}/{{ $labels.queue }} has dropped messages that expired or overflowed
+          runbook: operations/runbooks.md#where-did-my-messages-go
+      # The next three rules count within a time window. A series that began in the window counts whole, because
+      # increase() misses its first value. A series that is as old as the scrapes of its node did not begin there.
+      - record: sluice:rejected:3m
+        expr: |
+          sum by (cluster, namespace, tenant, reason) (
+            sluice_rejected_total unless sluice_rejected_total offset 3m
+              unless count_over_time(sluice_rejected_total[3m])
+                >= ignoring (tenant, reason) group_left sum_over_time(up[3m])
+            or increase(sluice_rejected_total[3m])
+          )
+      - record: sluice:rejected:15m
+        expr: |
+          sum by (cluster, namespace, tenant, reason) (
+            sluice_rejected_total unless sluice_rejected_total offset 15m
+              unless count_over_time(sluice_rejected_total[15m])
+                >= ignoring (tenant, reason) group_left sum_over_time(up[15m])
+            or increase(sluice_rejected_total[15m])
+          )
+      - record: sluice:logins_refused:3m
+        expr: |
+          sum by (cluster, namespace, tenant, reason) (
+            sluice_logins_refused_total unless sluice_logins_refused_total offset 3m
+              unless count_over_time(sluice_logins_refused_total[3m])
+                >= ignoring (tenant, reason) group_left sum_over_time(up[3m])
+            or increase(sluice_logins_refused_total[3m])
+          )
+      - record: sluice:publishes_rejected
+        # Rejections that continue, or a burst that clients do not retry and that is a tenth of the traffic.
+        expr: |
+          sluice:rejected:3m > 0
+          or sluice:rejected:15m{reason!~"throttled|unavailable|out_of_sequence|unknown_producer|conflict"} > 0
+            unless sluice:rejected:15m
+              < on (cluster, namespace, tenant) group_left 0.1 * sum by (cluster, namespace, tenant)
+                (increase(sluice_confirmed_total[15m]))
+      - alert: SluicePublishesRejected
+        expr: |
+          sluice:publishes_rejected * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:publishes_rejected
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Publishes of {{ $labels.tenant }} are rejected as {{ $labels.reason }}
+          runbook: operations/alert-runbooks.md#publishes-are-rejected
+      - record: sluice:logins_refused
+        expr: |
+          sluice:logins_refused:3m > 0
+      - alert: SluiceLoginsRefused
+        expr: |
+          sluice:logins_refused * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:logins_refused
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Logins of {{ $labels.tenant }} are refused as {{ $labels.reason }}
+          runbook: operations/alert-runbooks.md#logins-are-refused
+      - record: sluice:messages_unrouted
+        expr: |
+          sum by (cluster, namespace, tenant) (increase(sluice_dropped_total{reason="unrouted"}[5m])) > 0
+      - alert: SluiceMessagesUnrouted
+        expr: |
+          sluice:messages_unrouted * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:messages_unrouted
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }} keeps publishing messages that no subscription or binding matches
+          runbook: operations/alert-runbooks.md#messages-have-no-route
+      - record: sluice:redelivery_loop
+        expr: |
+          sum by (cluster, namespace, tenant) (increase(sluice_redelivered_total[5m])) > 5
+          > 0.25 * sum by (cluster, namespace, tenant) (increase(sluice_acked_total[5m]))
+      - alert: SluiceRedeliveryLoop
+        expr: |
+          sluice:redelivery_loop * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:redelivery_loop
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.tenant }} had {{ $value | humanize }} redeliveries in 5 minutes, and few acks
+          runbook: operations/alert-runbooks.md#messages-are-redelivered-in-a-loop
+      - record: sluice:quarantined
+        expr: |
+          sum by (cluster, namespace, tenant) (last_over_time(sluice_quarantined_groups[2m])) > 0
+      - alert: SluiceGroupQuarantined
+        expr: |
+          sluice:quarantined * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:quarantined
+        labels: {severity: page}
+        annotations:
+          summary: >-
+            A queue group of {{ $labels.tenant }} is stopped after an error in Sluice
+          runbook: operations/alert-runbooks.md#a-queue-group-is-quarantined
+      - record: sluice:forwarding_stalled
+        expr: |
+          sum by (cluster, namespace, tenant) (increase(sluice_forwarding_stalls_total[3m])) > 0
+      - alert: SluiceForwardingStalled
+        expr: |
+          sluice:forwarding_stalled * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:forwarding_stalled
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Confirmed messages of {{ $labels.tenant }} wait for a queue that does not accept them
+          runbook: operations/alert-runbooks.md#messages-wait-between-shards
       - alert: SluiceStuckQueuesLeftOut
         expr: |
-          (sum by (tenant) (last_over_time(sluice_stuck_left_out[2m])) > 0)
-            * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant)
-          (sum by (tenant) (last_over_time(sluice_stuck_left_out[2m])) > 0)
+          (sum by (cluster, namespace, tenant) (last_over_time(sluice_stuck_left_out[2m])) > 0)
+            * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant)
+          (sum by (cluster, namespace, tenant) (last_over_time(sluice_stuck_left_out[2m])) > 0)
         for: 10m
         labels: {severity: ticket}
         annotations:
@@ -191,10 +418,12 @@ groups:
           runbook: operations/runbooks.md#alerts-about-queues
       - alert: SluiceNobodyConsumes
         expr: |
-          (sum by (tenant) (sluice_backlog) > 0 unless sum by (tenant) (rate(sluice_acked_total[10m])) > 0)
-            * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant)
-          (sum by (tenant) (sluice_backlog) > 0 unless sum by (tenant) (rate(sluice_acked_total[10m])) > 0)
+          (sum by (cluster, namespace, tenant) (sluice_backlog) > 0
+            unless sum by (cluster, namespace, tenant) (rate(sluice_acked_total[10m])) > 0)
+            * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant)
+          (sum by (cluster, namespace, tenant) (sluice_backlog) > 0
+            unless sum by (cluster, namespace, tenant) (rate(sluice_acked_total[10m])) > 0)
         for: 10m
         labels: {severity: ticket}
         annotations:
@@ -202,10 +431,10 @@ groups:
           runbook: operations/runbooks.md#queue-y-grows
       - alert: SluiceBacklogGrows
         expr: |
-          (sum by (tenant) (delta(sluice_backlog[30m])) > 10000)
-            * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant)
-          (sum by (tenant) (delta(sluice_backlog[30m])) > 10000)
+          (sum by (cluster, namespace, tenant) (delta(sluice_backlog[30m])) > 10000)
+            * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant)
+          (sum by (cluster, namespace, tenant) (delta(sluice_backlog[30m])) > 10000)
         for: 30m
         labels: {severity: ticket}
         annotations:
@@ -213,23 +442,68 @@ groups:
           runbook: operations/runbooks.md#queue-y-grows
       - record: sluice:consumer_group_stalled
         expr: |
-          max by (tenant, queue, consumer_group) (sluice_consumer_group_lag) > 0
-          and max by (tenant, queue, consumer_group) (changes(sluice_consumer_group_offset[5m])) == 0
+          max by (cluster, namespace, tenant, queue, consumer_group) (sluice_consumer_group_lag) > 0
+          and max by (cluster, namespace, tenant, queue, consumer_group)
+            (changes(sluice_consumer_group_offset[5m])) == 0
       - alert: SluiceConsumerGroupStalled
         expr: |
-          sluice:consumer_group_stalled * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant) sluice:consumer_group_stalled
+          sluice:consumer_group_stalled * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:consumer_group_stalled
         for: 30m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.consumer_group }} of {{ $labels.tenant }} makes no progress in {{ $labels.queue }}"
           runbook: protocols/kafka.md#lag
+      - record: sluice:consumer_group_hung
+        expr: |
+          max by (cluster, namespace, tenant, queue, consumer_group, partition)
+            (sluice_consumer_group_stalled_seconds{queue!=""})
+      - alert: SluiceConsumerGroupHung
+        expr: |
+          sluice:consumer_group_hung * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:consumer_group_hung
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.consumer_group }} of {{ $labels.tenant }} has members, but does not advance in partition
+            {{ $labels.partition }} of {{ $labels.queue }}
+          runbook: operations/alert-runbooks.md#a-kafka-consumer-group-does-not-advance
+      - record: sluice:consumer_group_without_offsets
+        expr: |
+          max by (cluster, namespace, tenant, group, consumer_group) (sluice_consumer_group_stalled_seconds{queue=""})
+      - alert: SluiceConsumerGroupWithoutOffsets
+        expr: |
+          sluice:consumer_group_without_offsets * on (cluster, namespace, tenant)
+            group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:consumer_group_without_offsets
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $labels.consumer_group }} of {{ $labels.tenant }} has members, but has committed no offset
+          runbook: operations/alert-runbooks.md#a-kafka-consumer-group-does-not-advance
+      - record: sluice:consumer_group_misses
+        expr: |
+          max by (cluster, namespace, tenant, queue, consumer_group) (
+            sluice_consumer_group_missed - min_over_time(sluice_consumer_group_missed[15m])
+          ) > 0
+      - alert: SluiceConsumerGroupMissesRecords
+        expr: |
+          sluice:consumer_group_misses * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:consumer_group_misses
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Retention deleted records of {{ $labels.queue }} before {{ $labels.consumer_group }} of
+            {{ $labels.tenant }} committed them
+          runbook: operations/alert-runbooks.md#a-kafka-consumer-group-does-not-advance
       - record: sluice:transaction_old
-        expr: max by (tenant, group, transactional_id) (sluice_transaction_age_seconds) > 300
+        expr: max by (cluster, namespace, tenant, group, transactional_id) (sluice_transaction_age_seconds) > 300
       - alert: SluiceTransactionHoldsReaders
         expr: |
-          sluice:transaction_old * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant) sluice:transaction_old
+          sluice:transaction_old * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:transaction_old
         for: 1m
         labels: {severity: ticket}
         annotations:
@@ -239,10 +513,10 @@ groups:
           runbook: operations/runbooks.md#a-transaction-holds-readers-back
       - alert: SluiceExpiryHeld
         expr: |
-          (sum by (tenant) (max_over_time(sluice_expiry_holds[10m])) > 0)
-            * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant)
-          (sum by (tenant) (max_over_time(sluice_expiry_holds[10m])) > 0)
+          (sum by (cluster, namespace, tenant) (max_over_time(sluice_expiry_holds[10m])) > 0)
+            * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant)
+          (sum by (cluster, namespace, tenant) (max_over_time(sluice_expiry_holds[10m])) > 0)
         for: 12h
         labels: {severity: ticket}
         annotations:
@@ -250,10 +524,10 @@ groups:
           runbook: operations/data.md#expired-messages
       - alert: SluiceTenantThrottled
         expr: |
-          (sum by (tenant) (rate(sluice_throttled_ms_total[10m])) > 500)
-            * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant)
-          (sum by (tenant) (rate(sluice_throttled_ms_total[10m])) > 500)
+          (sum by (cluster, namespace, tenant) (rate(sluice_throttled_ms_total[10m])) > 500)
+            * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant)
+          (sum by (cluster, namespace, tenant) (rate(sluice_throttled_ms_total[10m])) > 500)
         for: 10m
         labels: {severity: ticket}
         annotations:
@@ -261,10 +535,10 @@ groups:
           runbook: operations/runbooks.md#tenant-x-is-slow
       - alert: SluiceQuotaReached
         expr: |
-          (sum by (tenant, reason) (increase(sluice_refused_total[10m])) > 0)
-            * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant)
-          (sum by (tenant, reason) (increase(sluice_refused_total[10m])) > 0)
+          (sum by (cluster, namespace, tenant, reason) (increase(sluice_refused_total[10m])) > 0)
+            * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant)
+          (sum by (cluster, namespace, tenant, reason) (increase(sluice_refused_total[10m])) > 0)
         for: 10m
         labels: {severity: ticket}
         annotations:
@@ -289,40 +563,45 @@ groups:
       - record: sluice:dead_letters
         # The second half counts series that were above 0 at their first scrape: increase() misses these.
         expr: |
-          sum by (tenant) (increase(sluice_dead_lettered_total[15m])) > 0
-          or sum by (tenant) (
+          sum by (cluster, namespace, tenant) (increase(sluice_dead_lettered_total[15m])) > 0
+          or sum by (cluster, namespace, tenant) (
             sluice_dead_lettered_total unless last_over_time(sluice_dead_lettered_total[1h] offset 15m)
           ) > 0
       - alert: SluiceDeadLetters
         expr: |
-          sluice:dead_letters * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant) sluice:dead_letters
+          sluice:dead_letters * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:dead_letters
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.tenant }} has {{ $value | humanize }} new dead letters"
           runbook: concepts/dead-letters.md
+      - record: sluice:messages_failing
+        # The second part is for a tenant whose failing queues have no series.
+        expr: |
+          sum by (cluster, namespace, tenant, queue, alias) (sluice_queue_failing) > 0
+          or on (cluster, namespace, tenant) sum by (cluster, namespace, tenant) (sluice_failing) > 0
       - alert: SluiceMessagesStuck
         expr: |
-          (sum by (tenant) (sluice_failing) > 0)
-            * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant)
-          (sum by (tenant) (sluice_failing) > 0)
+          sluice:messages_failing * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:messages_failing
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary:
-            "{{ $labels.tenant }} has {{ $value }} messages that keep failing, and no dead-letter queue takes them"
+          summary: >-
+            {{ $labels.tenant }}{{ with $labels.queue }}/{{ . }}{{ end }} has {{ $value }} messages that keep failing,
+            and no dead-letter queue takes them
           runbook: concepts/dead-letters.md
       - record: sluice:messages_dropped
         expr: |
-          sum by (tenant, reason) (increase(sluice_dropped_total{reason=~"expired|overflow"}[15m])) > 0
-          or sum by (tenant, reason) (
+          sum by (cluster, namespace, tenant, reason)
+            (increase(sluice_dropped_total{reason=~"expired|overflow"}[15m])) > 0
+          or sum by (cluster, namespace, tenant, reason) (
             sluice_dropped_total{reason=~"expired|overflow"} unless last_over_time(sluice_dropped_total[1h] offset 15m)
           ) > 0
       - alert: SluiceMessagesDropped
         expr: |
-          sluice:messages_dropped * on (tenant) group_left (owner, contact) sluice:owners
-          or on (tenant) sluice:messages_dropped
+          sluice:messages_dropped * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:messages_dropped
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.tenant }} lost {{ $value | humanize }} messages without an ack: {{ $labels.reason }}"

@@ -3,6 +3,7 @@ rule_files: [../../../../docs/alarms.yml]
 tests:
   - interval: 1m
     input_series:
+      - {series: 'up{job="sluice"}', values: 1x40}
       - {series: 'sluice_dead_lettered_total{tenant="quiet"}', values: 0x40}
       - {series: 'sluice_dead_lettered_total{tenant="from-zero"}', values: 0x4 1x40}
       - {series: 'sluice_dead_lettered_total{tenant="new"}', values: _x5 1x40}
@@ -71,6 +72,7 @@ tests:
       - {series: 'sluice_queue_consumed_total{tenant="b",queue="g/polled"}', values: 0x7 5x7 9x7 12x7}
       - {series: 'sluice_subscription_unattended{tenant="b",queue="g/t",subscription="s"}', values: 1x40}
       - {series: 'sluice_queue_consumed_total{tenant="b",queue="g/t"}', values: 0+1x40}
+      - {series: 'up{job="sluice"}', values: 1x40}
       - {series: 'sluice_stuck_left_out{tenant="b"}', values: 9950x40}
     alert_rule_test:
       - alertname: SluiceQueueWithoutConsumer
@@ -111,6 +113,7 @@ tests:
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/t"}', values: 0x20 1x20}
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/own"}', values: 0x20 1x20}
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/busy-again"}', values: _x20 7x20}
+      - {series: 'up{job="sluice"}', values: 1x40}
       - {series: 'up{job="own"}', values: _x19 1x20}
       - {series: 'sluice_queue_up{job="own",tenant="c",queue="g/born"}', values: _x23 1x20}
       - {series: 'sluice_queue_dead_lettered_total{job="own",tenant="c",queue="g/born"}', values: _x23 1x20}

@@ -31,7 +31,7 @@ public final class Account implements AutoCloseable {
     private final String key;
     private final List<SluiceClient> clients = new CopyOnWriteArrayList<>();
 
-    Account(LocalCluster cluster, String name) throws IOException {
+    public Account(LocalCluster cluster, String name) throws IOException {
         this.cluster = cluster;
         this.name = name;
         restore();

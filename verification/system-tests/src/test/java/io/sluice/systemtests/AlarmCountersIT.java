@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,13 @@ class AlarmCountersIT {
     /** It needs a subscription. Its alarm waits 10 minutes, and does not need the first increase. */
     private static final String OF_SUBSCRIPTIONS = "sluice_subscription_consumed_total";
 
+    /** Their rules count a new series whole, divide by it, or wait for minutes of increase. */
+    private static final Set<String> MAY_START_LATE = Set.of(
+            "sluice_rejected_total",
+            "sluice_logins_refused_total",
+            "sluice_confirmed_total",
+            "sluice_forwarding_stalls_total");
+
     @Test
     void everyCounterOfAnAlarmExistsBeforeItsFirstEvent() throws Exception {
         TestNode node = new TestNode(sluice);
@@ -36,7 +44,7 @@ class AlarmCountersIT {
                 .matcher(Files.readString(Path.of("../../docs/alarms.yml")))
                 .results()
                 .map(MatchResult::group)
-                .filter(name -> !name.equals(OF_SUBSCRIPTIONS))
+                .filter(name -> !name.equals(OF_SUBSCRIPTIONS) && !MAY_START_LATE.contains(name))
                 .toList();
 
         // A confirm can overtake the shard's first count for the tenant.

@@ -35,7 +35,8 @@ class SeriesNamesIT {
     /**
      * A node alone has no grid, this one has no TLS, and a young one may have had no garbage collection.
      * {@code KafkaLagIT} checks the series of consumer groups, and {@code StuckQueuesTest} what is left out.
-     * {@code TransactionRoutesIT} checks those of old transactions.
+     * {@code TransactionRoutesIT} checks those of old transactions, {@code RejectionMetricsIT} refused logins,
+     * {@code StalledPartitionsTest} stalled partitions, and {@code CrossShardTransactionIT} stalled outboxes.
      */
     private static final Set<String> LATER = Set.of(
             "sluice_limits_grid_available",
@@ -44,6 +45,10 @@ class SeriesNamesIT {
             "sluice_transaction_age_seconds",
             "sluice_consumer_group_lag",
             "sluice_consumer_group_offset",
+            "sluice_consumer_group_missed",
+            "sluice_consumer_group_stalled_seconds",
+            "sluice_logins_refused_total",
+            "sluice_forwarding_stalls_total",
             "sluice_certificate_expiry_timestamp_seconds",
             "jvm_gc_pause_seconds_sum");
 
