@@ -6586,6 +6586,7 @@ components:
         - limit-observed
         - quota-used-up
         - messages-dropped
+        - consumer-hung
         - dead-letters-refused
         - forwarding-stalled
         - group-quarantined
@@ -7643,6 +7644,7 @@ components:
             - tenant-waits
             - tenant-held-back
             - backlog-grows
+            - consumer-hung
             - expiry-held
             - zone-risk
             - fine
