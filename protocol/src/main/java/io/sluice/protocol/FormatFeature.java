@@ -214,6 +214,8 @@ public enum FormatFeature {
     COUNTED_REDRIVE_DROPS(6),
     /** A message list that a topic has removed gets no further tick. */
     UNSCHEDULED_LISTS(6),
+    /** A definition changes the filter and the selector of a subscription that it declares. */
+    CHANGED_MATCHES(6),
     /** A merge or redrive continues into a topic, and messages in redrive outboxes reach a stream. */
     REDRIVE_INTO_TOPICS(6),
     /** {@link #DELETION_HOLDS} also covers dead letters, redriven messages, and the messages of a refill. */

@@ -109,6 +109,26 @@ public enum KeySyntax {
         return at > key.length();
     }
 
+    /** Returns whether the filter {@code wide} matches every key that {@code narrow} matches. Both must be valid. */
+    public boolean covers(String wide, String narrow) {
+        List<String> outer = words(wide);
+        List<String> inner = words(narrow);
+        if (hides(narrow.charAt(0)) && !hides(wide.charAt(0))) {
+            return false;
+        }
+        for (int i = 0; i < outer.size(); i++) {
+            String word = outer.get(i);
+            if (word.equals(KeyFilter.ALL)) {
+                return true;
+            } else if (i == inner.size()
+                    || inner.get(i).equals(KeyFilter.ALL)
+                    || !(isAnyWord(word) || word.equals(inner.get(i)))) {
+                return false;
+            }
+        }
+        return outer.size() == inner.size();
+    }
+
     /** Its name in JSON and in the log. */
     @Override
     public String toString() {

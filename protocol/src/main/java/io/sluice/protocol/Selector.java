@@ -155,6 +155,14 @@ public final class Selector {
         }
     }
 
+    /**
+     * Returns true if this selector provably matches every message that the other one matches, unless an evaluation
+     * runs out of steps. False means that no proof was found.
+     */
+    public boolean covers(Selector other) {
+        return other.paths.containsAll(paths) && SelectorImplication.holds(other.conditions, conditions);
+    }
+
     List<SelectorTerm> conditions() {
         return conditions;
     }
