@@ -55,6 +55,7 @@ final class ChangeDoorTest {
             "STREAM_PRODUCERS",
             "SUBSCRIPTIONS",
             "SUBSCRIPTION_SURVEY",
+            "MATCH_SURVEY",
             "SURVEY",
             "TRANSACTIONS",
             "USAGE",

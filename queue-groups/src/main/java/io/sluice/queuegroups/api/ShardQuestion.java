@@ -101,6 +101,10 @@ public record ShardQuestion<Q extends Record, A extends Record>(
             new ShardQuestion<>(
                     46, SubscriptionSurvey.Query.class, SubscriptionSurvey.class, "subscription-survey", Retry.BRIEF);
 
+    /** What a change of a subscription's filter or selector would affect. From format version 6 on. */
+    public static final ShardQuestion<MatchSurvey.Query, MatchSurvey> MATCH_SURVEY =
+            new ShardQuestion<>(47, MatchSurvey.Query.class, MatchSurvey.class, "match-survey", Retry.BRIEF);
+
     /** The queues, subscriptions, exchanges or bindings that are in use. From format version 5 on. */
     public static final ShardQuestion<UsePage.Query, UsePage> USE =
             new ShardQuestion<>(60, UsePage.Query.class, UsePage.class, "use-page", Retry.BRIEF);

@@ -103,6 +103,10 @@ final class ShardResponses {
                 query -> query.groupId(),
                 (machine, query) -> machine.groups().subscriptionSurvey(query, nowMs(machine)));
         fromMachine(
+                ShardQuestion.MATCH_SURVEY,
+                query -> query.groupId(),
+                (machine, query) -> machine.groups().matchSurvey(query));
+        fromMachine(
                 ShardQuestion.OUTBOXES,
                 query -> query.tenantId(),
                 (machine, query) -> machine.outboxes().loads(query));

@@ -21,6 +21,7 @@ import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.MatchSurvey;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
@@ -263,6 +264,8 @@ class WireTest {
         var found = new SubscriptionSurvey(
                 List.of(new DurablePage.Durable("s", "#", "n = 1", 1, true)), "no", 2, 3, 4, 5, 6);
         assertThat(roundTrip(registered("sluice.subscription-survey"), found)).isEqualTo(found);
+        var match = new MatchSurvey(found.named(), "no", 2, true, 3, 4);
+        assertThat(roundTrip(registered("sluice.match-survey"), match)).isEqualTo(match);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.MatchSurvey;
 import io.sluice.queuegroups.api.PolicyPage;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -175,6 +176,17 @@ public final class GroupQueries {
         Queue queue = group == null ? null : group.queues().find(query.queueId());
         NamedSubscriptions topic = queue == null ? null : queue.namedSubscriptions();
         return topic == null ? SubscriptionSurvey.NOTHING : topic.softDeleted().survey(query, nowMs);
+    }
+
+    /** Returns what a change of a subscription's filter or selector would affect. */
+    public MatchSurvey matchSurvey(MatchSurvey.Query query) {
+        GroupMachine group = groups.find(query.groupId());
+        if (group != null && group.quarantinedIndex() != 0) {
+            return new MatchSurvey(List.of(), "its group is quarantined: ask the operator", 0, false, 0, 0);
+        }
+        Queue queue = group == null ? null : group.queues().find(query.queueId());
+        NamedSubscriptions topic = queue == null ? null : queue.namedSubscriptions();
+        return topic == null ? MatchSurvey.NOTHING : topic.matches().survey(query.name());
     }
 
     /**

@@ -49,6 +49,7 @@ final class FormConversion {
         NamedSubscriptions to = successor.namedSubscriptions();
         if (from != null && to != null) {
             to.topicSubscriptions().copyDurablesFrom(from.topicSubscriptions());
+            to.matches().apply(old.definition(), successor.definition());
         }
         // A state queue needs no unsettled messages: its table has the same or a newer value for each of them.
         if (!old.definition().isState()) {

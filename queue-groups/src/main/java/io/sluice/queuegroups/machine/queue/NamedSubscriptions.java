@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.queue.topic.SoftDeletedSubscriptions;
+import io.sluice.queuegroups.machine.queue.topic.SubscriptionMatches;
 import io.sluice.queuegroups.machine.queue.topic.TopicSessions;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscriptions;
 import io.sluice.queuegroups.machine.subscription.Subscription;
@@ -28,6 +29,9 @@ public interface NamedSubscriptions {
 
     /** Returns the soft-deleted subscriptions. */
     SoftDeletedSubscriptions softDeleted();
+
+    /** Returns the object that changes the filters and selectors of the subscriptions. */
+    SubscriptionMatches matches();
 
     /** Returns the id of the subscription, or -1 if it does not exist. */
     long idOf(String name);

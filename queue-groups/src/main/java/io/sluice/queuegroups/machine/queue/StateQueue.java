@@ -333,7 +333,7 @@ public final class StateQueue implements Queue {
                 topic.totals().countDropped(row.isDeleted() ? 0 : 1, DropReason.PURGED);
                 table.update(row, row.run(), true);
                 cursors.onRowUpdated(row);
-                for (StateCursor cursor : cursors.matching(row)) {
+                for (StateCursor cursor : cursors.mayNeed(row)) {
                     cursor.removePurged(purgeRow);
                     visits++;
                 }

@@ -136,11 +136,12 @@ public final class TopicQueue implements Queue {
         return totals.definition();
     }
 
-    /** Also creates the subscriptions that the options declare, and the unfiltered list of a stream. */
+    /** Also creates or changes the subscriptions that the options declare, and the unfiltered list of a stream. */
     @Override
     public void redefine(QueueDefinition definition) {
         boolean deadLetterQueueChanged =
                 definition.deadLetterQueueId() != definition().deadLetterQueueId();
+        admin.matches().apply(definition(), definition);
         totals.redefine(definition);
         if (context.shard().has(FormatFeature.LIVE_OPTIONS)) {
             lists.allForChange().forEach(TopicMessageList::applyDefinition);
@@ -376,6 +377,7 @@ public final class TopicQueue implements Queue {
         int steps = sessions == null ? next.subscription().dispatch(max) : sessions.dispatch(next, max);
         subscriptions.afterDispatch(next);
         maintenance.trim(next.list);
+        admin.matches().leavePrivateListIfEmpty(next);
         return steps;
     }
 

@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.queue.topic.SoftDeletedSubscriptions;
+import io.sluice.queuegroups.machine.queue.topic.SubscriptionMatches;
 import io.sluice.queuegroups.machine.queue.topic.TopicMaintenance;
 import io.sluice.queuegroups.machine.queue.topic.TopicSessions;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscription;
@@ -111,5 +112,10 @@ final class TopicSubscriptionAdmin implements NamedSubscriptions {
     @Override
     public SoftDeletedSubscriptions softDeleted() {
         return softDeleted;
+    }
+
+    @Override
+    public SubscriptionMatches matches() {
+        return subscriptions.matches(maintenance);
     }
 }

@@ -4,7 +4,8 @@ import java.util.List;
 
 /**
  * Moves the backlog of one subscription out of a shared {@link MessageList}, and back into it.
- * {@code SoftDeletedSubscriptions} does so when a subscription of a topic is soft-deleted or undeleted.
+ * {@code SoftDeletedSubscriptions} does so when a subscription of a topic is soft-deleted or undeleted, and
+ * {@code SubscriptionMatches} when its filter or selector changes.
  *
  * <p>Both operations decode the runs that the subscription shares with other cursors. The {@code runsTo…} methods
  * estimate that work beforehand. They count whole chunks, and decode none.

@@ -211,6 +211,25 @@ public final class DelayedRuns {
         bytes = 0;
     }
 
+    /** Returns a copy whose runs leave at the same times and in the same order. Visits every run. */
+    public DelayedRuns copy() {
+        DelayedRuns copy = new DelayedRuns();
+        buckets.forEach((bucketMs, bucket) -> copy.buckets.put(bucketMs, copyOf(bucket)));
+        if (queueDelayed != null) {
+            copy.queueDelayed =
+                    new QueueDelayedRuns(copyOf(queueDelayed.list), queueDelayed.delayMs, queueDelayed.changedMs);
+        }
+        copy.messages = messages;
+        copy.bytes = bytes;
+        return copy;
+    }
+
+    private static RunDeque copyOf(RunDeque runs) {
+        RunDeque copy = new RunDeque();
+        runs.forEach(copy::add);
+        return copy;
+    }
+
     /** Estimates the heap that the delayed runs take. */
     public long heapBytes() {
         return RunDeque.heapBytes(deques()) + (long) BUCKET_HEAP_BYTES * buckets.size();

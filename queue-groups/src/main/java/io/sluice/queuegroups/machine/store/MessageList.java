@@ -144,6 +144,10 @@ public final class MessageList implements Pageable {
         return !cursorCounts.isEmpty();
     }
 
+    public boolean hasSeveralCursors() {
+        return cursorCounts.size() > 1 || hasCursors() && cursorCounts.get(slowestPosition()) > 1;
+    }
+
     /** Appends a run, and acquires its messages in the storage. The run must begin at or after the end. */
     public void add(Run run) {
         acquire(run);

@@ -59,6 +59,11 @@ final class MatchCursor {
         return requesting;
     }
 
+    /** Makes this new cursor ignore the responses to the cursor that it replaces. */
+    void continueRoundsOf(MatchCursor replaced) {
+        round = replaced.round;
+    }
+
     /** Cancels an open request, discards the matches, and moves the cursor to the position. */
     void restart(long position) {
         setRequesting(false);

@@ -117,12 +117,14 @@ public final class SelectorFilter {
      */
     public void filterListBy(String filter, Selector selector) {
         closeKeyLookup();
+        MatchCursor next = newMatchCursor(0);
         if (listFilter != null) {
             listFilter.matchCursor().setRequesting(false);
+            next.continueRoundsOf(listFilter.matchCursor());
         }
         listFilter = filter.equals(KeyFilter.ALL) && selector.isAll()
                 ? null
-                : new ListSelectorFilter(filter, selector, newMatchCursor(0));
+                : new ListSelectorFilter(filter, selector, next);
     }
 
     /**

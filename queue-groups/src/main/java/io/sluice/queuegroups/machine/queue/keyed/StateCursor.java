@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.queue.keyed;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -21,14 +23,22 @@ import org.jspecify.annotations.Nullable;
  * frequently updated key cannot starve the others. It is also the subscription's {@link Storage}, which is how it
  * detects that a value is settled.
  *
- * <p>A new cursor must be <em>filled</em>: it scans the table in steps for the values that existed before it.
+ * <p>A new cursor must be <em>filled</em>: it scans the table in steps for the values that existed before it. After
+ * a change of its filter, it is filled again with the values that only the new filter matches.
  *
  * <p><em>Invariants:</em> the subscription has at most one unsettled value of a key, whose row is then in
  * {@code taken}. A row with an unread value is in {@code blocked} while it is taken, and otherwise in {@code ready}.
  */
 public final class StateCursor implements UnreadMessages, Storage {
+    private static final int CHANGE_HEAP_BYTES = 100;
+
     public final long id;
-    final String filter;
+
+    String filter;
+
+    /** The filter before the latest change, or empty if it has never changed. */
+    private String formerFilter = "";
+
     private final StateCursors cursors;
     private final StateTable table;
     private final RowSet ready = new RowSet();
@@ -72,11 +82,14 @@ public final class StateCursor implements UnreadMessages, Storage {
         return fillRow != RowSet.NONE;
     }
 
-    /** Scans that many more rows for matching values that were stored before the subscription began. */
+    /** Scans that many more rows for matching values that were stored before the cursor got its filter. */
     public void fill(int rowCount) {
         cursors.beforeChange(this);
         FilterIndex<String> wanted = new FilterIndex<>();
         wanted.put(filter, filter);
+        if (hasChangedFilter()) {
+            wanted.put(formerFilter, formerFilter);
+        }
         List<String> found = new ArrayList<>(1);
         int end = Math.min(table.rowCapacity(), fillRow + rowCount);
         for (int number = fillRow; number < end; number++) {
@@ -85,12 +98,27 @@ public final class StateCursor implements UnreadMessages, Storage {
                 ByteBuffer key = row.key();
                 found.clear();
                 wanted.match(key, 0, key.limit(), found);
-                if (!found.isEmpty()) {
-                    ready.add(number);
+                if (!found.isEmpty() && !found.contains(formerFilter)) {
+                    (taken.contains(number) ? blocked : ready).add(number);
                 }
             }
         }
         fillRow = end == table.rowCapacity() ? RowSet.NONE : end;
+    }
+
+    /** Changes the filter, and starts a new fill. Completes an unfinished fill first. Unread rows stay unread. */
+    void changeFilter(String newFilter) {
+        if (isSearching()) {
+            fill(table.rowCapacity());
+        }
+        formerFilter = filter;
+        filter = newFilter;
+        sincePosition = table.nextPosition();
+        fillRow = table.keyCount() == 0 ? RowSet.NONE : 0;
+    }
+
+    boolean hasChangedFilter() {
+        return !formerFilter.isEmpty();
     }
 
     /**
@@ -229,7 +257,9 @@ public final class StateCursor implements UnreadMessages, Storage {
     }
 
     long heapBytes() {
-        return ready.heapBytes() + blocked.heapBytes();
+        return ready.heapBytes()
+                + blocked.heapBytes()
+                + (hasChangedFilter() ? CHANGE_HEAP_BYTES + TextHeap.bytes(formerFilter) : 0);
     }
 
     void verify() {
@@ -250,6 +280,9 @@ public final class StateCursor implements UnreadMessages, Storage {
         out.varint(missed);
         ready.write(out);
         blocked.write(out);
+        if (out.has(FormatFeature.CHANGED_MATCHES)) {
+            out.string(formerFilter);
+        }
     }
 
     static StateCursor read(StateReader in, StateCursors cursors) {
@@ -260,6 +293,7 @@ public final class StateCursor implements UnreadMessages, Storage {
         cursor.missed = in.varint();
         cursor.ready.read(in);
         cursor.blocked.read(in);
+        cursor.formerFilter = in.has(FormatFeature.CHANGED_MATCHES) ? in.string() : "";
         return cursor;
     }
 }

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.machine.store.StateTable;
 import io.sluice.queuegroups.machine.store.Storage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,9 @@ public final class StateCursors {
     private final Map<String, List<StateCursor>> byFilter = new TreeMap<>();
     private final FilterIndex<List<StateCursor>> index = new FilterIndex<>();
     private final TreeMap<Long, StateCursor> filling = new TreeMap<>();
+
+    /** The cursors whose filter has changed, by id. They may need rows that their filter does not match. */
+    private final TreeMap<Long, StateCursor> changed = new TreeMap<>();
     /** A buffer that {@link #matching} reuses. */
     private final List<List<StateCursor>> matches = new ArrayList<>();
 
@@ -73,19 +77,44 @@ public final class StateCursors {
 
     private StateCursor add(StateCursor cursor) {
         byId.put(cursor.id, cursor);
+        addToIndexes(cursor);
+        return cursor;
+    }
+
+    private void addToIndexes(StateCursor cursor) {
         List<StateCursor> sameFilter = byFilter.computeIfAbsent(cursor.filter, any -> new ArrayList<>(1));
         sameFilter.add(cursor);
+        // A replica that has read a snapshot has the cursors in this order.
+        sameFilter.sort(Comparator.comparingLong(each -> each.id));
         index.put(cursor.filter, sameFilter);
         if (cursor.isSearching()) {
             filling.put(cursor.id, cursor);
         }
-        return cursor;
+        if (cursor.hasChangedFilter()) {
+            changed.put(cursor.id, cursor);
+        }
+    }
+
+    /** Gives a cursor another filter. It keeps its unread rows, and gets the values of the keys that are new to it. */
+    public void changeFilter(long id, String filter) {
+        StateCursor cursor = byId.get(id);
+        if (!cursor.filter.equals(filter)) {
+            removeFromIndexes(cursor);
+            cursor.changeFilter(filter);
+            addToIndexes(cursor);
+        }
     }
 
     public void close(long id) {
         StateCursor cursor = byId.get(id);
         cursor.skipAll();
         byId.remove(id);
+        removeFromIndexes(cursor);
+    }
+
+    private void removeFromIndexes(StateCursor cursor) {
+        filling.remove(cursor.id);
+        changed.remove(cursor.id);
         List<StateCursor> sameFilter = Objects.requireNonNull(byFilter.get(cursor.filter));
         sameFilter.remove(cursor);
         if (sameFilter.isEmpty()) {
@@ -115,6 +144,16 @@ public final class StateCursors {
         return all;
     }
 
+    /** Returns the cursors that may have the row as unread or taken. A cursor can be in the result twice. */
+    public List<StateCursor> mayNeed(StateRow row) {
+        if (changed.isEmpty()) {
+            return matching(row);
+        }
+        List<StateCursor> all = new ArrayList<>(matching(row));
+        all.addAll(changed.values());
+        return all;
+    }
+
     /** Updates the set of deleted rows. It must be called after each change of a row's message. */
     public void onRowUpdated(StateRow row) {
         if (row.isDeleted()) {
@@ -138,7 +177,7 @@ public final class StateCursors {
         while (steps < maxSteps && !unchecked.isEmpty()) {
             StateRow row = table.get(unchecked.next(0));
             unchecked.remove(row.number());
-            steps += 1 + matching(row).size();
+            steps += 1 + mayNeed(row).size();
             if (!isNeeded(row)) {
                 deleted.remove(row.number());
                 table.remove(row);
@@ -149,7 +188,7 @@ public final class StateCursors {
 
     /** Returns whether any subscription has yet to receive or to settle a value of the row. */
     public boolean isNeeded(StateRow row) {
-        return matching(row).stream().anyMatch(cursor -> cursor.needs(row.number()));
+        return mayNeed(row).stream().anyMatch(cursor -> cursor.needs(row.number()));
     }
 
     /** Returns the oldest cursor that has not finished its initial scan ({@link StateCursor#fill}), or null. */

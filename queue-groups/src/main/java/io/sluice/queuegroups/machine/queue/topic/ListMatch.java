@@ -12,7 +12,7 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key filter and the selector that decide which messages a list of a topic gets. With {@code sessionListId}, they
+ * The key filter and the selector that decide which messages a list of a topic gets. With the last two components, they
  * also identify the list in {@link TopicMessageLists}. Compare matches by {@link #ORDER}, since {@code equals} includes
  * {@code indexedBy}.
  *
@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
  *     {@link SelectorIndex#UNINDEXED}
  * @param sessionListId the id of the list if it belongs to an MQTT session, so that no second subscription reads it;
  *     else 0
+ * @param privateId a number of its own for a private list (see {@link SubscriptionMatches}); else 0
  */
-public record ListMatch(String filter, Selector selector, int indexedBy, long sessionListId) {
+public record ListMatch(String filter, Selector selector, int indexedBy, long sessionListId, long privateId) {
     private static final int SELECTOR_HEAP_BYTES = 300;
 
     /** Without selectors, this is the order in which snapshots of format versions 1 and 2 store the lists. */
     static final Comparator<ListMatch> ORDER = Comparator.comparing(ListMatch::filter)
             .thenComparing(match -> match.selector.encoded())
-            .thenComparingLong(ListMatch::sessionListId);
+            .thenComparingLong(ListMatch::sessionListId)
+            .thenComparingLong(ListMatch::privateId);
 
     static final ListMatch ALL = new ListMatch(KeyFilter.ALL, Selector.ALL);
 
@@ -37,11 +39,28 @@ public record ListMatch(String filter, Selector selector, int indexedBy, long se
     }
 
     ListMatch(String filter, Selector selector, int indexedBy) {
-        this(filter, selector, indexedBy, 0);
+        this(filter, selector, indexedBy, 0, 0);
     }
 
     ListMatch ofSession(long listId) {
-        return new ListMatch(filter, selector, indexedBy, listId);
+        return new ListMatch(filter, selector, indexedBy, listId, privateId);
+    }
+
+    ListMatch withIndexedBy(int equality) {
+        return new ListMatch(filter, selector, equality, sessionListId, privateId);
+    }
+
+    /** Returns the match of a private list with this filter and selector, or of the shared list for the id 0. */
+    ListMatch withPrivateId(long id) {
+        return new ListMatch(filter, selector, SelectorIndex.UNINDEXED, 0, id);
+    }
+
+    boolean isPrivate() {
+        return privateId != 0;
+    }
+
+    boolean hasSameFilterAndSelector(ListMatch other) {
+        return filter.equals(other.filter) && selector.equals(other.selector);
     }
 
     /** Returns the equality under which the list is indexed, or null if it is not indexed. */
@@ -69,8 +88,9 @@ public record ListMatch(String filter, Selector selector, int indexedBy, long se
         return new ListMatch(spec.filter().isEmpty() ? KeyFilter.ALL : spec.filter(), Selector.parse(spec.where()));
     }
 
+    /** Returns whether this is the match of the unfiltered list. A private list is never that list. */
     boolean isAll() {
-        return filter.equals(KeyFilter.ALL) && selector.isAll();
+        return filter.equals(KeyFilter.ALL) && selector.isAll() && !isPrivate();
     }
 
     /**
@@ -105,12 +125,18 @@ public record ListMatch(String filter, Selector selector, int indexedBy, long se
             out.string(selector.text());
             out.zigzag(indexedBy);
         }
+        if (out.has(FormatFeature.CHANGED_MATCHES)) {
+            out.varint(privateId);
+        }
     }
 
     static ListMatch read(StateReader in) {
         String filter = in.string();
-        return in.has(FormatFeature.SELECTORS)
-                ? new ListMatch(filter, Selector.parse(in.string()), (int) in.zigzag())
-                : new ListMatch(filter, Selector.ALL);
+        if (!in.has(FormatFeature.SELECTORS)) {
+            return new ListMatch(filter, Selector.ALL);
+        }
+        Selector selector = Selector.parse(in.string());
+        int indexedBy = (int) in.zigzag();
+        return new ListMatch(filter, selector, indexedBy, 0, in.has(FormatFeature.CHANGED_MATCHES) ? in.varint() : 0);
     }
 }

@@ -86,7 +86,7 @@ final class SoftDeletedSubscription {
         SubscriptionStats stats = from.stats();
         ListCursor listCursor = from.listCursor();
         long id = from.subscription().pulls() == null ? from.id() : 0;
-        ListMatch list = new ListMatch(from.list.filter, from.list.match.selector());
+        ListMatch list = from.list.match.withPrivateId(from.list.match.privateId());
         SavedCursor savedCursor = new SavedCursor(
                 Math.max(listCursor.position(), from.list.ready.headPosition()),
                 listCursor.sinceMs(),

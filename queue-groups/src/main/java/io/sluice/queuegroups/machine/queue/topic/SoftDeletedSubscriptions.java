@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SoftDeletedSubscriptions {
     /** Deleting or undeleting a delayed run takes as long as it does for this many ready runs. */
-    private static final int DELAYED_WEIGHT = 8;
+    static final int DELAYED_WEIGHT = 8;
 
     private final GroupContext context;
     private final QueueTotals topic;
@@ -219,7 +219,7 @@ public final class SoftDeletedSubscriptions {
             BacklogTransfer.merge(list.ready, softDeleted.unread, others);
             subscriptions.wakeIdleSubscriptions(list);
         }
-        boolean needsScans = ListMatch.ORDER.compare(own, softDeleted.settings.listMatch()) != 0;
+        boolean needsScans = !own.hasSameFilterAndSelector(softDeleted.settings.listMatch());
         TopicSubscription restored = subscriptions.reopen(
                 softDeleted.settings.id(), new TopicSubscription.Options(name, list, needsScans ? own : null));
         SoftDeletedSubscription.SavedCursor savedCursor = softDeleted.cursor;

@@ -116,7 +116,7 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
                     "subscription " + spec.name() + " belongs to another key: take another name, or delete it");
             return null;
         }
-        String difference = existing == null ? null : existing.match().difference(spec);
+        String difference = existing == null ? null : difference(existing, spec);
         if (difference != null) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS,
@@ -131,6 +131,15 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
             return joins ? markUsed(existing, spec) : null;
         }
         return create(spec, keyName, refuse);
+    }
+
+    /**
+     * Describes the subscription's filter or selector if the spec conflicts with it, and otherwise returns null. A
+     * declared subscription also admits the clients that name a match which it had before.
+     */
+    private static @Nullable String difference(TopicSubscription existing, SubscriptionSpec spec) {
+        String difference = existing.match().difference(spec);
+        return difference != null && existing.isDeclared() && existing.formerMatches.admit(spec) ? null : difference;
     }
 
     /**

@@ -184,11 +184,17 @@ public final class TopicMessageList {
                 ttl.expiryMs(run), definition().isStream() ? ttl.queueExpiryMs(MessageList.enteredMs(run)) : Run.NEVER);
     }
 
-    /** Replaces the delayed messages for a change of the queue type, and returns the previous ones. */
+    /** Replaces the delayed messages without changing their storage references, and returns the previous ones. */
     public DelayedRuns swapDelayed(DelayedRuns others) {
         DelayedRuns before = delayed;
         delayed = others;
         return before;
+    }
+
+    /** Returns a copy of the delayed messages, with storage references of its own. */
+    DelayedRuns cloneDelayed() {
+        forEachDelayed(context.ledger()::acquire);
+        return delayed.copy();
     }
 
     /** Returns the number of ready and delayed messages. */

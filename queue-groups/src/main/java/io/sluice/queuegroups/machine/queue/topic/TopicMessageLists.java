@@ -62,6 +62,9 @@ public final class TopicMessageLists {
     private final FilterIndex<TopicMessageList> filterIndex;
     private final SelectorIndex selectors = new SelectorIndex();
 
+    /** The private lists without a selector; null while there is none. */
+    private @Nullable PrivateListIndex privateLists;
+
     /**
      * The lists that {@link #select} found for the command being applied, by the byte offset of each message in the
      * entry; null if it has not searched. Not replicated state.
@@ -127,7 +130,7 @@ public final class TopicMessageLists {
     }
 
     public StateHeap heap() {
-        long listBytes = filterIndex.heapBytes();
+        long listBytes = filterIndex.heapBytes() + (privateLists == null ? 0 : privateLists.heapBytes());
         long backlogBytes = 0;
         for (TopicMessageList list : readOnly()) {
             listBytes +=
@@ -234,7 +237,7 @@ public final class TopicMessageLists {
      * Opens a list with the given id, without checking {@link #hasCapacityFor}. No list with this match may exist yet.
      */
     TopicMessageList open(ListMatch match, long id) {
-        ListMatch indexed = new ListMatch(match.filter(), match.selector(), selectors.chooseEquality(match.selector()));
+        ListMatch indexed = match.withIndexedBy(selectors.chooseEquality(match.selector()));
         return add(new TopicMessageList(id, indexed, shared, null));
     }
 
@@ -256,6 +259,11 @@ public final class TopicMessageLists {
         byId.put(list.id, list);
         if (!list.match.selector().isAll()) {
             selectors.add(list);
+        } else if (list.match.isPrivate()) {
+            privateLists = privateLists == null
+                    ? new PrivateListIndex(list.definition().keySyntax())
+                    : privateLists;
+            privateLists.add(list);
         } else if (list.session == null) {
             filterIndex.put(list.filter, list);
         }
@@ -267,6 +275,9 @@ public final class TopicMessageLists {
         byId.remove(list.id);
         if (!list.match.selector().isAll()) {
             selectors.remove(list);
+        } else if (privateLists != null && list.match.isPrivate()) {
+            privateLists.remove(list);
+            privateLists = privateLists.isEmpty() ? null : privateLists;
         } else if (list.session == null) {
             filterIndex.put(list.filter, null);
         }
@@ -423,6 +434,9 @@ public final class TopicMessageLists {
         boolean hasKey = (MessageFormat.flags(entry, messageOffset) & MessageFormat.HAS_KEY) != 0 && key <= end;
         int keyEnd = hasKey ? Math.min(end, key + (entry.getShort(key - 2) & 0xFFFF)) : key;
         filterIndex.match(entry, key, keyEnd, found);
+        if (privateLists != null) {
+            privateLists.match(entry, key, keyEnd, found);
+        }
         if (needsSearch()) {
             List<TopicMessageList> cached = selected == null ? null : selected.get(messageOffset);
             found.addAll(cached == null ? search(entry, messageOffset, null) : cached);

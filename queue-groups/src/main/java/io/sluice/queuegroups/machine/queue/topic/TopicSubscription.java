@@ -21,7 +21,6 @@ import io.sluice.queuegroups.machine.queue.keyed.RetainedScan;
 import io.sluice.queuegroups.machine.queue.keyed.StateCursor;
 import io.sluice.queuegroups.machine.queue.messages.QueueHandover;
 import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
-import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.ListCursor;
@@ -55,7 +54,8 @@ public final class TopicSubscription implements RedriveTarget {
     /** Empty for a subscription without a name. */
     final String name;
 
-    public final TopicMessageList list;
+    /** Changes only in {@link #continueIn}. */
+    public TopicMessageList list;
     /** The scan for retained MQTT messages that are still to be copied, or null. */
     @Nullable
     RetainedScan retainedScan;
@@ -67,11 +67,14 @@ public final class TopicSubscription implements RedriveTarget {
     /**
      * The filter and selector that selector scans apply to an unfiltered list; null if the list's own match applies.
      */
-    final @Nullable ListMatch scanMatch;
+    @Nullable
+    ListMatch scanMatch;
+
+    FormerMatches formerMatches = FormerMatches.NONE;
 
     private final long id;
     private final TopicParts parts;
-    private final ListCursor listCursor;
+    private ListCursor listCursor;
 
     /** In a state queue, the cursor in the state table, which is read instead of the message list; else null. */
     private final @Nullable StateCursor stateCursor;
@@ -180,9 +183,10 @@ public final class TopicSubscription implements RedriveTarget {
         return TenantCounts.weight(match().selector());
     }
 
-    /** Returns the heap that the subscription takes while it is dormant. The value never changes. */
+    /** Returns the heap that the subscription takes while it is dormant. It changes only with the match. */
     long heapBytes() {
-        return DORMANT_HEAP_BYTES + TextHeap.bytes(name) + (scanMatch == null ? 0 : scanMatch.heapBytes());
+        long matchBytes = formerMatches.heapBytes() + (scanMatch == null ? 0 : scanMatch.heapBytes());
+        return DORMANT_HEAP_BYTES + TextHeap.bytes(name) + matchBytes;
     }
 
     boolean isDurable() {
@@ -348,15 +352,7 @@ public final class TopicSubscription implements RedriveTarget {
             active = new Active(totals, new Subscription(id, parts.context(), totals, unread(), parts.deadLetters()));
             active.consumers.dispatcher().pauseIndividually(paused);
             parts.activeIds().add(id);
-            if (scanMatch != null || list.match.selector().readsBody()) {
-                active.consumers
-                        .selectorFilter()
-                        .filterListBy(
-                                parts.topicTotals().definition().keySyntax() == KeySyntax.DOTS
-                                        ? match().filter()
-                                        : KeyFilter.ALL,
-                                match().selector());
-            }
+            restartScans();
         }
         return active;
     }
@@ -404,17 +400,27 @@ public final class TopicSubscription implements RedriveTarget {
         subscription().applyDefinition(deadLetterQueueChanged);
     }
 
-    /**
-     * Checks the invariants of an active subscription.
-     *
-     * @param queued whether it is in the dispatch queue
-     * @param idle whether new messages in its list will put it into that queue
-     */
-    void verify(boolean queued, boolean idle) {
-        Subscription consumers = subscription();
-        consumers.verify(Run.NEVER, !queued);
-        Check.that(
-                queued || idle || !consumers.dispatcher().hasDemand(), "a subscription with consumers is never served");
+    /** Makes the selector scans of an active subscription apply its match, if its list needs that. */
+    void restartScans() {
+        if (active != null) {
+            boolean scans = scanMatch != null || list.match.selector().readsBody();
+            boolean byKey = scans && parts.topicTotals().definition().keySyntax() == KeySyntax.DOTS;
+            Selector selector = scans ? match().selector() : Selector.ALL;
+            active.consumers.selectorFilter().filterListBy(byKey ? match().filter() : KeyFilter.ALL, selector);
+        }
+    }
+
+    /** Replaces the cursor by one at a position of another list. The caller must trim the former list. */
+    void continueIn(TopicMessageList other, long position, long missed) {
+        long sinceMs = listCursor.sinceMs();
+        listCursor.close();
+        list = other;
+        listCursor =
+                new ListCursor(other.ready, sinceMs, run -> activate().totals.addStored(run));
+        listCursor.resume(position, sinceMs, missed);
+        if (active != null) {
+            active.consumers.readFrom(unread(), null);
+        }
     }
 
     ListCursor listCursor() {

@@ -21,6 +21,7 @@ final class TopicSubscriptionCodec {
     private static final int HAS_RETAINED_SCAN = 1024;
     private static final int HAS_FEED = 2048;
     private static final int AWAITS_CLIENT = 4096;
+    private static final int HAS_FORMER_MATCHES = 8192;
 
     private TopicSubscriptionCodec() {}
 
@@ -31,6 +32,7 @@ final class TopicSubscriptionCodec {
         int flags = (state.durable() ? DURABLE : 0)
                 | (subscription.retainedScan != null ? HAS_RETAINED_SCAN : 0)
                 | (subscription.feed != null ? HAS_FEED : 0)
+                | (!subscription.formerMatches.isEmpty() ? HAS_FORMER_MATCHES : 0)
                 | (state.paused() ? PAUSED : 0)
                 | (subscription.scanMatch != null ? HAS_SCAN_MATCH : 0)
                 | (subscription.mayExpire() ? EXPIRES : 0)
@@ -48,6 +50,9 @@ final class TopicSubscriptionCodec {
         }
         if (subscription.feed != null) {
             subscription.feed.write(out);
+        }
+        if (!subscription.formerMatches.isEmpty()) {
+            subscription.formerMatches.write(out);
         }
         if (!subscription.isDormant()) {
             subscription.subscription().write(out);
@@ -80,6 +85,7 @@ final class TopicSubscriptionCodec {
         TopicSubscription subscription = TopicSubscription.restore(id, options, parts, in, () -> readState(flags, in));
         subscription.retainedScan = (flags & HAS_RETAINED_SCAN) == 0 ? null : RetainedScan.read(in);
         subscription.feed = (flags & HAS_FEED) == 0 ? null : SessionFeed.read(in);
+        subscription.formerMatches = (flags & HAS_FORMER_MATCHES) == 0 ? FormerMatches.NONE : FormerMatches.read(in);
         if ((flags & ACTIVE) != 0) {
             subscription.subscription().read(in);
         }

@@ -163,6 +163,11 @@ public final class TopicSubscriptions {
         return requests().pullFrom(spec, refuse);
     }
 
+    /** Returns a new object at each call, so that a topic needs no heap for it. */
+    public SubscriptionMatches matches(TopicMaintenance maintenance) {
+        return new SubscriptionMatches(this, lists, parts, maintenance);
+    }
+
     /** Returns a new object for each request, so that a topic needs no heap for it. */
     SubscriptionRequests requests() {
         return new SubscriptionRequests(this, lists, parts);
@@ -300,7 +305,7 @@ public final class TopicSubscriptions {
     /**
      * Ensures that a subscription exists, with or without consumers and regardless of quotas. That is for those which
      * the topic's options declare, and for {@link DurablePage#GROWTH}. It becomes durable, and loses its owner and its
-     * expiry. An existing subscription keeps its filter and selector.
+     * expiry. Only {@link SubscriptionMatches} changes the filter and the selector of an existing subscription.
      */
     public void declare(String name, String filter) {
         String where = parts.topicTotals()
@@ -349,6 +354,9 @@ public final class TopicSubscriptions {
                 TopicSubscription copy =
                         open(new SubscriptionSpec(old.name, old.match().filter(), true));
                 copy.copySettings(old);
+                count(copy, -1);
+                copy.formerMatches = old.formerMatches;
+                count(copy, 1);
                 scheduleExpiry(copy);
             }
         }
@@ -363,10 +371,15 @@ public final class TopicSubscriptions {
         if (!subscription.name.isEmpty()) {
             byName.put(subscription.name, subscription);
         }
-        parts.context().ledger().addSubscriptions(parts.context().quotaCount(subscription.weight()));
-        totalWeight += subscription.weight();
-        dormantHeapBytes += subscription.heapBytes();
+        count(subscription, 1);
         return subscription;
+    }
+
+    /** Adds the subscription's weight and heap to the sums, or subtracts them if {@code sign} is -1. */
+    void count(TopicSubscription subscription, int sign) {
+        parts.context().ledger().addSubscriptions(parts.context().quotaCount(sign * subscription.weight()));
+        totalWeight += sign * subscription.weight();
+        dormantHeapBytes += sign * subscription.heapBytes();
     }
 
     /** Removes a subscription with its cursor and its unsettled messages. The caller must trim its message list. */
@@ -381,9 +394,7 @@ public final class TopicSubscriptions {
         if (subscription.list.session != null) {
             subscription.list.session.close();
         }
-        parts.context().ledger().addSubscriptions(parts.context().quotaCount(-subscription.weight()));
-        totalWeight -= subscription.weight();
-        dormantHeapBytes -= subscription.heapBytes();
+        count(subscription, -1);
     }
 
     /**
@@ -481,7 +492,12 @@ public final class TopicSubscriptions {
         }
         for (TopicSubscription subscription : active()) {
             boolean queued = dispatchQueue.contains(subscription);
-            subscription.verify(queued, subscription.list.idleSubscriptions.contains(subscription));
+            subscription.subscription().verify(Run.NEVER, !queued);
+            Check.that(
+                    queued
+                            || subscription.list.idleSubscriptions.contains(subscription)
+                            || !subscription.subscription().dispatcher().hasDemand(),
+                    "a subscription with consumers is never served");
             long dueMs = queued ? DueTimes.NEVER : subscription.subscription().nextDueMs();
             dueTimes.verify(subscription.id(), dueMs, parts.context().nowMs());
         }

@@ -9,6 +9,7 @@
  *       limits of each.
  *   <li>Subscriptions: {@link TopicSubscriptions} stores and schedules them, {@link SubscriptionRequests} checks the
  *       requests of clients, and {@link SoftDeletedSubscriptions} stores those that can be undeleted.
+ *       {@link SubscriptionMatches} changes their filters and selectors.
  *   <li>Streams: {@link StreamExtras} adds {@link Compaction}, {@link AbortedRecords} and {@link RecordTimes} to a
  *       list.
  *   <li>MQTT: {@link TopicSessions} gives each session its own list (ADR 0132), and {@link RetainedMessages} stores the
