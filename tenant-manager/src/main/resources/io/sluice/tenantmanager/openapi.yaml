@@ -4991,7 +4991,7 @@ components:
     Selectors:
       description: >-
         In a topic or stream, the selectors of the declared subscriptions, by subscription name. An example is `region =
-        'eu' AND total > 100`. The selector of a subscription cannot change.
+        'eu' AND total > 100`. A changed selector keeps the subscription's position.
       type: [object, "null"]
       maxProperties: 100
       additionalProperties:

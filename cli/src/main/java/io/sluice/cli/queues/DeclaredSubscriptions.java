@@ -1,7 +1,10 @@
 package io.sluice.cli.queues;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sluice.cli.terminal.CliException;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -21,13 +24,34 @@ final class DeclaredSubscriptions {
                     + " selector")
     private @Nullable Map<String, String> selectors;
 
-    void addTo(ObjectNode options) {
+    /** @param queue fetches the queue's present definition */
+    void addTo(ObjectNode options, Supplier<JsonNode> queue) {
         if (subscriptions != null) {
             subscriptions.forEach(options.putObject("subscriptions")::put);
         }
         if (selectors != null) {
-            selectors.values().removeIf(String::isEmpty);
-            selectors.forEach(options.putObject("selectors")::put);
+            ObjectNode all = presentSelectors(queue, options.putObject("selectors"));
+            selectors.forEach((name, where) -> {
+                if (where.isEmpty()) {
+                    all.remove(name);
+                } else {
+                    all.put(name, where);
+                }
+            });
         }
+    }
+
+    /** The request replaces all selectors, and a subscription whose selector is left out would get every message. */
+    private ObjectNode presentSelectors(Supplier<JsonNode> queue, ObjectNode into) {
+        try {
+            if (queue.get().path("selectors") instanceof ObjectNode present) {
+                into.setAll(present);
+            }
+        } catch (CliException e) {
+            if (!e.isNotFound()) {
+                throw e;
+            }
+        }
+        return subscriptions == null ? into : into.retain(subscriptions.keySet());
     }
 }

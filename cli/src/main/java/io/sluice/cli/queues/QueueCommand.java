@@ -59,12 +59,12 @@ public final class QueueCommand extends CommandGroup {
                     Map<String, String> labels,
             @Mixin ChangeOptions change) {
         ObjectNode body = KeyValues.toJson(options == null ? new LinkedHashMap<>() : options);
-        subscriptions.addTo(body);
         if (labels != null) {
             ObjectNode all = body.putObject("labels");
             labels.forEach((name, text) -> all.put(name, text.equals("none") ? null : text));
         }
         TenantItem item = admin.queue(queue);
+        subscriptions.addTo(body, () -> admin.api().get(path(item)));
         String path = path(item) + change.query();
         // Only clients make queues with names that need mapping. Here such a name may be a typing error.
         boolean mayMake = Addresses.mapped(item.name()).equals(item.name());

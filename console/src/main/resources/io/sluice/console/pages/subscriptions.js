@@ -38,7 +38,12 @@ export function subscriptions(tenant, group, definition) {
 function create(queue, form) {
   const submit = ui.act("new subscription", async ({ name, filter, where }, fields) => {
     const { subscriptions: declared, selectors } = await get(queue);
-    if (Object.hasOwn(declared, name)) throw new Problem(409, { detail: `${name} exists. Choose another name.` });
+    // Declaring a subscription that a consumer has created would change its filter and selector.
+    const existing = (await all(`${queue}/subscriptions`, "subscriptions")).find((row) => row.name === name);
+    const differs = existing && (existing.filter !== filter.trim() || (existing.where ?? "") !== (where ?? "").trim());
+    if (differs || Object.hasOwn(declared, name)) {
+      throw new Problem(409, { detail: `${name} exists. Choose another name.` });
+    }
     await call("PATCH", queue, {
       subscriptions: { ...declared, [name]: filter.trim() },
       selectors: where?.trim() ? { ...selectors, [name]: where } : undefined,

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OptionRules;
 import io.sluice.protocol.QueueOption;
@@ -83,7 +84,7 @@ final class QueueOptionsDocumentTest {
         GroupRecord group = new GroupRecord(
                 1, "jobs", form, 0, true, new TreeMap<>(Map.of("dead", queue("dead", QueueOptions.DEFAULT))));
         QueueOptions defaults = QueueRules.defaults(group, new QueueSpec("mail", Map.of(), Map.of()), Set.of());
-        return QueueRules.check(group, queue("mail", defaults.with(options)), null, "") == null;
+        return QueueRules.check(group, queue("mail", defaults.with(options)), null, FormatVersion.NEWEST, "") == null;
     }
 
     private static QueueRecord queue(String name, QueueOptions options) {

@@ -21,6 +21,7 @@ import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.MatchSurvey;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.OutboxLoads;
@@ -375,6 +376,10 @@ public final class RecordingShards implements DataShards {
                     : List.of();
             return Future.succeededFuture(
                     new SubscriptionSurvey(named, "", 3, 300, 1_000, subscriptionRuns, nextSubscriptionId));
+        } else if (query instanceof MatchSurvey.Query asked) {
+            var billing = new DurablePage.Durable("billing", "orders.#", "", 0, false);
+            var found = new MatchSurvey(List.of(billing), "", 3, false, subscriptionRuns, 300);
+            return Future.succeededFuture(asked.name().equals("billing") ? found : MatchSurvey.NOTHING);
         } else if (query instanceof DurablePage.Query asked) {
             return Future.succeededFuture(
                     durables.getOrDefault(asked.queueId(), new DurablePage(true, false, List.of(), "")));

@@ -82,6 +82,22 @@ class PartitionRoutesIT {
     }
 
     @Test
+    void aFilterChangesUnlessTheShardWouldCopyTooMuch() throws Exception {
+        String topic = "{'form':'topic','partitions':2,'subscriptions':{'billing':'%s'}}";
+        server.put(QUEUE + "2", topic.formatted("orders.#"));
+        server.shards.subscriptionRuns = SubscriptionSurvey.MAX_RUNS + 1;
+        assertThat(server.put(QUEUE + "2", topic.formatted("#")).json().encode())
+                .contains("409", "let it catch up");
+
+        server.shards.subscriptionRuns = SubscriptionSurvey.MAX_RUNS;
+        assertThat(server.put(QUEUE + "2?dryRun=true", topic.formatted("other"))
+                        .json()
+                        .encode())
+                .contains("not provably wider, and keeps its messages", "up to 600 bytes");
+        assertThat(server.put(QUEUE + "2", topic.formatted("#")).status()).isEqualTo(200);
+    }
+
+    @Test
     void aSubscriptionCountsAsDeletedOnlyWhenAllShardsHaveFollowed() throws Exception {
         server.put(QUEUE + "2", "{'form':'topic','partitions':2}");
         String billing = QUEUE + "2/subscriptions/billing";

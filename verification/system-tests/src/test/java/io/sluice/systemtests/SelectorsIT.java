@@ -228,9 +228,10 @@ class SelectorsIT {
             node.define("wrong", "g/topic", JsonObject.of("form", "topic"));
             client.consumer(
                     "g/topic", SELECTING.withWhere("n=1").withSubscription("a").withDurable(true), Delivery::ack);
-            assertThatThrownBy(() -> declare("a", "n = 2")).hasMessageContaining("delete it first");
             declare("a", "n = 1");
-            assertThatThrownBy(() -> declare("a", "n = 2")).hasMessageContaining("cannot change");
+            assertThatThrownBy(() -> client.consumer(
+                            "g/topic", SELECTING.withWhere("n = 2").withSubscription("a"), Delivery::ack))
+                    .hasMessageContaining("has the selector");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control.queues;
 
 import io.sluice.protocol.DeadLetterRoute;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.Names;
@@ -80,9 +81,12 @@ public final class QueueRules {
                                 + " characters; at most " + Bounds.LABEL_CHARS_PER_TENANT + " are allowed");
     }
 
-    /** @param before the queue as it was, null for a new one */
+    /**
+     * @param before the queue as it was, null for a new one
+     * @param version the format version of the cluster
+     */
     public static @Nullable Refused check(
-            GroupRecord group, QueueRecord queue, @Nullable QueueRecord before, String field) {
+            GroupRecord group, QueueRecord queue, @Nullable QueueRecord before, int version, String field) {
         QueueOptions options = queue.options();
         for (QueueOption<?> option : QueueOption.ALL) {
             if (options.get(option) instanceof Long value && (value < 0 || value > Bounds.MAX_OPTION)) {
@@ -101,8 +105,9 @@ public final class QueueRules {
         refused = refused == null ? PartitionRules.check(group, queue, before, field) : refused;
         refused = refused == null ? OrderRules.check(group, queue, before, field) : refused;
 
-        refused = refused == null ? checkSubscriptions(queue, before, name, field) : refused;
-        refused = refused == null ? SelectorRules.check(queue, before, name, field) : refused;
+        QueueRecord fixed = FormatFeature.CHANGED_MATCHES.isIn(version) ? null : before;
+        refused = refused == null ? checkSubscriptions(queue, fixed, name, field) : refused;
+        refused = refused == null ? SelectorRules.check(queue, fixed, name, field) : refused;
         return refused == null ? checkDeadLetters(group, queue, field) : refused;
     }
 
@@ -133,6 +138,7 @@ public final class QueueRules {
         return null;
     }
 
+    /** @param before the queue whose filters must stay, or null if they may change */
     private static @Nullable Refused checkSubscriptions(
             QueueRecord queue, @Nullable QueueRecord before, String name, String field) {
         SortedMap<String, String> declared = queue.declaredSubscriptions();

@@ -17,7 +17,7 @@ final class SelectorRules {
 
     private SelectorRules() {}
 
-    /** @param before the queue as it was, null for a new one */
+    /** @param before the queue whose selectors must stay, or null if they may change */
     static @Nullable Refused check(QueueRecord queue, @Nullable QueueRecord before, String name, String field) {
         String problem = problem(queue);
         if (problem != null) {

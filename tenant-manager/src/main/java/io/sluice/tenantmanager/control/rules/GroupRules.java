@@ -216,7 +216,7 @@ public final class GroupRules {
             String at = field + "queues[" + entry.getValue() + "].";
             int version = pending.state().cluster().version();
             Refused refused = FormRules.checkChange(group, queue, same, version, at);
-            refused = refused == null ? QueueRules.check(group, queue, same, at) : refused;
+            refused = refused == null ? QueueRules.check(group, queue, same, version, at) : refused;
             refused = refused == null ? PartitionRules.checkVersion(group, queue, same, version, at) : refused;
             if (refused != null) {
                 return refused;

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.rules;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
@@ -57,7 +58,8 @@ public final class ImportRules {
                 .withGroups(new TreeMap<>(), pending.timeMs());
         for (GroupRecord group : begin.tenant().groups().values()) {
             for (QueueRecord queue : group.queues().values()) {
-                Refused refused = QueueRules.check(group, queue, queue, group.name() + "/" + queue.name() + ".");
+                Refused refused = QueueRules.check(
+                        group, queue, queue, FormatVersion.NEWEST, group.name() + "/" + queue.name() + ".");
                 if (refused != null) {
                     return refused;
                 }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.service.check;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.Selector;
@@ -13,6 +14,7 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.inspect.MatchChange;
 import io.sluice.tenantmanager.service.permission.Requester;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -24,9 +26,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Refuses to declare a subscription that already exists with another filter. The subscription would keep its old
- * filter, and miss the messages that the declaration asks for. The control shard cannot check this, since consumers
- * create subscriptions in the data shard.
+ * Checks the declarations of subscriptions that already exist with another filter or selector. The control shard cannot
+ * check this, since consumers create subscriptions in the data shard. Before {@link FormatFeature#CHANGED_MATCHES},
+ * each such declaration is refused: the subscription would keep its old filter, and miss the messages that the
+ * declaration asks for. From then on, {@link MatchChangeCheck} decides.
  *
  * <p>Safe for any thread.
  */
@@ -41,12 +44,15 @@ public final class DeclaredFilterCheck {
 
     /** Completes with the first refusal, if there is one. */
     public Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
-        boolean declares =
-                NamedQueues.of(command).anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label()));
+        boolean declares = NamedQueues.of(command)
+                .anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label())
+                        || spec.options().containsKey(QueueOption.SELECTORS.label()));
         TenantRecord after = declares && control.preview(command) instanceof Done done ? done.tenant() : null;
         TenantRecord before = after == null ? null : control.state().tenant(after.name());
         if (after == null || before == null) {
             return Future.succeededFuture(Optional.empty());
+        } else if (control.state().has(FormatFeature.CHANGED_MATCHES)) {
+            return new MatchChangeCheck(shards, requester).check(MatchChange.between(before, after));
         }
         List<Declared> added = new ArrayList<>();
         for (GroupRecord group : before.groups().values()) {

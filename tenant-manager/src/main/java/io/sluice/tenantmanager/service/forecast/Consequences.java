@@ -90,6 +90,7 @@ public final class Consequences {
             questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
             questions.addAll(GrowthConsequences.about(shards, before, after));
             questions.addAll(sinks.about(before, after));
+            questions.addAll(new MatchConsequences(surveys).about(before, after));
             questions.addAll(new RefillConsequences(surveys).about(before, after));
             questions.addAll(new UndeletionConsequences(surveys).about(command, after));
             questions.addAll(aboutMoves(done, after));

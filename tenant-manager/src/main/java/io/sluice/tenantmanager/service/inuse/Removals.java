@@ -146,6 +146,7 @@ public record Removals(ControlService control, ShardUseSearch shards, KeyUseList
                 }
             }
         }
+        looks.add(new NarrowedSubscriptions(shards).between(before, after));
         List<AccessLoss> losses = AccessLoss.ofKeys(before, after);
         return new Removal(before.name(), "", requester -> {
             List<Future<List<UseFinding>>> all = new ArrayList<>(List.of(ofAccess(before, losses, requester)));

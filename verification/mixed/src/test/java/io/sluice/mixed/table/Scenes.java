@@ -42,6 +42,7 @@ final class Scenes {
                 this::lateEnd,
                 this::subscriptions,
                 this::undoneSubscription,
+                this::changedSubscription,
                 this::exchange,
                 this::absentTenant);
         return dice.of(scenes).get();
@@ -363,6 +364,23 @@ final class Scenes {
                 backlog(6),
                 oneOf("patchSubscription", "deleteSubscription", "purgeSubscription", "seekSubscription", "reconnect"),
                 drawn("putQueue"));
+    }
+
+    /** Each selector matches all messages, since the judge expects every message in every subscription. */
+    private List<Operation> changedSubscription() {
+        JsonObject declared = JsonObject.of("s", "#", "t", "#");
+        Supplier<Operation> change = () -> plain("patchQueue")
+                .with("body", JsonObject.of("selectors", JsonObject.of("s", "none" + dice.below(3) + " IS NULL")));
+        return scene(
+                fresh(
+                        dice.target().queue(),
+                        JsonObject.of("form", dice.any("topic", "stream"), "subscriptions", declared)),
+                backlog(6),
+                drawn("consume").with("subscription", "s"),
+                change.get(),
+                backlog(3),
+                oneOf("patchQueue", "moveGroup", "restart", "reconnect"),
+                change.get());
     }
 
     private List<Operation> undoneSubscription() {

@@ -1,0 +1,76 @@
+package io.sluice.tenantmanager.service.check;
+
+import io.sluice.queuegroups.api.MatchSurvey;
+import io.sluice.queuegroups.api.SubscriptionSurvey;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.service.inspect.MatchChange;
+import io.sluice.tenantmanager.service.permission.Requester;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Refuses a change of filters or selectors that a shard cannot make now, or that would block the shard for too long.
+ * Each instance serves one request.
+ */
+final class MatchChangeCheck {
+    private final DataShards shards;
+    private final Requester requester;
+
+    /** The runs that each partition would copy for all its subscriptions, by the partition's address. */
+    private final Map<String, Long> copiedRuns = new HashMap<>();
+
+    MatchChangeCheck(DataShards shards, Requester requester) {
+        this.shards = shards;
+        this.requester = requester;
+    }
+
+    /** Completes with the first refusal, if there is one. Sends a shard one query at a time. */
+    Future<Optional<Refused>> check(List<MatchChange> changes) {
+        return Future.future(outcome -> checkNext(changes.iterator(), outcome));
+    }
+
+    private void checkNext(Iterator<MatchChange> left, Promise<Optional<Refused>> outcome) {
+        if (!left.hasNext()) {
+            outcome.complete(Optional.empty());
+            return;
+        }
+        check(left.next()).onSuccess(refused -> {
+            if (refused.isPresent()) {
+                outcome.complete(refused);
+            } else {
+                checkNext(left, outcome);
+            }
+        });
+    }
+
+    private Future<Optional<Refused>> check(MatchChange change) {
+        return change.survey(shards)
+                .map(surveys -> refusal(change, surveys))
+                .otherwise(failure -> Optional.of(requester.shardUnavailable(change.homeGroup(), failure)));
+    }
+
+    private Optional<Refused> refusal(MatchChange change, List<MatchSurvey> surveys) {
+        for (int i = 0; i < surveys.size(); i++) {
+            MatchSurvey survey = surveys.get(i);
+            long runs = copiedRuns.merge(change.parts().get(i).address(), survey.copiedRuns(), Long::sum);
+            String obstacle = runs > SubscriptionSurvey.MAX_RUNS
+                    ? "it shares too many messages with other subscriptions of its filter: let it catch up, or change"
+                            + " fewer subscriptions at a time"
+                    : survey.obstacle();
+            if (!obstacle.isEmpty()) {
+                return Optional.of(Refused.conflict(
+                        "subscriptions",
+                        "the filter or selector of subscription '" + change.name() + "' of queue "
+                                + QueuePart.addressOf(change.parts()) + " cannot change now, since " + obstacle));
+            }
+        }
+        return Optional.empty();
+    }
+}

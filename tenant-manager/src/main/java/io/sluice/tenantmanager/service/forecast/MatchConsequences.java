@@ -1,0 +1,55 @@
+package io.sluice.tenantmanager.service.forecast;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
+import io.sluice.queuegroups.api.MatchSurvey;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.inspect.MatchChange;
+import io.sluice.tenantmanager.service.inspect.Surveys;
+import java.util.List;
+
+/** Finds what a new filter or selector does to the messages of an existing subscription. Safe for any thread. */
+record MatchConsequences(Surveys surveys) {
+
+    List<ConsequenceQuery> about(TenantRecord before, TenantRecord after) {
+        if (!surveys.state().has(FormatFeature.CHANGED_MATCHES)) {
+            return List.of();
+        }
+        return MatchChange.between(before, after).stream()
+                .map(change -> new ConsequenceQuery(
+                        change.homeGroup(),
+                        () -> change.survey(surveys.shards()).map(found -> of(change, found))))
+                .toList();
+    }
+
+    private static List<Consequence> of(MatchChange change, List<MatchSurvey> found) {
+        if (found.stream().allMatch(part -> part.named().isEmpty())) {
+            return List.of();
+        }
+        String subject = QueuePart.addressOf(change.parts()) + ": subscription '" + change.name() + "' ";
+        long bytes = found.stream().mapToLong(MatchSurvey::copiedBytes).sum();
+        String copy = bytes == 0 ? "" : "; up to " + bytes + " bytes count twice as stored until it has read them";
+        if (found.stream().allMatch(change::widens)) {
+            return List.of(
+                    Consequence.note(subject + "gets a wider filter or selector, and keeps its messages" + copy));
+        }
+        long atRisk = found.stream()
+                .filter(part -> !change.widens(part) && appliesToUnread(change, part))
+                .mapToLong(MatchSurvey::unread)
+                .sum();
+        String backlog = atRisk == 0
+                ? "keeps its messages"
+                : "skips those of its " + Consequence.plural(atRisk, "unread message") + " that no longer match";
+        return List.of(Consequence.loss(
+                subject + "gets a filter or selector that is not provably wider, and " + backlog + copy, atRisk));
+    }
+
+    /** A change to or from a state queue publishes the messages again, and an XPATH is evaluated on delivery. */
+    private static boolean appliesToUnread(MatchChange change, MatchSurvey part) {
+        boolean wasState = change.parts().get(0).queue().form() == GroupForm.STATE;
+        return part.scans()
+                || change.after().selector(change.name()).readsBody()
+                || wasState != (change.after().form() == GroupForm.STATE);
+    }
+}
