@@ -4,7 +4,6 @@ import static io.sluice.queuegroups.machine.Harness.GROUP;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SelectorScanCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.protocol.SubscriptionSpec;
@@ -127,8 +126,10 @@ class ChangedMatchesTest {
         assertThat(rig.drain(taker)).containsExactly(2L);
         rig.publish(0, "b", "a");
         // Two requests in one entry give the second one the round that the next entry would start with.
-        ShardCommand stop = new SetPrefetchCommand(0, 1).from(TENANT, GROUP, Harness.ORIGIN, taker.sender);
-        ShardCommand start = new SetPrefetchCommand(10, 1 << 20).from(TENANT, GROUP, Harness.ORIGIN, taker.sender);
+        ShardCommand stop = new ChangeSubscriptionCommand(QUEUE, ChangeSubscriptionCommand.Change.PAUSE, "s")
+                .forGroup(TENANT, GROUP);
+        ShardCommand start = new ChangeSubscriptionCommand(QUEUE, ChangeSubscriptionCommand.Change.RESUME, "s")
+                .forGroup(TENANT, GROUP);
         rig.h.apply(stop, start, stop, start);
         List<ShardCommand> stale = TestSelectorScanner.answers(rig.h, 10);
         assertThat(SelectorScanCommand.read(new PayloadReader(stale.get(0))).round())

@@ -371,15 +371,9 @@ public final class RecordingShards implements DataShards {
             Map<Long, RoutingChange> all = homePolicies;
             return Future.succeededFuture(new PolicyPage(true, all.size(), 0, RoutingPage.of(all)));
         } else if (query instanceof SubscriptionSurvey.Query asked) {
-            List<DurablePage.Durable> named = asked.name().equals("billing")
-                    ? List.of(new DurablePage.Durable("billing", "orders.#", "", 0, false))
-                    : List.of();
-            return Future.succeededFuture(
-                    new SubscriptionSurvey(named, "", 3, 300, 1_000, subscriptionRuns, nextSubscriptionId));
+            return Future.succeededFuture(survey(asked));
         } else if (query instanceof MatchSurvey.Query asked) {
-            var billing = new DurablePage.Durable("billing", "orders.#", "", 0, false);
-            var found = new MatchSurvey(List.of(billing), "", 3, false, subscriptionRuns, 300);
-            return Future.succeededFuture(asked.name().equals("billing") ? found : MatchSurvey.NOTHING);
+            return Future.succeededFuture(survey(asked));
         } else if (query instanceof DurablePage.Query asked) {
             return Future.succeededFuture(
                     durables.getOrDefault(asked.queueId(), new DurablePage(true, false, List.of(), "")));
@@ -446,5 +440,18 @@ public final class RecordingShards implements DataShards {
 
     private Record ofKafka(Object query) {
         return query instanceof TransactionPage.Query ? transactions : consumerGroups;
+    }
+
+    private static List<DurablePage.Durable> named(String name) {
+        return name.equals("billing") ? List.of(new DurablePage.Durable(name, "orders.#", "", 0, false)) : List.of();
+    }
+
+    private SubscriptionSurvey survey(SubscriptionSurvey.Query asked) {
+        return new SubscriptionSurvey(named(asked.name()), "", 3, 300, 1_000, subscriptionRuns, nextSubscriptionId);
+    }
+
+    private MatchSurvey survey(MatchSurvey.Query asked) {
+        List<DurablePage.Durable> named = named(asked.name());
+        return named.isEmpty() ? MatchSurvey.NOTHING : new MatchSurvey(named, "", 3, false, subscriptionRuns, 300);
     }
 }
