@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the filter and the selector, together the <em>match</em>, of existing subscriptions (ADR 0262). It has no
+ * Changes the filter and the selector, together the <em>match</em>, of existing subscriptions (ADR 0263). It has no
  * state of its own. A subscription keeps its id, its consumers, its unsettled messages and its counters.
  *
  * <p>If selector scans apply the match to the unfiltered list, as in a stream, only the match of the scans changes.
