@@ -34,6 +34,9 @@ public record AuditRecord(
     /** Actions whose target is a tenant, though their names do not say so. */
     private static final List<String> ON_TENANTS = List.of("erase deleted", "hold expiry", "release expiry");
 
+    /** Further such actions. They stand apart, since {@link #ON_TENANTS} decides which records the machine evicts. */
+    private static final List<String> ON_LIMITS = List.of("patch limit rules", "expire limit rules");
+
     public AuditRecord(
             long sequence,
             long timeMs,
@@ -50,7 +53,7 @@ public record AuditRecord(
     public boolean isAbout(String tenant) {
         return target.startsWith(tenant)
                 && (target.equals(tenant)
-                        ? action.endsWith(" tenant") || ON_TENANTS.contains(action)
+                        ? action.endsWith(" tenant") || ON_TENANTS.contains(action) || ON_LIMITS.contains(action)
                         : target.charAt(tenant.length()) == ':');
     }
 
