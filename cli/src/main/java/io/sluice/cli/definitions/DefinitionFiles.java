@@ -57,6 +57,7 @@ public final class DefinitionFiles {
 
     /** @param paths files, folders, or {@code -} for standard input */
     DefinitionFiles(List<Path> paths, InputStream standardInput, Map<String, String> environment) {
+        List<Path> versions = DefinitionPaths.mountedVersions(paths);
         for (Path path : DefinitionPaths.files(paths)) {
             boolean piped = path.equals(DefinitionPaths.STANDARD_INPUT);
             String file = piped ? "standard input" : path.toString();
@@ -79,6 +80,9 @@ public final class DefinitionFiles {
             } catch (IOException | YamlEngineException e) {
                 throw new CliException(file + " cannot be read: " + e.getMessage());
             }
+        }
+        if (!versions.equals(DefinitionPaths.mountedVersions(paths))) {
+            throw new CliException("a mounted directory was updated while its files were read: run apply again");
         }
     }
 

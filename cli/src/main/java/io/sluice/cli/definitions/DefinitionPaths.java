@@ -46,6 +46,25 @@ final class DefinitionPaths {
         return found.files;
     }
 
+    /**
+     * Returns the targets of the links {@code ..data} in these directories. Kubernetes updates a mounted ConfigMap by
+     * replacing that link, so files that are read before and after an update are of different versions.
+     */
+    static List<Path> mountedVersions(List<Path> paths) {
+        List<Path> versions = new ArrayList<>();
+        for (Path path : paths) {
+            Path link = path.resolve("..data");
+            try {
+                if (Files.isSymbolicLink(link)) {
+                    versions.add(Files.readSymbolicLink(link));
+                }
+            } catch (IOException e) {
+                throw new CliException(link + " cannot be read: " + e.getMessage());
+            }
+        }
+        return versions;
+    }
+
     /** Hidden entries are skipped: a checkout has workflows there, and a mounted ConfigMap has copies. */
     private void addFolder(Path folder, int level) throws IOException {
         if (level > MOST_LEVELS) {

@@ -71,6 +71,37 @@ class DefinitionFilesTest {
     }
 
     @Test
+    void readsEachFileOfAMountedConfigMapOnceAndOfOneVersion() throws IOException {
+        for (String version : List.of("..1", "..2")) {
+            Files.createDirectories(folder.resolve(version + "/teams"));
+            Files.writeString(folder.resolve(version + "/a.yaml"), "tenant: a");
+            Files.writeString(folder.resolve(version + "/teams/b.yaml"), "tenant: b");
+        }
+        Path data = Files.createSymbolicLink(folder.resolve("..data"), Path.of("..1"));
+        for (String name : List.of("a.yaml", "teams")) {
+            Files.createSymbolicLink(folder.resolve(name), Path.of("..data", name));
+        }
+        assertThat(new DefinitionFiles(List.of(folder), InputStream.nullInputStream(), Map.of()).tenants)
+                .containsOnlyKeys("a", "b");
+        InputStream text = new ByteArrayInputStream("tenant: c".getBytes(StandardCharsets.UTF_8));
+        InputStream updating = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                Files.delete(data);
+                Files.createSymbolicLink(data, Path.of("..2"));
+                return text.read();
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                return super.read(into, offset, length);
+            }
+        };
+        assertThatThrownBy(() -> new DefinitionFiles(List.of(folder, Path.of("-")), updating, Map.of()))
+                .hasMessageContaining("updated while its files were read");
+    }
+
+    @Test
     void secretsComeFromVariablesAndFromFilesBesideTheDefinition() throws IOException {
         Files.writeString(folder.resolve("b.secret"), "of-file\r\n");
         String keys = "tenant: t\nkeys: [{name: a, secretEnv: APP}, {name: b, secretFile: b.secret}, {secret: 12}]";
