@@ -113,16 +113,11 @@ public final class TenantManager implements AutoCloseable {
         this.operations = new OpenOperations(admission);
         this.lists = new NodeLists(parts.vertx(), parts.cluster());
         this.keyUse = new KeyUseList(parts.vertx(), lists, control.directory(), parts.cluster()::nowMs);
-        this.changes = new ChangeRequests(
-                parts.vertx(),
-                control,
-                parts.shards(),
-                id -> admission.usage(id).storageBytes(),
-                keyUse);
         this.access = new Access(settings.tokens(), control);
         this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
         this.samples =
                 new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid, heap::warning);
+        this.changes = new ChangeRequests(parts.vertx(), control, parts.shards(), admission::usage, keyUse, samples);
         this.usage = new UsageRecords(control, parts.shards());
         samples.onSample(usage::sampled);
         this.connections = new ConnectionList(lists, parts.cluster().self());

@@ -318,6 +318,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -1869,6 +1871,8 @@ paths:
         - $ref: "#/components/parameters/Plan"
         - $ref: "#/components/parameters/Replace"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
         content:
@@ -2756,7 +2760,7 @@ components:
     Safe:
       name: safe
       in: query
-      description: Reject the change with 409 if it drops messages, or removes an item that is or may be in use.
+      description: Reject the change with 409 if it drops messages, or harms an item that is or may be in use.
       schema:
         type: boolean
     Allow:
@@ -4099,6 +4103,8 @@ components:
         placement:
           readOnly: true
           type: object
+        assume:
+          $ref: "#/components/schemas/Assumption"
     Definition:
       type: object
       additionalProperties: true
@@ -4768,6 +4774,8 @@ components:
           type: [object, "null"]
           additionalProperties:
             type: string
+        assume:
+          $ref: "#/components/schemas/Assumption"
     ExchangePage:
       type: object
       additionalProperties: true
@@ -4863,6 +4871,8 @@ components:
           type: object
           additionalProperties:
             $ref: "#/components/schemas/PolicyValue"
+        assume:
+          $ref: "#/components/schemas/Assumption"
     PolicyValue:
       anyOf:
         - type: integer
@@ -4871,6 +4881,121 @@ components:
     PolicyDeletion:
       type: object
       additionalProperties: false
+      required: [name]
+      properties:
+        name:
+          type: string
+          maxLength: 255
+        assume:
+          $ref: "#/components/schemas/Assumption"
+    Assumption:
+      description: >-
+        Only in the request of a dry run: earlier changes of the same run. The dry run treats them as made when it
+        judges what is in use.
+      type: object
+      additionalProperties: true
+      properties:
+        plan:
+          $ref: "#/components/schemas/AssumedPlan"
+        group:
+          $ref: "#/components/schemas/AssumedGroup"
+    AssumedPlan:
+      description: All limits of the tenant's plan.
+      type: object
+      additionalProperties: true
+      required: [limits]
+      properties:
+        limits:
+          $ref: "#/components/schemas/DefinedLimits"
+    AssumedGroup:
+      description: Earlier changes of one queue group. Its `queues` are complete definitions, as with `exact=true`.
+      type: object
+      additionalProperties: true
+      required: [name]
+      properties:
+        name:
+          $ref: "#/components/schemas/Name"
+        form:
+          $ref: "#/components/schemas/FormOfGroup"
+        queues:
+          type: [array, "null"]
+          maxItems: 10000
+          items:
+            $ref: "#/components/schemas/Queue"
+        exchanges:
+          type: [array, "null"]
+          maxItems: 1000
+          items:
+            $ref: "#/components/schemas/Exchange"
+        bindings:
+          type: [array, "null"]
+          maxItems: 1000
+          items:
+            $ref: "#/components/schemas/AssumedBinding"
+        deletedBindings:
+          type: [array, "null"]
+          maxItems: 1000
+          items:
+            $ref: "#/components/schemas/AssumedBinding"
+        policies:
+          type: [array, "null"]
+          maxItems: 1000
+          items:
+            $ref: "#/components/schemas/AssumedPolicy"
+        deletedPolicies:
+          type: [array, "null"]
+          maxItems: 1000
+          items:
+            $ref: "#/components/schemas/AssumedPolicyDeletion"
+    AssumedBinding:
+      description: Like `Binding`, without `assume`.
+      type: object
+      additionalProperties: true
+      required: [source, destination]
+      properties:
+        source:
+          type: string
+          maxLength: 255
+        destination:
+          type: string
+          maxLength: 255
+        toExchange:
+          type: boolean
+        key:
+          type: string
+          maxLength: 255
+        arguments:
+          type: [object, "null"]
+          additionalProperties:
+            type: string
+    AssumedPolicy:
+      description: Like `Policy`, without `assume`.
+      type: object
+      additionalProperties: true
+      required: [name, pattern, definition]
+      properties:
+        name:
+          type: string
+          maxLength: 255
+        pattern:
+          type: string
+          maxLength: 1024
+        applyTo:
+          type: string
+          x-extensible-enum: [all, queues, exchanges, classic_queues, quorum_queues, streams]
+        priority:
+          type: integer
+          format: int32
+          minimum: -2147483648
+          maximum: 2147483647
+        definition:
+          type: object
+          additionalProperties:
+            $ref: "#/components/schemas/PolicyValue"
+    AssumedPolicyDeletion:
+      description: Like `PolicyDeletion`, without `assume`.
+      type: object
+      additionalProperties: true
       required: [name]
       properties:
         name:
@@ -5257,8 +5382,8 @@ components:
             description: The item's name for `allow`. Only in a dry run, and with `safe=true`.
     InUse:
       description: >-
-        The items that the change removes although they have clients, or had clients within the last hour. Only in a dry
-        run, and with `safe=true`. Missing if there are no such items.
+        The items that the change removes or harms although they have clients, or had clients within the last hour. Only
+        in a dry run, and with `safe=true`. Missing if there are no such items.
       type: array
       items:
         type: object
@@ -5273,6 +5398,9 @@ components:
           known:
             type: boolean
             description: False if the item's use could not be determined.
+          tenant:
+            type: string
+            description: For the change of a plan, the tenant that it harms.
     DeletedItem:
       description: A soft-deleted queue, group or API key.
       type: object
@@ -7585,6 +7713,9 @@ components:
         safeChanges:
           description: Whether this node supports the parameter `safe`.
           const: true
+        safeSettings:
+          description: Whether this node compares changed limits and options with their use, and supports `assume`.
+          type: boolean
         name:
           description: The operator's name, as in the audit log.
           type: string

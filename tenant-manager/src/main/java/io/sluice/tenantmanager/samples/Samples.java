@@ -45,6 +45,7 @@ public final class Samples implements AutoCloseable {
     private final Supplier<Optional<HeapWarning>> ownHeapWarning;
     private final History recent;
     private final History day;
+    private final Peaks peaks = new Peaks();
     private volatile Newest newest = new Newest(0, List.of());
     private volatile Consumer<List<TenantSample>> listener = all -> {};
     private final long startedNs = System.nanoTime();
@@ -92,6 +93,7 @@ public final class Samples implements AutoCloseable {
         newest = new Newest(newest.number + 1, all);
         recent.add(all);
         day.add(all);
+        peaks.add(all);
         listener.accept(all);
         return true;
     }
@@ -121,6 +123,11 @@ public final class Samples implements AutoCloseable {
         TenantSample quiet = new TenantSample(name, new double[Figure.COUNT]);
         int place = Collections.binarySearch(tenants, quiet, Comparator.comparing(TenantSample::tenant));
         return place < 0 ? quiet : tenants.get(place);
+    }
+
+    /** Returns the tenant's greatest use within about the last hour. */
+    public Peak peak(String tenant) {
+        return peaks.of(tenant, cluster.nowMs(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
     }
 
     /** What matters most to one tenant, without data of others. */
@@ -175,6 +182,7 @@ public final class Samples implements AutoCloseable {
     public void forget(String tenant) {
         recent.forget(tenant);
         day.forget(tenant);
+        peaks.forget(tenant);
     }
 
     @Override

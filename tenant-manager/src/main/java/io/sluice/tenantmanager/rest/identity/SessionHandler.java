@@ -25,6 +25,7 @@ final class SessionHandler {
                     new JsonObject()
                             .put("role", "operator")
                             .put("safeChanges", true)
+                            .put("safeSettings", true)
                             .put("name", request.caller().name())
                             .put(
                                     "operatorRole",
@@ -40,6 +41,7 @@ final class SessionHandler {
                 new JsonObject()
                         .put("role", "tenant")
                         .put("safeChanges", true)
+                        .put("safeSettings", true)
                         .put("tenant", caller.tenant())
                         .put("key", caller.label())
                         .put(

@@ -17,18 +17,9 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Policies as the admin API reads and shows them. */
+/** Policies as the admin API shows them. */
 final class PolicyViews {
     private PolicyViews() {}
-
-    static PolicySpec read(JsonObject body) {
-        return PolicySpec.of(
-                body.getString("name"),
-                body.getString("pattern"),
-                body.getString("applyTo", "all"),
-                body.getInteger("priority", 0),
-                body.getJsonObject("definition").getMap());
-    }
 
     /** By queue id. Nodes of an older format are not asked. */
     static Future<Map<Long, PolicySpec>> find(

@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.ExchangeType;
@@ -15,8 +14,10 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.AssumptionBodies;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.rest.request.RoutingBodies;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.change.ChangeRequests;
 import io.sluice.tenantmanager.service.change.RoutingChanges;
@@ -52,15 +53,15 @@ public final class RoutingHandlers {
         handlers.put("listExchanges", request -> list(request, "exchanges"));
         handlers.put("listBindings", request -> list(request, "bindings"));
         handlers.put("listPolicies", request -> list(request, "policies"));
-        add(handlers, "putPolicy", body -> new RoutingChange.PutPolicy(PolicyViews.read(body)));
+        add(handlers, "putPolicy", body -> new RoutingChange.PutPolicy(RoutingBodies.policy(body)));
         add(handlers, "deletePolicy", body -> new RoutingChange.DeletePolicy(body.getString("name")));
-        add(handlers, "declareExchange", body -> new RoutingChange.DeclareExchange(exchange(body)));
+        add(handlers, "declareExchange", body -> new RoutingChange.DeclareExchange(RoutingBodies.exchange(body)));
         add(
                 handlers,
                 "deleteExchange",
                 body -> new RoutingChange.DeleteExchange(body.getString("name"), body.getBoolean("ifUnused", false)));
-        add(handlers, "bind", body -> new RoutingChange.Bind(binding(body)));
-        add(handlers, "unbind", body -> new RoutingChange.Unbind(binding(body)));
+        add(handlers, "bind", body -> new RoutingChange.Bind(RoutingBodies.binding(body)));
+        add(handlers, "unbind", body -> new RoutingChange.Unbind(RoutingBodies.binding(body)));
     }
 
     private void add(
@@ -154,34 +155,7 @@ public final class RoutingHandlers {
         GroupRecord group = request.group(tenant);
         changes.run(
                 request,
-                changes.inShards().routing().of(tenant, group, change),
+                changes.inShards().routing().of(tenant, group, change, AssumptionBodies.read(request, state, tenant)),
                 JsonObject.of("group", group.name(), "done", RoutingChanges.action(change)));
-    }
-
-    private static ExchangeSpec exchange(JsonObject body) {
-        return new ExchangeSpec(
-                body.getString("name"),
-                Objects.requireNonNull(ExchangeType.find(body.getString("type"))),
-                body.getBoolean("durable", true),
-                body.getBoolean("autoDelete", false),
-                body.getBoolean("internal", false),
-                body.getString("alternate", ""),
-                arguments(body));
-    }
-
-    private static Map<String, String> arguments(JsonObject body) {
-        Map<String, String> arguments = new TreeMap<>();
-        body.getJsonObject("arguments", new JsonObject())
-                .forEach(each -> arguments.put(each.getKey(), String.valueOf(each.getValue())));
-        return arguments;
-    }
-
-    private static BindingSpec binding(JsonObject body) {
-        return new BindingSpec(
-                body.getString("source"),
-                body.getString("destination"),
-                body.getBoolean("toExchange", false),
-                body.getString("key", ""),
-                arguments(body));
     }
 }

@@ -12,6 +12,8 @@ import io.sluice.tenantmanager.service.change.QueueMerges;
 import io.sluice.tenantmanager.service.change.SafetyOptions;
 import io.sluice.tenantmanager.service.change.ShardChanges;
 import io.sluice.tenantmanager.service.forecast.Consequence;
+import io.sluice.tenantmanager.service.forecast.UseFinding;
+import io.sluice.tenantmanager.service.inuse.Assumption;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -30,10 +32,24 @@ import org.slf4j.LoggerFactory;
 public final class ChangeResponder {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeResponder.class);
 
+    /** One policy or plan can cause a warning for each of thousands of queues or tenants. */
+    private static final int MAX_WARNINGS = 20;
+
     private final ChangeRequests changes;
+    private final Assumption assumed;
 
     public ChangeResponder(ChangeRequests changes) {
+        this(changes, Assumption.NONE);
+    }
+
+    private ChangeResponder(ChangeRequests changes, Assumption assumed) {
         this.changes = changes;
+        this.assumed = assumed;
+    }
+
+    /** Returns a responder whose dry runs treat these changes as made. */
+    public ChangeResponder assuming(Assumption earlier) {
+        return new ChangeResponder(changes, earlier);
     }
 
     public QueueMerges merges(Request request, ControlState state, DataShards shards) {
@@ -118,6 +134,7 @@ public final class ChangeResponder {
                         if (order instanceof ChangeOrder.Logged logged) {
                             RetentionWarning.of(logged.command(), done.tenant()).ifPresent(request::warn);
                         }
+                        warn(request, outcome);
                         if (terms.dryRun()) {
                             request.answer(200, () -> withUses(preview(done, outcome.consequences()), outcome));
                         } else {
@@ -129,12 +146,24 @@ public final class ChangeResponder {
                 .onFailure(failure -> failed(request, failure));
     }
 
-    private static SafetyOptions safety(Request request) {
+    private static void warn(Request request, Outcome outcome) {
+        List<String> warnings = outcome.uses().stream()
+                .filter(UseFinding::isWarning)
+                .map(UseFinding::what)
+                .toList();
+        warnings.stream().limit(MAX_WARNINGS).forEach(request::warn);
+        if (warnings.size() > MAX_WARNINGS) {
+            request.warn((warnings.size() - MAX_WARNINGS) + " further changes may do harm");
+        }
+    }
+
+    private SafetyOptions safety(Request request) {
         boolean safe = request.isTrue("safe");
         return new SafetyOptions(
                 safe || request.dryRun(),
                 safe,
-                Set.copyOf(Arrays.asList(request.parameter("allow", "").split(","))));
+                Set.copyOf(Arrays.asList(request.parameter("allow", "").split(","))),
+                assumed);
     }
 
     /** For one step of a request, under other terms than it names. Answers nothing. */
@@ -153,7 +182,10 @@ public final class ChangeResponder {
 
     private static JsonObject withUses(JsonObject answer, Outcome outcome) {
         JsonArray uses = Views.array(
-                outcome.uses(), each -> JsonObject.of("item", each.item(), "what", each.what(), "known", each.known()));
+                outcome.uses().stream().filter(each -> !each.isWarning()).toList(), each -> {
+                    JsonObject view = JsonObject.of("item", each.item(), "what", each.what(), "known", each.known());
+                    return each.tenant().isEmpty() ? view : view.put("tenant", each.tenant());
+                });
         return uses.isEmpty() ? answer : answer.put("inUse", uses);
     }
 

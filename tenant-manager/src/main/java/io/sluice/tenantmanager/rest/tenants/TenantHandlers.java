@@ -18,6 +18,7 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.rest.identity.IdentityBodies;
+import io.sluice.tenantmanager.rest.request.AssumptionBodies;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.LimitRuleBodies;
 import io.sluice.tenantmanager.rest.request.Problem;
@@ -123,7 +124,8 @@ public final class TenantHandlers {
                 material.account(),
                 ownership(body, "owner"),
                 ownership(body, "contact"));
-        changes.run(request, command, done -> onboarded(done, reader.keys()));
+        changes.assuming(AssumptionBodies.read(request, state, before))
+                .run(request, command, done -> onboarded(done, reader.keys()));
     }
 
     /** The command names no setting and no unchanged key, so it cannot undo what an operator changes meanwhile. */
@@ -157,7 +159,8 @@ public final class TenantHandlers {
                 material.account(),
                 ifChanged(body, "owner", tenant.owner()),
                 ifChanged(body, "contact", tenant.contact()));
-        changes.run(request, command, done -> onboarded(done, reader.keys()));
+        changes.assuming(AssumptionBodies.read(request, state, tenant))
+                .run(request, command, done -> onboarded(done, reader.keys()));
     }
 
     /** The entry of a key that has expired since it was read must not make one that stays. */

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.service.change;
 
+import io.sluice.tenantmanager.admission.Usage;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
@@ -9,6 +10,7 @@ import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.KeyUseList;
+import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.check.DeclaredFilterCheck;
 import io.sluice.tenantmanager.service.check.PartitionPolicyCheck;
@@ -33,7 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -61,19 +63,24 @@ public final class ChangeRequests {
     private final ShardChanges shardChanges;
     private final AuditWriter notes;
 
-    /** @param storedBytes of the tenant with that id, as last reported */
+    /** @param usage returns the use of the tenant with that id, as last reported */
     public ChangeRequests(
-            Vertx vertx, ControlService control, DataShards shards, LongUnaryOperator storedBytes, KeyUseList keys) {
+            Vertx vertx,
+            ControlService control,
+            DataShards shards,
+            LongFunction<Usage> usage,
+            KeyUseList keys,
+            Samples samples) {
         this.control = control;
         this.routes = new PolicyRouteCheck(control, shards);
         this.filters = new DeclaredFilterCheck(control, shards);
         this.policies = new PartitionPolicyCheck(control, shards);
-        this.returns = new UndeleteCheck(vertx, control, shards, storedBytes);
+        this.returns =
+                new UndeleteCheck(vertx, control, shards, id -> usage.apply(id).storageBytes());
         this.transactions = new TransactionCheck(control, shards);
         this.consequences = new Consequences(control, shards);
-        ShardUseSearch uses = new ShardUseSearch(control, shards);
-        this.removals = new Removals(control, uses, keys);
-        this.shardChanges = new ShardChanges(control.state(), shards, consequences, uses, control.definitions());
+        this.removals = new Removals(new ShardUseSearch(control, shards), keys, samples, usage);
+        this.shardChanges = new ShardChanges(control.state(), shards, consequences, removals, control.definitions());
         this.notes = new AuditWriter((note, by) -> control.propose(note, by.auditName(), by.from()));
     }
 
@@ -269,7 +276,10 @@ public final class ChangeRequests {
 
         @Override
         public Future<Removal> removal(ControlResult foreseen) {
-            return step(command, () -> Future.succeededFuture(removals.of(command, foreseen)));
+            return step(
+                    command,
+                    () -> Future.succeededFuture(
+                            removals.of(command, foreseen, terms.safety().assumed())));
         }
 
         @Override

@@ -25,8 +25,10 @@ import io.sluice.tenantmanager.service.check.PolicyRouteCheck;
 import io.sluice.tenantmanager.service.check.RejectingQueueCheck;
 import io.sluice.tenantmanager.service.forecast.Consequences;
 import io.sluice.tenantmanager.service.inspect.PartitionCalls;
+import io.sluice.tenantmanager.service.inuse.Assumption;
 import io.sluice.tenantmanager.service.inuse.Removal;
-import io.sluice.tenantmanager.service.inuse.ShardUseSearch;
+import io.sluice.tenantmanager.service.inuse.Removals;
+import io.sluice.tenantmanager.service.inuse.RoutingHarms;
 import io.sluice.tenantmanager.service.permission.Requester;
 import io.sluice.tenantmanager.service.reconcile.SiblingDefinitions;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -41,24 +43,30 @@ public final class RoutingChanges {
     private final ControlState state;
     private final DataShards shards;
     private final Consequences consequences;
-    private final ShardUseSearch uses;
+    private final Removals removals;
     private final SiblingDefinitions definitions;
 
     RoutingChanges(
             ControlState state,
             DataShards shards,
             Consequences consequences,
-            ShardUseSearch uses,
+            Removals removals,
             SiblingDefinitions definitions) {
         this.state = state;
         this.shards = shards;
         this.consequences = consequences;
-        this.uses = uses;
+        this.removals = removals;
         this.definitions = definitions;
     }
 
     /** For a request over HTTP. */
     public ChangeOrder of(TenantRecord tenant, GroupRecord group, RoutingChange change) {
+        return of(tenant, group, change, Assumption.NONE);
+    }
+
+    /** The same for a dry run that treats other changes as made. */
+    public ChangeOrder of(TenantRecord tenant, GroupRecord group, RoutingChange change, Assumption assumed) {
+        RoutingHarms harms = removals.ofRouting(new RoutingHarms.Subject(tenant, group, change, assumed));
         String invalid = invalid(group, change);
         return new Direct(
                 // An invalid policy has no view.
@@ -69,7 +77,7 @@ public final class RoutingChanges {
                 requester -> invalid == null
                         ? PolicyRouteCheck.check(shards, group, change, requester)
                         : Future.succeededFuture(Optional.of(Refused.invalid("", invalid))),
-                requester -> consequences.ofRouting(group, change, requester),
+                requester -> consequences.ofRouting(group, change, requester).compose(harms::corrected),
                 requester -> {
                     RoutingDoor.Sender sender = onlyRepeats -> PartitionCalls.withTimeout(
                             group,
@@ -84,7 +92,7 @@ public final class RoutingChanges {
                                     : made(answer))
                             .otherwise(failure -> DirectResult.of(requester.shardUnavailable(group, failure)));
                 },
-                invalid == null ? uses.ofRouting(tenant, group, change) : Removal.nothing(tenant.name()));
+                invalid == null ? harms.removal() : Removal.nothing(tenant.name()));
     }
 
     /** A partition that does not answer now gets its policy from {@code PartitionUpkeep}. */

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service.change;
 
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.service.forecast.Forecast;
+import io.sluice.tenantmanager.service.inuse.Assumption;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -12,9 +13,10 @@ import java.util.stream.Stream;
  * @param reportsUses whether the response lists the removed things that are in use
  * @param refusesHarm whether the change is refused if it drops a message, or removes something that is or may be in use
  * @param allowedItems the names of the items that the change may harm nevertheless
+ * @param assumed the changes that a dry run treats as made
  */
-public record SafetyOptions(boolean reportsUses, boolean refusesHarm, Set<String> allowedItems) {
-    public static final SafetyOptions NONE = new SafetyOptions(false, false, Set.of());
+public record SafetyOptions(boolean reportsUses, boolean refusesHarm, Set<String> allowedItems, Assumption assumed) {
+    public static final SafetyOptions NONE = new SafetyOptions(false, false, Set.of(), Assumption.NONE);
 
     Optional<Refused> refusal(Forecast forecast) {
         if (!refusesHarm) {
@@ -28,7 +30,7 @@ public record SafetyOptions(boolean reportsUses, boolean refusesHarm, Set<String
                                 .filter(each -> each.drops() && !allowedItems.contains(each.item()))
                                 .map(each -> refusal(each.what(), each.item())),
                         forecast.uses().stream()
-                                .filter(each -> !allowedItems.contains(each.item()))
+                                .filter(each -> !each.isWarning() && !allowedItems.contains(each.item()))
                                 .map(each -> refusal(each.what(), each.item())))
                 .findFirst();
     }

@@ -34,6 +34,7 @@ import io.sluice.tenantmanager.service.forecast.Consequences;
 import io.sluice.tenantmanager.service.forecast.Forecast;
 import io.sluice.tenantmanager.service.inspect.PartitionCalls;
 import io.sluice.tenantmanager.service.inspect.TransactionReader;
+import io.sluice.tenantmanager.service.inuse.Removals;
 import io.sluice.tenantmanager.service.inuse.ShardUseSearch;
 import io.sluice.tenantmanager.service.permission.ChangePermissions;
 import io.sluice.tenantmanager.service.permission.Requester;
@@ -61,6 +62,7 @@ public final class ShardChanges {
     private final ControlState state;
     private final DataShards shards;
     private final Consequences consequences;
+    private final Removals removals;
     private final ShardUseSearch uses;
     private final SiblingDefinitions definitions;
 
@@ -68,17 +70,18 @@ public final class ShardChanges {
             ControlState state,
             DataShards shards,
             Consequences consequences,
-            ShardUseSearch uses,
+            Removals removals,
             SiblingDefinitions definitions) {
         this.state = state;
         this.shards = shards;
         this.consequences = consequences;
-        this.uses = uses;
+        this.removals = removals;
+        this.uses = removals.search();
         this.definitions = definitions;
     }
 
     public RoutingChanges routing() {
-        return new RoutingChanges(state, shards, consequences, uses, definitions);
+        return new RoutingChanges(state, shards, consequences, removals, definitions);
     }
 
     /** Lets auto-delete queues outlast a lockout. Never fails, since no silent shard may prevent one. */

@@ -1,14 +1,29 @@
 package io.sluice.tenantmanager.service.forecast;
 
 /**
- * A finding that a change would remove something that clients use, or may use.
+ * A finding that a change would remove or restrict something that clients use, or may use.
  *
  * @param item the name of the removed thing; see {@code ItemNames}
  * @param what describes the thing and the evidence, for people
  * @param known false if the use could be neither confirmed nor ruled out
+ * @param isWarning whether a safe change passes nevertheless
+ * @param tenant the tenant that the change of a plan would harm; empty for other changes
  */
-public record UseFinding(String item, String what, boolean known) {
+public record UseFinding(String item, String what, boolean known, boolean isWarning, String tenant) {
     private static final long MINUTE_MS = 60_000;
+
+    public UseFinding(String item, String what, boolean known) {
+        this(item, what, known, false, "");
+    }
+
+    public static UseFinding warning(String what) {
+        return new UseFinding("", what, false, true, "");
+    }
+
+    /** Returns a copy that names the tenant. */
+    public UseFinding of(String harmed) {
+        return new UseFinding(item, what, known, isWarning, harmed);
+    }
 
     public static UseFinding found(String item, String subject, String evidence) {
         return new UseFinding(item, subject + " is in use: " + evidence, true);

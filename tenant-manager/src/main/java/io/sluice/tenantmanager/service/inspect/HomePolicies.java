@@ -78,7 +78,7 @@ public final class HomePolicies {
     }
 
     /** As they would be after that change of a policy. */
-    HomePolicies after(RoutingChange change) {
+    public HomePolicies after(RoutingChange change) {
         List<Ranked> all = new ArrayList<>(ranked);
         if (change instanceof RoutingChange.PutPolicy put) {
             all.removeIf(each -> each.spec.name().equals(put.policy().name()));
@@ -107,6 +107,15 @@ public final class HomePolicies {
     public @Nullable PolicySpec skippedOldPolicy(QueueRecord queue, QueueOptions own) {
         Ranked first = strongest(queue, own);
         return first != null && !first.reaches && !first.spec.over(own).equals(own) ? first.spec : null;
+    }
+
+    /** Returns the alternate exchange that the policy of an exchange gives it, or an empty string. */
+    public String alternateOf(String exchange) {
+        return ranked.stream()
+                .filter(each -> each.targets.contains(PolicyTarget.EXCHANGE) && each.pattern.isFoundIn(exchange))
+                .findFirst()
+                .map(each -> each.spec.alternate())
+                .orElse("");
     }
 
     public List<PolicySpec> all() {

@@ -5,19 +5,22 @@ import static io.sluice.tenantmanager.service.forecast.Consequence.plural;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.UsePage;
+import io.sluice.tenantmanager.admission.Usage;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.KeyUseList;
+import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.forecast.UseFinding;
 import io.sluice.tenantmanager.service.inuse.ShardUseSearch.Look;
@@ -27,15 +30,41 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.LongFunction;
 
 /**
  * Derives the {@link Removal} of a command of the control log: the queues, subscriptions, routes and logins that
- * clients would lose. Safe for any thread.
+ * clients would lose, and the limits and options that would harm them. Safe for any thread.
  */
-public record Removals(ControlService control, ShardUseSearch shards, KeyUseList keys) {
+public final class Removals {
+    private final ControlService control;
+    private final ShardUseSearch shards;
+    private final KeyUseList keys;
+    private final QueueHarms queues;
+    private final LimitHarms limits;
+
+    /** @param usage returns the present use of the tenant with that id */
+    public Removals(ShardUseSearch shards, KeyUseList keys, Samples samples, LongFunction<Usage> usage) {
+        this.control = shards.control();
+        this.shards = shards;
+        this.keys = keys;
+        this.queues = new QueueHarms(control, shards, samples);
+        this.limits = new LimitHarms(control, shards, samples, usage, keys);
+    }
+
+    public ShardUseSearch search() {
+        return shards;
+    }
+
+    public RoutingHarms ofRouting(RoutingHarms.Subject subject) {
+        return new RoutingHarms(queues, subject);
+    }
+
     /** @param result of its preview */
-    public Removal of(ControlCommand command, ControlResult result) {
+    public Removal of(ControlCommand command, ControlResult result, Assumption assumed) {
+        if (command instanceof ControlCommand.PutPlan put) {
+            return new Removal("", "", requester -> limits.ofPlan(put));
+        }
         String name = command.target().split(":", 2)[0];
         TenantRecord tenant = control.state().tenant(name);
         if (tenant == null || !(result instanceof ControlResult.Done done)) {
@@ -56,14 +85,30 @@ public record Removals(ControlService control, ShardUseSearch shards, KeyUseList
         } else if (command instanceof ControlCommand.DropSubscription drop) {
             return ofSubscription(tenant, drop.group(), drop.queue(), drop.subscription());
         } else if (command instanceof KeepingCommand.RetireSubscription retire) {
-            return of(retire.forGood(), result);
+            return of(retire.forGood(), result, assumed);
         } else if (command instanceof IdentityCommand.PutTrust put) {
             ClientTrust before = control.state().identities().trustOf(name);
             List<AccessLoss> losses = AccessLoss.ofLogins(tenant, before, put.trust());
             return new Removal(name, "", requester -> ofAccess(tenant, losses, requester));
+        } else if (command instanceof OffboardingCommand.ProtectTenant protect && !protect.on()) {
+            return warning(tenant, done, "protected", "the tenant can then be deleted");
+        } else if (command instanceof PlacementCommand.PlaceTenant
+                && !tenant.groups().isEmpty()) {
+            return warning(tenant, done, "placement", "its groups pause while they move, and get other neighbours");
         }
         TenantRecord after = done.tenant();
-        return after == null || after.id() != tenant.id() ? Removal.nothing(name) : ofDefinition(tenant, after);
+        return after == null || after.id() != tenant.id()
+                ? Removal.nothing(name)
+                : ofDefinition(tenant, after, done, assumed);
+    }
+
+    private static Removal warning(TenantRecord tenant, ControlResult.Done done, String field, String reason) {
+        Judgement judgement = done.changes().isEmpty() ? Judgement.HARMLESS : Judgement.warning(reason);
+        HarmRule rule = HarmTable.of(HarmRule.Scope.TENANT, field);
+        return new Removal(
+                tenant.name(),
+                "",
+                requester -> Future.succeededFuture(judgement.findings("", "the change of " + field, rule)));
     }
 
     private static Removal removal(TenantRecord tenant, String item, Function<String, Look> look) {
@@ -126,9 +171,20 @@ public record Removals(ControlService control, ShardUseSearch shards, KeyUseList
                         item -> shards.ofSubscriptions(tenant, parts, name, false, item));
     }
 
-    /** A definition deletes no queue, but a work queue keeps only one subscription, and dead letters can go astray. */
-    private Removal ofDefinition(TenantRecord before, TenantRecord after) {
+    /** A definition deletes no queue, but a work queue keeps only one subscription, and settings can do harm. */
+    private Removal ofDefinition(TenantRecord before, TenantRecord after, ControlResult.Done done, Assumption assumed) {
         List<Look> looks = new ArrayList<>();
+        looks.add(() -> limits.ofTenant(before, after, assumed));
+        looks.add(() -> queues.ofDefinition(before, after, assumed));
+        for (ControlResult.Change change : done.changes()) {
+            String what = change.what();
+            GroupRecord group = what.startsWith(ControlResult.Change.STORAGE_OF)
+                    ? before.groups().get(what.substring(ControlResult.Change.STORAGE_OF.length()))
+                    : null;
+            if (group != null && change.to().equals(GroupStorage.MEMORY.label())) {
+                looks.add(() -> queues.ofMoveToMemory(before, group));
+            }
+        }
         for (GroupRecord group : after.homeGroups().values()) {
             for (QueueRecord queue : group.queues().values()) {
                 List<QueuePart> parts = before.parts(group.name(), queue.name());
@@ -137,9 +193,6 @@ public record Removals(ControlService control, ShardUseSearch shards, KeyUseList
                 }
                 QueueRecord old = parts.get(0).queue();
                 String item = ItemNames.queue(before.name(), group.name(), queue.name());
-                if (losesDeadLetterRoute(old.options(), queue.options())) {
-                    looks.add(shards.ofDeadLetterRoute(before, parts, item));
-                }
                 if (queue.form() == GroupForm.WORK && old.form() != GroupForm.WORK) {
                     String stays = queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION);
                     looks.add(shards.ofSubscriptions(before, parts, stays, true, item));
@@ -150,20 +203,8 @@ public record Removals(ControlService control, ShardUseSearch shards, KeyUseList
         return new Removal(before.name(), "", requester -> {
             List<Future<List<UseFinding>>> all = new ArrayList<>(List.of(ofAccess(before, losses, requester)));
             looks.forEach(look -> all.add(look.get()));
-            return Future.all(all)
-                    .map(done ->
-                            all.stream().flatMap(each -> each.result().stream()).toList());
+            return Searches.join(all);
         });
-    }
-
-    /** Another dead-letter queue is no loss, since it must exist. */
-    private static boolean losesDeadLetterRoute(QueueOptions before, QueueOptions after) {
-        if (before.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty()) {
-            return !before.get(QueueOption.DEAD_LETTER_QUEUE).isEmpty()
-                    && after.get(QueueOption.DEAD_LETTER_QUEUE).isEmpty();
-        }
-        return Stream.of(QueueOption.DEAD_LETTER_EXCHANGE, QueueOption.DEAD_LETTER_KEY)
-                .anyMatch(option -> !after.get(option).equals(before.get(option)));
     }
 
     private Future<List<UseFinding>> ofAccess(TenantRecord tenant, List<AccessLoss> losses, Requester requester) {

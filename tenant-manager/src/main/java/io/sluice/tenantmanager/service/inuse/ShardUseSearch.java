@@ -147,7 +147,7 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
         return removal(sought, deletes ? firstOf(List.of(own, ofSources(tenant, group, name, queueId))) : own);
     }
 
-    public Removal ofRouting(TenantRecord tenant, GroupRecord group, RoutingChange change) {
+    Removal ofRouting(TenantRecord tenant, GroupRecord group, RoutingChange change) {
         Sought sought;
         if (change instanceof RoutingChange.Unbind unbind) {
             BindingSpec binding = unbind.binding();
@@ -190,6 +190,17 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
         return Stream.of(
                         PolicyKey.ALTERNATE_EXCHANGE, PolicyKey.DEAD_LETTER_EXCHANGE, PolicyKey.DEAD_LETTER_ROUTING_KEY)
                 .anyMatch(key -> policy.definition().containsKey(key.label()));
+    }
+
+    /** Of a queue whose dead letters no longer go the same way because a policy changes. */
+    Look ofPolicyRoute(TenantRecord tenant, String policy, List<QueuePart> parts) {
+        Sought sought = ofPolicy(tenant, parts.get(0).group(), policy);
+        String detail = "queue " + parts.get(0).queue().name() + ", ";
+        return ofParts(new Sought(tenant, sought.item, sought.subject, row -> detail), parts);
+    }
+
+    UseFinding ofSilentPolicy(TenantRecord tenant, GroupRecord group, String policy) {
+        return silent(ofPolicy(tenant, group, policy), group).get(0);
     }
 
     private static Sought ofPolicy(TenantRecord tenant, GroupRecord group, String name) {

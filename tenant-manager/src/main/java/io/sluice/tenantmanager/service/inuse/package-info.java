@@ -5,6 +5,9 @@
  * <p>{@link Removals} derives a {@link Removal} from a command of the control log. {@link ShardUseSearch} searches the
  * shards for uses, and {@link AccessLoss} identifies the API keys and login rules that are affected. {@link ItemNames}
  * builds the names by which a requester allows a removal nevertheless.
+ *
+ * <p>A changed setting can do harm too. {@link HarmTable} classifies every setting. {@link QueueHarms},
+ * {@link LimitHarms} and {@link RoutingHarms} compare a change in the harmful direction with the recent use (ADR 0270).
  */
 @NullMarked
 package io.sluice.tenantmanager.service.inuse;

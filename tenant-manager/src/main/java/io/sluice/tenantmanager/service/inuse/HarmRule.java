@@ -1,0 +1,108 @@
+package io.sluice.tenantmanager.service.inuse;
+
+/**
+ * One row of the {@link HarmTable}: how the change of one field of a definition can do harm, and how that is checked.
+ *
+ * @param name the field's name in a definition file
+ */
+record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check check) {
+
+    /** The part of a definition that has the field. */
+    enum Scope {
+        TENANT,
+        LIMIT,
+        LIMIT_RULE,
+        API_KEY,
+        GROUP,
+        QUEUE,
+        EXCHANGE,
+        BINDING,
+        POLICY,
+        POLICY_KEY
+    }
+
+    /** The changes of a value that can do harm. */
+    enum Direction {
+        NEVER("never"),
+        LOWER("lower"),
+        /** For a limit that may be absent, which an option expresses as 0. */
+        TIGHTER("set or lower"),
+        HIGHER("higher"),
+        ON("on"),
+        OFF("off"),
+        REPLACED("removed or replaced"),
+        ANY("any change");
+
+        final String label;
+
+        Direction(String label) {
+            this.label = label;
+        }
+
+        /** Returns whether a change of a queue option has this direction. The values are those of JSON. */
+        boolean covers(Object before, Object after) {
+            return !before.equals(after)
+                    && switch (this) {
+                        case NEVER -> false;
+                        case LOWER -> (Long) after < (Long) before;
+                        case TIGHTER -> (Long) after > 0 && ((Long) before == 0 || (Long) after < (Long) before);
+                        case HIGHER -> (Long) after > (Long) before;
+                        case ON -> after.equals(true);
+                        case OFF -> after.equals(false);
+                        case REPLACED -> !before.equals("");
+                        case ANY -> true;
+                    };
+        }
+    }
+
+    /** What a change in the harmful direction does. A label continues a sentence whose subject is the change. */
+    enum Harm {
+        NONE("none"),
+        DROPS("can drop stored messages"),
+        DROPS_LATER("can drop later messages"),
+        OVERFLOWS("can drop or reject later messages"),
+        REJECTS("can reject clients"),
+        THROTTLES("can throttle or reject clients"),
+        DELAYS("can stop or delay deliveries"),
+        FAILS("can turn messages into dead letters or duplicates"),
+        DURABILITY("weakens durability"),
+        ORDER("changes the order of deliveries"),
+        DUPLICATES("weakens duplicate detection"),
+        UNGUARDS("removes a protection"),
+        REROUTES("reroutes messages");
+
+        final String label;
+
+        Harm(String label) {
+            this.label = label;
+        }
+    }
+
+    /** How a change in the harmful direction is judged. The manual has a section for each label. */
+    enum Check {
+        NONE("none"),
+        /** The admin API rejects every change of the field. */
+        FIXED("cannot change"),
+        /** The package {@code forecast} counts what the change drops. */
+        COUNTED("counted"),
+        /** The field only selects or contains other fields, whose effective values are judged. */
+        EFFECT("by its effect"),
+        IN_USE("in use"),
+        WARNING("warning"),
+        ROUTE("route"),
+        AGE("message age"),
+        LENGTH("queue length"),
+        ACK_TIME("ack time"),
+        RETRIES("retries"),
+        DELAY("delay"),
+        CONSUMERS("consumers"),
+        MARKERS("markers"),
+        USAGE("usage");
+
+        final String label;
+
+        Check(String label) {
+            this.label = label;
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.sluice.tenantmanager.service.inuse;
+
+import io.sluice.tenantmanager.service.inuse.HarmRule.Check;
+import io.sluice.tenantmanager.service.inuse.HarmRule.Direction;
+import io.sluice.tenantmanager.service.inuse.HarmRule.Harm;
+import io.sluice.tenantmanager.service.inuse.HarmRule.Scope;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Classifies every field of a definition file by the harm that its change can do. {@code HarmTableTest} fails for a
+ * field without a rule, and compares the rules with the manual.
+ */
+final class HarmTable {
+    static final List<HarmRule> RULES = Stream.of(
+                    rules(Scope.TENANT, "plan", Direction.ANY, Harm.THROTTLES, Check.EFFECT),
+                    rules(Scope.TENANT, "limits", Direction.ANY, Harm.THROTTLES, Check.EFFECT),
+                    rules(Scope.TENANT, "limitRules", Direction.ANY, Harm.THROTTLES, Check.EFFECT),
+                    rules(Scope.TENANT, "weight", Direction.LOWER, Harm.THROTTLES, Check.WARNING),
+                    rules(Scope.TENANT, "protected", Direction.OFF, Harm.UNGUARDS, Check.WARNING),
+                    rules(Scope.TENANT, "placement", Direction.ANY, Harm.DELAYS, Check.WARNING),
+                    rules(Scope.TENANT, "logins", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
+                    rules(Scope.TENANT, "keys", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
+                    rules(Scope.TENANT, "groups", Direction.REPLACED, Harm.DROPS, Check.IN_USE),
+                    rules(Scope.TENANT, "displayName owner contact", Direction.NEVER, Harm.NONE, Check.NONE),
+                    rules(
+                            Scope.LIMIT,
+                            "publish.messagesPerSecond publish.bytesPerSecond operations.perSecond",
+                            Direction.TIGHTER,
+                            Harm.THROTTLES,
+                            Check.USAGE),
+                    rules(
+                            Scope.LIMIT,
+                            "deliver.messagesPerSecond deliver.bytesPerSecond unackedMessages",
+                            Direction.TIGHTER,
+                            Harm.DELAYS,
+                            Check.USAGE),
+                    rules(
+                            Scope.LIMIT,
+                            "connections queues groups storageBytes messageBytes",
+                            Direction.TIGHTER,
+                            Harm.REJECTS,
+                            Check.USAGE),
+                    rules(Scope.LIMIT, "overRate", Direction.ON, Harm.REJECTS, Check.USAGE),
+                    rules(Scope.LIMIT_RULE, "value", Direction.TIGHTER, Harm.THROTTLES, Check.USAGE),
+                    rules(Scope.LIMIT_RULE, "scope limit until", Direction.ANY, Harm.THROTTLES, Check.EFFECT),
+                    rules(Scope.LIMIT_RULE, "observe", Direction.OFF, Harm.THROTTLES, Check.EFFECT),
+                    rules(Scope.LIMIT_RULE, "byTenant dormant", Direction.NEVER, Harm.NONE, Check.NONE),
+                    rules(Scope.API_KEY, "name permissions", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
+                    rules(Scope.API_KEY, "secret signing", Direction.ANY, Harm.REJECTS, Check.FIXED),
+                    rules(Scope.GROUP, "name queues", Direction.REPLACED, Harm.DROPS, Check.IN_USE),
+                    rules(Scope.GROUP, "storage", Direction.ANY, Harm.DURABILITY, Check.IN_USE),
+                    rules(Scope.GROUP, "form policies", Direction.ANY, Harm.DROPS, Check.EFFECT),
+                    rules(Scope.GROUP, "exchanges bindings", Direction.REPLACED, Harm.REROUTES, Check.ROUTE),
+                    rules(Scope.QUEUE, "name", Direction.REPLACED, Harm.DROPS, Check.IN_USE),
+                    rules(Scope.QUEUE, "labels", Direction.REPLACED, Harm.REJECTS, Check.MARKERS),
+                    rules(Scope.QUEUE, "form subscriptions selectors", Direction.ANY, Harm.DROPS, Check.COUNTED),
+                    rules(Scope.QUEUE, "partitions", Direction.HIGHER, Harm.ORDER, Check.COUNTED),
+                    rules(Scope.QUEUE, "ttlMs maxAgeMs", Direction.TIGHTER, Harm.DROPS_LATER, Check.AGE),
+                    rules(Scope.QUEUE, "maxMessages maxBytes", Direction.TIGHTER, Harm.OVERFLOWS, Check.LENGTH),
+                    rules(
+                            Scope.QUEUE,
+                            "overflow bounds maxBytesOf refusal",
+                            Direction.ANY,
+                            Harm.OVERFLOWS,
+                            Check.LENGTH),
+                    rules(Scope.QUEUE, "compact", Direction.ANY, Harm.DROPS_LATER, Check.IN_USE),
+                    rules(Scope.QUEUE, "tombstoneMs compactionLagMs", Direction.LOWER, Harm.DROPS_LATER, Check.WARNING),
+                    rules(Scope.QUEUE, "ttlRule absentSessions", Direction.ANY, Harm.DROPS_LATER, Check.WARNING),
+                    rules(Scope.QUEUE, "ackTimeoutMs", Direction.TIGHTER, Harm.FAILS, Check.ACK_TIME),
+                    rules(Scope.QUEUE, "maxDeliveries", Direction.LOWER, Harm.FAILS, Check.RETRIES),
+                    rules(
+                            Scope.QUEUE,
+                            "deadLetterQueue deadLetterExchange",
+                            Direction.REPLACED,
+                            Harm.REROUTES,
+                            Check.ROUTE),
+                    rules(Scope.QUEUE, "deadLetterKey", Direction.ANY, Harm.REROUTES, Check.ROUTE),
+                    rules(Scope.QUEUE, "poison", Direction.ANY, Harm.REROUTES, Check.WARNING),
+                    rules(Scope.QUEUE, "defaultSubscription", Direction.REPLACED, Harm.REROUTES, Check.IN_USE),
+                    rules(Scope.QUEUE, "paused", Direction.ON, Harm.DELAYS, Check.IN_USE),
+                    rules(Scope.QUEUE, "delayMs", Direction.HIGHER, Harm.DELAYS, Check.DELAY),
+                    rules(
+                            Scope.QUEUE,
+                            "redeliveryDelayMs maxRedeliveryDelayMs",
+                            Direction.HIGHER,
+                            Harm.DELAYS,
+                            Check.WARNING),
+                    rules(Scope.QUEUE, "suspectRule", Direction.ANY, Harm.DELAYS, Check.WARNING),
+                    rules(Scope.QUEUE, "consumerMode", Direction.ANY, Harm.ORDER, Check.CONSUMERS),
+                    rules(Scope.QUEUE, "orderByKey stickyKeys priority", Direction.OFF, Harm.ORDER, Check.IN_USE),
+                    rules(Scope.QUEUE, "maxPriority", Direction.LOWER, Harm.ORDER, Check.WARNING),
+                    rules(
+                            Scope.QUEUE,
+                            "fairBy fifoRule priorityAgeMs priorityRule priorityFor",
+                            Direction.ANY,
+                            Harm.ORDER,
+                            Check.WARNING),
+                    rules(Scope.QUEUE, "orderBy keySyntax", Direction.ANY, Harm.ORDER, Check.FIXED),
+                    rules(Scope.QUEUE, "dedupeHeader", Direction.REPLACED, Harm.DUPLICATES, Check.IN_USE),
+                    rules(Scope.QUEUE, "dedupeWindowMs", Direction.LOWER, Harm.DUPLICATES, Check.IN_USE),
+                    rules(Scope.QUEUE, "dedupeScope", Direction.ANY, Harm.DUPLICATES, Check.IN_USE),
+                    rules(Scope.QUEUE, "alias", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
+                    rules(Scope.QUEUE, "outcomeRule", Direction.ANY, Harm.FAILS, Check.IN_USE),
+                    rules(Scope.EXCHANGE, "name", Direction.REPLACED, Harm.REROUTES, Check.ROUTE),
+                    rules(
+                            Scope.EXCHANGE,
+                            "type durable autoDelete internal alternate arguments",
+                            Direction.ANY,
+                            Harm.REROUTES,
+                            Check.FIXED),
+                    rules(
+                            Scope.BINDING,
+                            "source destination toExchange key arguments",
+                            Direction.REPLACED,
+                            Harm.REROUTES,
+                            Check.ROUTE),
+                    rules(
+                            Scope.POLICY,
+                            "name pattern applyTo priority definition",
+                            Direction.ANY,
+                            Harm.DROPS,
+                            Check.EFFECT),
+                    rules(Scope.POLICY_KEY, "message-ttl max-age", Direction.TIGHTER, Harm.DROPS_LATER, Check.EFFECT),
+                    rules(
+                            Scope.POLICY_KEY,
+                            "max-length max-length-bytes",
+                            Direction.TIGHTER,
+                            Harm.OVERFLOWS,
+                            Check.EFFECT),
+                    rules(Scope.POLICY_KEY, "overflow", Direction.ANY, Harm.OVERFLOWS, Check.EFFECT),
+                    rules(
+                            Scope.POLICY_KEY,
+                            "delivery-limit consumer-timeout",
+                            Direction.TIGHTER,
+                            Harm.FAILS,
+                            Check.EFFECT),
+                    rules(Scope.POLICY_KEY, "expires", Direction.TIGHTER, Harm.DROPS_LATER, Check.WARNING),
+                    rules(
+                            Scope.POLICY_KEY,
+                            "dead-letter-exchange alternate-exchange",
+                            Direction.REPLACED,
+                            Harm.REROUTES,
+                            Check.ROUTE),
+                    rules(Scope.POLICY_KEY, "dead-letter-routing-key", Direction.ANY, Harm.REROUTES, Check.ROUTE),
+                    rules(
+                            Scope.POLICY_KEY,
+                            "queue-mode queue-master-locator dead-letter-strategy ha-mode",
+                            Direction.ANY,
+                            Harm.DROPS,
+                            Check.EFFECT),
+                    rules(
+                            Scope.POLICY_KEY,
+                            "target-group-size max-in-memory-length max-in-memory-bytes",
+                            Direction.ANY,
+                            Harm.DROPS,
+                            Check.EFFECT),
+                    rules(
+                            Scope.POLICY_KEY,
+                            "initial-cluster-size stream-max-segment-size-bytes",
+                            Direction.ANY,
+                            Harm.DROPS,
+                            Check.EFFECT),
+                    rules(
+                            Scope.POLICY_KEY,
+                            "queue-version queue-leader-locator",
+                            Direction.NEVER,
+                            Harm.NONE,
+                            Check.NONE))
+            .flatMap(List::stream)
+            .toList();
+
+    private static final Map<Scope, Map<String, HarmRule>> BY_NAME = Map.copyOf(RULES.stream()
+            .collect(Collectors.groupingBy(
+                    HarmRule::scope, Collectors.toUnmodifiableMap(HarmRule::name, rule -> rule))));
+
+    private HarmTable() {}
+
+    /** @param names separated by spaces */
+    private static List<HarmRule> rules(Scope scope, String names, Direction direction, Harm harm, Check check) {
+        return Stream.of(names.split(" "))
+                .map(name -> new HarmRule(scope, name, direction, harm, check))
+                .toList();
+    }
+
+    static HarmRule of(Scope scope, String name) {
+        return Objects.requireNonNull(BY_NAME.getOrDefault(scope, Map.of()).get(name), name);
+    }
+}

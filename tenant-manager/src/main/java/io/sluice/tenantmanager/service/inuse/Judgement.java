@@ -1,0 +1,60 @@
+package io.sluice.tenantmanager.service.inuse;
+
+import io.sluice.tenantmanager.service.forecast.UseFinding;
+import java.util.List;
+
+/**
+ * The result of comparing one change with the use of its object.
+ *
+ * @param reason the evidence, with its numbers, for people
+ */
+record Judgement(Level level, String reason) {
+    static final Judgement HARMLESS = new Judgement(Level.HARMLESS, "");
+
+    /** A limit that is less than this multiple of the use gets a warning. */
+    static final int HEADROOM = 2;
+
+    enum Level {
+        HARMLESS,
+        /** The harm cannot be judged, or the limit is close to the use. A safe change passes. */
+        WARNING,
+        /** The records that could rule out the harm are missing. A safe change is refused. */
+        UNKNOWN,
+        HARMFUL
+    }
+
+    static Judgement warning(String reason) {
+        return new Judgement(Level.WARNING, reason);
+    }
+
+    static Judgement unknown(String reason) {
+        return new Judgement(Level.UNKNOWN, reason);
+    }
+
+    static Judgement harmful(String reason) {
+        return new Judgement(Level.HARMFUL, reason);
+    }
+
+    /** Compares a limit with the greatest use. */
+    static Judgement of(long limit, long used, String evidence) {
+        if (limit < used) {
+            return harmful(evidence);
+        }
+        return limit < HEADROOM * used ? warning(evidence) : HARMLESS;
+    }
+
+    /** Returns the graver of the two, or this one if they are equally grave. */
+    Judgement or(Judgement other) {
+        return other.level.compareTo(level) > 0 ? other : this;
+    }
+
+    /** @param change names the object, the field and its values */
+    List<UseFinding> findings(String item, String change, HarmRule rule) {
+        String what = change + " " + rule.harm().label + ": " + reason;
+        return switch (level) {
+            case HARMLESS -> List.of();
+            case WARNING -> List.of(UseFinding.warning(what));
+            case UNKNOWN, HARMFUL -> List.of(new UseFinding(item, what, level == Level.HARMFUL));
+        };
+    }
+}

@@ -1,0 +1,120 @@
+package io.sluice.tenantmanager.service.inuse;
+
+import static io.sluice.tenantmanager.service.forecast.Consequence.plural;
+
+import io.sluice.tenantmanager.api.LimitScopes;
+import io.sluice.tenantmanager.control.limits.Amount;
+import io.sluice.tenantmanager.control.limits.LimitName;
+import io.sluice.tenantmanager.control.limits.LimitSettings;
+import io.sluice.tenantmanager.samples.Peak;
+import io.sluice.tenantmanager.service.inuse.HarmRule.Scope;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A limit of a tenant, or the rate of a limit rule, that a change introduces or lowers. It has no side effects.
+ *
+ * @param scope see {@link LimitScopes}
+ */
+record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
+    /** Opening a producer or consumer counts as this many operations. */
+    private static final int OPERATIONS_TO_OPEN = 2;
+
+    private record Slot(String scope, LimitName limit) {}
+
+    /**
+     * Compares the effective limits. It also compares the permanent ones, since a temporary rule hides them only for a
+     * while. Rules that only observe are left out.
+     */
+    static List<LimitChange> between(LimitSettings oldPlan, LimitSettings old, LimitSettings plan, LimitSettings own) {
+        Map<Slot, LimitChange> found = new LinkedHashMap<>();
+        for (boolean permanent : List.of(false, true)) {
+            Map<Slot, Amount> before = amounts(oldPlan, old, permanent);
+            amounts(plan, own, permanent).forEach((slot, after) -> {
+                Amount was = before.getOrDefault(slot, Amount.UNLIMITED);
+                if (!after.unlimited()
+                        && (was.unlimited() || after.value() < was.value() || after.burst() < was.burst())) {
+                    found.putIfAbsent(slot, new LimitChange(slot.scope, slot.limit, was, after));
+                }
+            });
+        }
+        return List.copyOf(found.values());
+    }
+
+    /** A permanent rule sorts before the temporary rule that hides it. */
+    private static Map<Slot, Amount> amounts(LimitSettings plan, LimitSettings own, boolean permanent) {
+        Map<Slot, Amount> amounts = new LinkedHashMap<>();
+        for (LimitSettings each : List.of(plan, own)) {
+            each.amounts().forEach((limit, amount) -> amounts.put(new Slot(LimitScopes.TENANT, limit), amount));
+        }
+        own.allRules().stream()
+                .filter(rule -> !rule.observe() && !rule.isDormant() && !(permanent && rule.isTemporary()))
+                .forEach(rule -> amounts.put(new Slot(rule.scope(), rule.limit()), rule.amount()));
+        return amounts;
+    }
+
+    boolean isOfTenant() {
+        return scope.equals(LimitScopes.TENANT);
+    }
+
+    boolean countsPublishes() {
+        return limit == LimitName.PUBLISH_MESSAGES || limit == LimitName.PUBLISH_BYTES;
+    }
+
+    boolean countsBytes() {
+        return limit == LimitName.PUBLISH_BYTES || limit == LimitName.DELIVER_BYTES;
+    }
+
+    HarmRule rule() {
+        return HarmTable.of(Scope.LIMIT, limit.label());
+    }
+
+    String describe() {
+        return (isOfTenant() ? "" : scope.replace(':', ' ') + ": ") + "limit " + limit.label() + " from " + before
+                + " to " + after;
+    }
+
+    /** Compares the limit with the whole tenant's use. @param current the use of a quota at this moment */
+    Judgement judge(Peak peak, long current) {
+        long used = Math.max(current, peak.of(limit));
+        String reached = "the tenant's use reached " + used + " within the last hour";
+        return switch (limit) {
+            case PUBLISH_MESSAGES, PUBLISH_BYTES, DELIVER_MESSAGES, DELIVER_BYTES -> judgeRate(peak, 1, "the tenant's");
+            case OPERATIONS -> judgeOperations(peak);
+            case QUEUES, GROUPS ->
+                after.value() < used ? Judgement.harmful("the tenant has " + used) : Judgement.HARMLESS;
+            case CONNECTIONS, STORAGE_BYTES -> Judgement.of(after.value(), used, reached);
+            case UNACKED_MESSAGES ->
+                Judgement.of(after.value(), used, reached)
+                        .or(warnIf(
+                                peak.delivered() > 0,
+                                "a greater prefetch is rejected, and prefetches are not checked"));
+            case MESSAGE_BYTES ->
+                Judgement.of(after.value(), used, "the tenant's messages had an average of up to " + used + " bytes")
+                        .or(warnIf(used > 0, "the size of the tenant's largest message is not recorded"));
+        };
+    }
+
+    /** @param share the part of the tenant's traffic that the limit counts */
+    Judgement judgeRate(Peak peak, double share, String whose) {
+        long second = Math.round(share * peak.of(limit));
+        long sustained = Math.round(share * peak.sustained(limit));
+        String reached = whose + " rate reached ";
+        return Judgement.of(
+                        Math.max(after.value(), after.burst()), second, reached + second + "/s within the last hour")
+                .or(Judgement.of(after.value(), sustained, reached + sustained + "/s over 10 s within the last hour"));
+    }
+
+    private Judgement judgeOperations(Peak peak) {
+        long connections = peak.of(LimitName.CONNECTIONS);
+        return after.burst() < OPERATIONS_TO_OPEN * connections
+                ? Judgement.harmful("the tenant's " + plural(connections, "connection") + " would need "
+                        + OPERATIONS_TO_OPEN * connections + " operations at once to reconnect")
+                : warnIf(peak.isActive(), "the rate of operations is not recorded");
+    }
+
+    private static Judgement warnIf(boolean condition, String reason) {
+        return condition ? Judgement.warning(reason) : Judgement.HARMLESS;
+    }
+}

@@ -1,0 +1,260 @@
+package io.sluice.tenantmanager.service.inuse;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.QueuePast;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.UsePage;
+import io.sluice.tenantmanager.admission.Usage;
+import io.sluice.tenantmanager.api.LimitScopes;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.identity.Key;
+import io.sluice.tenantmanager.control.limits.LimitName;
+import io.sluice.tenantmanager.control.limits.LimitSettings;
+import io.sluice.tenantmanager.control.limits.Plan;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lists.KeyUseList;
+import io.sluice.tenantmanager.samples.Peak;
+import io.sluice.tenantmanager.samples.Samples;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.forecast.UseFinding;
+import io.sluice.tenantmanager.service.inspect.PartitionCalls;
+import io.sluice.tenantmanager.service.inspect.Surveys;
+import io.sluice.tenantmanager.service.inuse.HarmRule.Scope;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the lowered limits of plans, tenants and limit rules with the tenants' use in the whole cluster. It reads
+ * that use from this node's memory, and asks shards only about limit rules and shortly after the node's start. Safe for
+ * any thread.
+ *
+ * @param usage returns the present use of the tenant with that id
+ */
+record LimitHarms(
+        ControlService control, ShardUseSearch uses, Samples samples, LongFunction<Usage> usage, KeyUseList keys) {
+    private static final String OVER_RATE = "overRate";
+
+    /** The rule of a larger group is compared with the whole tenant's rate. */
+    private static final int MAX_PARTITIONS = 200;
+
+    Future<List<UseFinding>> ofTenant(TenantRecord before, TenantRecord after, Assumption assumed) {
+        LimitSettings plan = Objects.requireNonNullElseGet(assumed.plan(), () -> limitsOf(after.plan()));
+        List<Searches.Search> searches = searches(before, plan, after.limits(), null);
+        if (after.weight() < before.weight() && samples.peak(before.name()).isActive()) {
+            List<UseFinding> found = Judgement.warning("the tenant gets less of a saturated shard")
+                    .findings(
+                            "",
+                            "weight from " + before.weight() + " to " + after.weight(),
+                            HarmTable.of(Scope.TENANT, "weight"));
+            searches.add(new Searches.Search(() -> Future.succeededFuture(found), () -> found));
+        }
+        return Searches.all(searches);
+    }
+
+    Future<List<UseFinding>> ofPlan(ControlCommand.PutPlan put) {
+        LimitSettings plan = limitsOf(put.plan()).patched(put.limits());
+        return control.runOnWorker(() -> Searches.all(control.state().tenants().values().stream()
+                .filter(tenant -> tenant.plan().equals(put.plan()))
+                .flatMap(tenant -> searches(tenant, plan, tenant.limits(), put.plan()).stream())
+                .toList()));
+    }
+
+    private LimitSettings limitsOf(String name) {
+        Plan plan = control.state().plan(name);
+        return plan == null ? LimitSettings.NONE : plan.limits();
+    }
+
+    /** @param changedPlan the name of the plan if the request changes it, or null if the request changes the tenant */
+    private List<Searches.Search> searches(
+            TenantRecord tenant, LimitSettings plan, LimitSettings own, @Nullable String changedPlan) {
+        Naming naming = new Naming(tenant.name(), changedPlan);
+        List<Searches.Search> searches = new ArrayList<>();
+        for (LimitChange change : LimitChange.between(limitsOf(tenant.plan()), tenant.limits(), plan, own)) {
+            searches.add(new Searches.Search(
+                    () -> judge(tenant, change).map(found -> naming.findings(change, found)),
+                    () -> naming.findings(change, Judgement.unknown(Searches.NO_RESPONSE))));
+        }
+        if (plan.with(own).toLimits().rejectOverRate()
+                && !control.state().effectiveLimits(tenant).toLimits().rejectOverRate()) {
+            List<UseFinding> found = naming.findings(
+                    List.of(OVER_RATE),
+                    OVER_RATE + " from pace to reject",
+                    HarmTable.of(Scope.LIMIT, OVER_RATE),
+                    rejecting(samples.peak(tenant.name())));
+            searches.add(new Searches.Search(() -> Future.succeededFuture(found), () -> found));
+        }
+        return searches;
+    }
+
+    /** All tenants of a plan share an item, so that one request can allow a change for hundreds of them. */
+    private record Naming(String tenant, @Nullable String plan) {
+        List<UseFinding> findings(LimitChange change, Judgement judgement) {
+            String path = change.limit().label() + (change.isOfTenant() ? "" : "/" + change.scope());
+            return findings(List.of(path.split("/")), change.describe(), change.rule(), judgement);
+        }
+
+        List<UseFinding> findings(List<String> path, String change, HarmRule rule, Judgement judgement) {
+            String[] parts = path.toArray(String[]::new);
+            return plan == null
+                    ? judgement.findings(ItemNames.of("limit", tenant, parts), change, rule)
+                    : judgement
+                            .findings(ItemNames.of("plan", plan, parts), "tenant " + tenant + ": " + change, rule)
+                            .stream()
+                            .map(found -> found.of(tenant))
+                            .toList();
+        }
+    }
+
+    private static Judgement rejecting(Peak peak) {
+        if (peak.throttled()) {
+            return Judgement.harmful("the tenant's publishes were throttled within the last hour");
+        }
+        return peak.published() > 0
+                ? Judgement.warning("publishes over a rate limit are then rejected")
+                : Judgement.HARMLESS;
+    }
+
+    private Future<Judgement> judge(TenantRecord tenant, LimitChange change) {
+        Peak peak = samples.peak(tenant.name());
+        Judgement whole = change.judge(peak, current(tenant, change.limit()));
+        boolean isShort = peak.misses(tenant.createdMs(), QueueLoad.MIN_RECORD_MS);
+        if (!change.isOfTenant()) {
+            return whole.level() == Judgement.Level.HARMLESS && !isShort
+                    ? Future.succeededFuture(whole)
+                    : ofRule(tenant, change, peak, isShort);
+        } else if (whole.level() == Judgement.Level.HARMFUL
+                || change.limit() == LimitName.QUEUES
+                || change.limit() == LimitName.GROUPS) {
+            return Future.succeededFuture(whole);
+        } else if (isShort) {
+            return afterStart(tenant, change, peak).map(whole::or);
+        }
+        return Future.succeededFuture(
+                peak.isActive() && peak.misses(tenant.createdMs(), UsePage.WINDOW_MS)
+                        ? whole.or(Judgement.warning(recorded(peak)))
+                        : whole);
+    }
+
+    private static String recorded(Peak peak) {
+        return "this node has recorded the tenant's use only for " + peak.recordedMs() / 1_000 + " s";
+    }
+
+    private long current(TenantRecord tenant, LimitName limit) {
+        Usage now = usage.apply(tenant.id());
+        return switch (limit) {
+            case CONNECTIONS -> now.connections();
+            case STORAGE_BYTES -> now.storageBytes();
+            case UNACKED_MESSAGES -> now.unackedMessages();
+            case GROUPS -> tenant.homeGroups().size();
+            case QUEUES ->
+                tenant.queueCount()
+                        + uses.shards()
+                                .census(tenant.id())
+                                .map(held -> held.counts().localQueues())
+                                .orElse(0);
+            default -> 0;
+        };
+    }
+
+    /** The shards still have the stored bytes and the time of the last use. Clients may not have returned yet. */
+    private Future<Judgement> afterStart(TenantRecord tenant, LimitChange change, Peak peak) {
+        List<GroupRecord> groups =
+                tenant.groups().values().stream().filter(GroupRecord::ready).toList();
+        if (change.limit() != LimitName.STORAGE_BYTES) {
+            return uses.ofGroups(tenant, groups, "the tenant", "").get().map(found -> unrecorded(found, peak));
+        }
+        return PartitionCalls.each(groups, group -> group, new Surveys(control.state(), uses.shards())::all)
+                .map(all -> all.stream()
+                        .flatMap(survey -> survey.queues().stream())
+                        .mapToLong(QueueSurvey.Surveyed::bytes)
+                        .sum())
+                .map(bytes -> change.judge(peak, bytes).or(Judgement.warning(recorded(peak))));
+    }
+
+    private static Judgement unrecorded(List<UseFinding> found, Peak peak) {
+        return found.isEmpty()
+                ? Judgement.HARMLESS
+                : Judgement.unknown(found.get(0).what() + ", and " + recorded(peak) + "; repeat the run when it has "
+                        + QueueLoad.MIN_RECORD_MS / 1_000 + " s");
+    }
+
+    private Future<Judgement> ofRule(TenantRecord tenant, LimitChange change, Peak peak, boolean isShort) {
+        String name = LimitScopes.name(change.scope());
+        if (change.scope().startsWith(LimitScopes.KEY)) {
+            return ofKeyRule(tenant, change, peak, isShort);
+        }
+        QueueAddress address = change.scope().startsWith(LimitScopes.QUEUE) ? QueueAddress.of(name) : null;
+        List<QueuePart> parts = address != null
+                ? tenant.parts(address.group(), address.queue())
+                : tenant.withSiblings(name).stream()
+                        .flatMap(group -> group.queues().values().stream().map(queue -> new QueuePart(group, queue)))
+                        .toList();
+        List<QueuePart> ready =
+                parts.stream().filter(part -> part.queue().ready()).toList();
+        if (ready.isEmpty()) {
+            return Future.succeededFuture(Judgement.HARMLESS);
+        }
+        ShardUseSearch.Look look = address != null
+                ? uses.ofQueue(tenant, ready, "")
+                : uses.ofGroups(tenant, tenant.withSiblings(name), "group " + name, "");
+        return look.get().compose(found -> {
+            Judgement unknown = isShort ? unrecorded(found, peak) : Judgement.HARMLESS;
+            if (found.isEmpty()) {
+                return Future.succeededFuture(Judgement.HARMLESS);
+            } else if (ready.size() > MAX_PARTITIONS || !control.state().has(FormatFeature.QUEUE_INSIGHTS)) {
+                return Future.succeededFuture(change.judge(peak, 0).or(unknown));
+            }
+            return QueueLoad.read(uses.shards(), ready)
+                    .map(load -> ofQueues(change, peak, load).or(unknown));
+        });
+    }
+
+    /** Queues count their messages by the minute. Shorter peaks are estimated as their share of the tenant's. */
+    private static Judgement ofQueues(LimitChange change, Peak peak, QueueLoad load) {
+        ToLongFunction<QueuePast.Point> count = change.countsPublishes() ? QueuePast.Point::in : QueuePast.Point::out;
+        long size = change.countsBytes() ? load.averageBytes(peak.averageBytes()) : 1;
+        long rate = Math.round(load.peakRate(count) * size);
+        double ofTenant = change.countsPublishes() ? peak.published() : peak.delivered();
+        double share = Math.min(1, load.total(count) / Math.max(1, ofTenant));
+        return Judgement.of(change.after().value(), rate, "its rate reached " + rate + "/s within the last hour")
+                .or(change.judgeRate(peak, share, "its estimated"));
+    }
+
+    /** Rates are not recorded by API key. If no other API key did such work, this key has the tenant's rate. */
+    private Future<Judgement> ofKeyRule(TenantRecord tenant, LimitChange change, Peak peak, boolean isShort) {
+        String name = LimitScopes.name(change.scope());
+        String verb = change.countsPublishes() ? "publish" : "consume";
+        List<String> able = tenant.keyTable().withoutDevices().stream()
+                .filter(key ->
+                        key.name().equals(name) || key.permissions().stream().anyMatch(each -> each.startsWith(verb)))
+                .map(Key::name)
+                .toList();
+        if (!control.state().has(FormatFeature.LAST_USE)) {
+            return Future.succeededFuture(Judgement.unknown(ShardUseSearch.NEEDS_FORMAT));
+        }
+        return keys.find(tenant.id(), able).map(found -> {
+            List<String> used = found.byKey().entrySet().stream()
+                    .filter(each ->
+                            each.getValue().connections() > 0 || each.getValue().idleMs() != UsePage.UNUSED)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (!used.contains(name)) {
+                return found.silent().isEmpty() ? Judgement.HARMLESS : Judgement.unknown(Searches.NO_RESPONSE);
+            }
+            Judgement rate = used.size() == 1
+                    ? change.judgeRate(peak, 1, "the API key's")
+                    : Judgement.warning("rates are not recorded by API key, and the tenant's rate reached "
+                            + peak.of(change.limit()) + "/s; try the rule with observe first");
+            return isShort ? rate.or(Judgement.unknown("the API key is in use, and " + recorded(peak))) : rate;
+        });
+    }
+}

@@ -1,0 +1,108 @@
+package io.sluice.tenantmanager.service.inuse;
+
+import io.sluice.queuegroups.api.QueuePast;
+import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.service.inspect.PartitionCalls;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/**
+ * The statistics and the last hour of some partitions, as their shards report them. Immutable.
+ *
+ * <p>A shard records a queue's backlog once a minute. Between two such points, only the number of arrivals is known.
+ */
+record QueueLoad(List<Partition> partitions) {
+    static final QueueLoad NONE = new QueueLoad(List.of());
+
+    /** After a start or a move, a shorter record than this says too little about the use. */
+    static final long MIN_RECORD_MS = 300_000;
+
+    /** Up to this many messages that arrive within two steps are taken to arrive at once. */
+    private static final long SMALL_BURST = 1_000;
+
+    /** Of more arrivals, a queue must have room for those of this time. */
+    private static final long BURST_MS = 10_000;
+
+    record Partition(QueueReports.Report report, List<QueuePast.Point> points) {
+        QueueStats stats() {
+            return report.details().stats();
+        }
+
+        long messages() {
+            return stats().ready() + stats().delayed() + stats().unacked();
+        }
+
+        long burst() {
+            long arrivals = 0;
+            for (int i = 0; i < points.size(); i++) {
+                arrivals = Math.max(
+                        arrivals,
+                        points.get(i).in() + (i == 0 ? 0 : points.get(i - 1).in()));
+            }
+            return Math.min(arrivals, Math.max(SMALL_BURST, arrivals * BURST_MS / (2 * QueuePast.STEP_MS)));
+        }
+
+        long unrecorded() {
+            boolean isShort = points.stream().mapToLong(QueuePast.Point::spanMs).sum() < MIN_RECORD_MS;
+            return isShort && points.stream().mapToLong(QueuePast.Point::in).sum() < stats().accepted()
+                    ? stats().accepted()
+                    : 0;
+        }
+    }
+
+    /** Fails if a shard does not respond. It needs format version 5. */
+    static Future<QueueLoad> read(DataShards shards, List<QueuePart> parts) {
+        return PartitionCalls.each(parts, part -> {
+                    GroupRecord group = part.group();
+                    var query = new QueuePast.Query(group.id(), part.queue().id());
+                    return shards.stats(group.shard(), group.id(), part.queue().id())
+                            .compose(report -> shards.ask(group.shard(), ShardQuestion.QUEUE_PAST, query)
+                                    .map(past -> new Partition(report, past.points())));
+                })
+                .map(QueueLoad::new);
+    }
+
+    long max(ToLongFunction<Partition> value) {
+        return partitions.stream().mapToLong(value).max().orElse(0);
+    }
+
+    long sum(ToLongFunction<Partition> value) {
+        return partitions.stream().mapToLong(value).sum();
+    }
+
+    /** Returns the greatest value that any partition had at the end of a step, or has now. */
+    long peak(ToLongFunction<QueuePast.Point> value) {
+        return max(each -> each.points.stream().mapToLong(value).max().orElse(0));
+    }
+
+    /** Returns the sum of a count over all partitions and steps. */
+    long total(ToLongFunction<QueuePast.Point> count) {
+        return sum(each -> each.points.stream().mapToLong(count).sum());
+    }
+
+    /** Returns the rate per second of a count in the busiest step, over all partitions. */
+    double peakRate(ToLongFunction<QueuePast.Point> count) {
+        Map<Long, Double> byStep = new HashMap<>();
+        for (Partition each : partitions) {
+            each.points.forEach(point -> byStep.merge(
+                    point.step(),
+                    count.applyAsLong(point) * 1_000.0 / Math.max(BURST_MS, point.spanMs()),
+                    Double::sum));
+        }
+        return byStep.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);
+    }
+
+    /** Returns the average size of the stored messages, or {@code otherwise} if there are none. */
+    long averageBytes(long otherwise) {
+        long count = sum(Partition::messages);
+        return count == 0 ? otherwise : sum(each -> each.stats().bytes()) / count;
+    }
+}

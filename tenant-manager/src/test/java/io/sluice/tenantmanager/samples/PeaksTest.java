@@ -1,0 +1,35 @@
+package io.sluice.tenantmanager.samples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.tenantmanager.control.limits.LimitName;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PeaksTest {
+    private final Peaks peaks = new Peaks();
+
+    private void publish(int seconds, int perSecond) {
+        double[] values = new double[Figure.COUNT];
+        values[Figure.PUBLISHED.ordinal()] = perSecond;
+        values[Figure.BYTES_IN.ordinal()] = 200 * perSecond;
+        for (int i = 0; i < seconds; i++) {
+            peaks.add(List.of(new TenantSample("acme", values)));
+        }
+    }
+
+    @Test
+    void aPeakCountsAtOnceAndForAnHour() {
+        publish(1, 500);
+        Peak peak = peaks.of("acme", 0, 0);
+        assertThat(peak.of(LimitName.PUBLISH_MESSAGES)).isEqualTo(500);
+        assertThat(peak.sustained(LimitName.PUBLISH_MESSAGES)).isEqualTo(50);
+        assertThat(peak.of(LimitName.MESSAGE_BYTES)).isEqualTo(200);
+        publish(3_600, 3);
+        assertThat(peaks.of("acme", 0, 0).of(LimitName.PUBLISH_MESSAGES)).isEqualTo(500);
+        publish(900, 3);
+        assertThat(peaks.of("acme", 0, 0).of(LimitName.PUBLISH_MESSAGES)).isEqualTo(3);
+        peaks.forget("acme");
+        assertThat(peaks.of("acme", 0, 0).isActive()).isFalse();
+    }
+}
