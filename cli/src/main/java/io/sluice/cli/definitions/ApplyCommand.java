@@ -26,6 +26,8 @@ import picocli.CommandLine.Spec;
             "The command checks all files first. It prints each change, and the generated secret of each new API key."
         })
 public final class ApplyCommand implements Runnable {
+    private static final int MAX_NAMED = 5;
+
     @Mixin
     private AdminOptions admin;
 
@@ -56,8 +58,8 @@ public final class ApplyCommand implements Runnable {
 
     @Option(
             names = "--safe",
-            description = "reject changes that drop messages or remove items in use; prune API keys only if a file"
-                    + " declares API keys")
+            description = "reject changes that drop messages, remove items in use, or set limits and options that harm"
+                    + " current use; prune API keys only if a file declares API keys")
     private boolean safe;
 
     @Option(
@@ -69,6 +71,11 @@ public final class ApplyCommand implements Runnable {
     @Option(names = "--confine", description = "do not change tenants that no file declares, even with --prune")
     private boolean confine;
 
+    @Option(
+            names = "--no-generated-secrets",
+            description = "reject a run that would generate and print the secret of an API key")
+    private boolean noGeneratedSecrets;
+
     @Spec
     private CommandSpec spec;
 
@@ -79,9 +86,17 @@ public final class ApplyCommand implements Runnable {
         if (prune && !confine && files.tenants.isEmpty()) {
             throw new CliException("--prune would delete every tenant, since the files declare none: check --file");
         }
-        DroppingRequests requests = new DroppingRequests(admin.api(), keepMessages, guard);
+        AdminApi api = admin.api();
+        DroppingRequests requests = new DroppingRequests(api, keepMessages, guard, new Assumptions(api));
         guard.requireSupport(requests.api());
-        List<Step> steps = new ApplyPlanner(requests, prune, admin.ownTenant() != null).plan(files, confine);
+        if (safe && !requests.judgesSettings()) {
+            admin.say("warning: this node's release does not compare limits and options with their use: upgrade it");
+        }
+        ApplyPlanner planner = new ApplyPlanner(requests, prune, admin.ownTenant() != null);
+        List<Step> steps = planner.plan(files, confine);
+        if (noGeneratedSecrets) {
+            refuseSecrets(planner.generatedSecrets());
+        }
         if (keepMessages) {
             refuseDrops(steps);
         }
@@ -104,6 +119,16 @@ public final class ApplyCommand implements Runnable {
                 .mapToInt(step -> step.preview().path("changes").size())
                 .sum();
         admin.say(count == 0 ? "nothing to change" : (dryRun ? "changes to make: " : "changes made: ") + count);
+    }
+
+    private static void refuseSecrets(List<String> keys) {
+        if (!keys.isEmpty()) {
+            String more = keys.size() > MAX_NAMED ? " and " + (keys.size() - MAX_NAMED) + " more" : "";
+            throw new CliException(
+                    Printer.plain("--no-generated-secrets: the run would generate and print the secret of "
+                            + String.join(", ", keys.stream().limit(MAX_NAMED).toList()) + more
+                            + ": give each new API key a secretEnv or a secretFile (nothing was changed)"));
+        }
     }
 
     /** A dry run fails too. */
@@ -155,7 +180,8 @@ public final class ApplyCommand implements Runnable {
                 admin.say("warning for " + step.name() + ": "
                         + Printer.plain(answer.path("warning").asText()));
             }
-            warn(step, answer);
+            // Only a request that the server checks again repeats the warnings of its dry run.
+            warn(step, answer.has("warnings") ? answer : step.preview());
             return answer;
         } catch (CliException e) {
             throw new CliException(step.kind() + " " + step.name() + ": " + e.getMessage()

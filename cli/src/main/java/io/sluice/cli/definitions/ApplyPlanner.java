@@ -25,7 +25,12 @@ final class ApplyPlanner {
     private final boolean prune;
     private final boolean byKey;
     private final List<Step> steps = new ArrayList<>();
-    private final Set<String> changedPlans = new HashSet<>();
+    private final Map<String, PlanChange> changedPlans = new TreeMap<>();
+
+    /** The existing tenants whose plan, limits or limit rules change. */
+    private final Set<String> withNewLimits = new HashSet<>();
+
+    private final List<String> generatedSecrets = new ArrayList<>();
 
     /**
      * One request.
@@ -65,7 +70,15 @@ final class ApplyPlanner {
         if (prune && !confined) {
             existing.forEach(this::deleteTenant);
         }
-        return steps;
+        List<Step> all = new ArrayList<>();
+        changedPlans.values().forEach(plan -> plan.addSteps(withNewLimits, all, steps));
+        all.addAll(steps);
+        return all;
+    }
+
+    /** Returns the new API keys without a supplied secret, as TENANT/NAME. Call it after {@link #plan}. */
+    List<String> generatedSecrets() {
+        return generatedSecrets;
     }
 
     private static void at(Document document, Runnable check) {
@@ -77,11 +90,9 @@ final class ApplyPlanner {
     }
 
     private void putPlan(Document plan) {
-        String path = AdminApi.path("plans", plan.name()) + "?replace=true";
-        JsonNode preview = api.put(with(path, "dryRun=true"), plan.body());
-        if (!preview.path("changes").isEmpty()) {
-            changedPlans.add(plan.name());
-            steps.add(new Step("plan", plan.name(), preview, () -> api.put(path, plan.body())));
+        PlanChange change = new PlanChange(requests, plan);
+        if (change.changesAnything()) {
+            changedPlans.put(plan.name(), change);
         }
     }
 
@@ -93,8 +104,14 @@ final class ApplyPlanner {
             return;
         }
         putDefinition(tenant, before);
+        Set<String> knownKeys = byName(before.path("keys")).keySet();
+        byName(wanted.path("keys")).forEach((key, declared) -> {
+            if (!knownKeys.contains(key) && !declared.hasNonNull("secret")) {
+                generatedSecrets.add(name + "/" + key);
+            }
+        });
         if (byKey) {
-            steps.addAll(OwnLimitRules.plan(api, name, before, wanted, !steps.isEmpty()));
+            steps.addAll(OwnLimitRules.plan(requests, name, before, wanted, !steps.isEmpty()));
             // A key may repeat the protection, but not change it.
             boolean isProtected =
                     api.get(AdminApi.path("tenants", name)).path("protected").asBoolean();
@@ -119,12 +136,13 @@ final class ApplyPlanner {
 
     private void putDefinition(Document tenant, JsonNode before) {
         String name = tenant.name();
-        ObjectNode body = GivenNames.resolve(definition(tenant), before);
+        ObjectNode body = definition(tenant, before);
         List<JsonNode> signingKeys = takeNewSigningKeys(body, before);
         boolean rulesWait = removeRulesOf(signingKeys, body);
         String path = AdminApi.path("tenants", name) + (byKey ? "/definition" : "?exact=true");
         String tried = requests.guarded(path, AdminApi.JSON.missingNode());
         JsonNode preview = preview(tried, body, before);
+        noteLimits(name, preview);
         String guarded = requests.guarded(path, preview);
         if (!preview.path("changes").isEmpty()) {
             hints.addTo((ObjectNode) preview, name, !before.isMissingNode());
@@ -133,7 +151,7 @@ final class ApplyPlanner {
             steps.add(new Step("tenant", name, preview, () -> api.put(forced, AdminApi.parse(json))));
         }
         if (!signingKeys.isEmpty()) {
-            ObjectNode unsigned = GivenNames.resolve(definition(tenant), before);
+            ObjectNode unsigned = definition(tenant, before);
             takeNewSigningKeys(unsigned, before)
                     .forEach(key -> unsigned.withArray("keys").add(((ObjectNode) key).<ObjectNode>without("signing")));
             preview(tried, unsigned, before);
@@ -146,25 +164,52 @@ final class ApplyPlanner {
             steps.add(new Step("tenant", name, made, () -> api.post(AdminApi.path("tenants", name, "keys"), key)));
         }
         if (rulesWait) {
-            ObjectNode whole = GivenNames.resolve(definition(tenant), before);
+            ObjectNode whole = definition(tenant, before);
             steps.add(new Step(
                     "tenant", name, change("create", "limit rules of signing keys"), () -> api.put(guarded, whole)));
         }
     }
 
-    private ObjectNode definition(Document tenant) {
-        ObjectNode body = TenantPartsPlanner.without(tenant.body());
+    /** If only its plan changes a tenant's limits, the plan's dry run reports the harm. */
+    private void noteLimits(String tenant, JsonNode preview) {
+        if (preview.path("changes").findValuesAsText("what").stream()
+                .anyMatch(what -> what.matches("plan|overRate|limit .*"))) {
+            withNewLimits.add(tenant);
+            return;
+        }
+        for (Iterator<JsonNode> all = preview.path("inUse").iterator(); all.hasNext(); ) {
+            if (all.next().path("item").asText().startsWith("limit:")) {
+                all.remove();
+            }
+        }
+    }
+
+    /** Returns a new body for the tenant's own request. */
+    private ObjectNode definition(Document tenant, JsonNode before) {
+        ObjectNode wanted = GivenNames.resolve(tenant.body(), before);
+        ObjectNode body = TenantPartsPlanner.without(wanted);
+        for (int i = 0; i < wanted.path("groups").size(); i++) {
+            JsonNode group = wanted.path("groups").path(i);
+            if (group.has("policies")) {
+                HeldQueues held = HeldQueues.of(before, group);
+                if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
+                    held.holdIn(body.path("groups").path(i));
+                }
+            }
+        }
         return byKey ? body.without(OwnLimitRules.FIELD) : body;
     }
 
     /** A plan that these files make or change is not in force yet, so its tenants are tried without its quotas. */
     private JsonNode preview(String path, ObjectNode body, JsonNode before) {
         String plan = body.path("plan").asText("standard");
-        if (!changedPlans.contains(plan)) {
+        PlanChange changed = changedPlans.get(plan);
+        if (changed == null) {
             return api.put(with(path, "dryRun=true"), body);
         }
-        ObjectNode preview =
-                (ObjectNode) api.put(with(path, "dryRun=true"), body.deepCopy().put("plan", "unlimited"));
+        ObjectNode preview = (ObjectNode) api.put(
+                with(path, "dryRun=true"),
+                requests.assumptions().withPlan(body.deepCopy().put("plan", "unlimited"), changed.body()));
         JsonNode tried = preview.path("changes");
         ArrayNode changes = preview.putArray("changes");
         for (JsonNode change : tried) {

@@ -7,9 +7,15 @@ import io.sluice.cli.definitions.ApplyPlanner.Step;
 import io.sluice.cli.terminal.CliException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Plans requests that may drop messages, or take something from clients. The server says what each does. */
-record DroppingRequests(AdminApi api, boolean keepMessages, SafeRun safe) {
+record DroppingRequests(AdminApi api, boolean keepMessages, SafeRun safe, Assumptions assumptions) {
+    /** Returns whether this is a safe run, and the node checks plans and limit rules too. */
+    boolean judgesSettings() {
+        return safe.on() && assumptions.areSupported();
+    }
+
     /** Has the server check again: messages and clients may arrive after the dry run. */
     String guarded(String path, JsonNode preview) {
         return safe.guarded(keepMessages ? ApplyPlanner.with(path, "keepMessages=true") : path, preview);
@@ -62,12 +68,17 @@ record DroppingRequests(AdminApi api, boolean keepMessages, SafeRun safe) {
         return purge;
     }
 
-    /** @param groupExists a group that this run makes has no messages, and cannot be asked */
-    Step post(String tenant, ObjectNode change, String path, JsonNode body, boolean groupExists) {
+    /**
+     * Plans a change of a group's routing.
+     *
+     * @param earlier the changes of the group that precede it; null if this run creates the group, which then has no
+     *     messages and cannot be asked
+     */
+    Step post(String tenant, ObjectNode change, String path, ObjectNode body, @Nullable ObjectNode earlier) {
         return step(
                 tenant,
                 change,
-                () -> groupExists ? api.post(path + "?dryRun=true", body) : change,
+                () -> earlier == null ? change : api.post(path + "?dryRun=true", assumptions.withGroup(body, earlier)),
                 path,
                 guarded -> api.post(guarded, body));
     }

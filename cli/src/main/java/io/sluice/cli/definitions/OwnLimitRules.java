@@ -20,7 +20,9 @@ final class OwnLimitRules {
     private OwnLimitRules() {}
 
     /** @param afterChanges whether earlier steps may make the queues and keys that the rules name */
-    static List<Step> plan(AdminApi api, String tenant, JsonNode before, JsonNode wanted, boolean afterChanges) {
+    static List<Step> plan(
+            DroppingRequests requests, String tenant, JsonNode before, JsonNode wanted, boolean afterChanges) {
+        AdminApi api = requests.api();
         if (!wanted.has(FIELD)) {
             return List.of();
         }
@@ -38,9 +40,10 @@ final class OwnLimitRules {
             }
             preview = ApplyPlanner.change("create", "limit rules " + body.path(FIELD));
         }
+        String guarded = requests.judgesSettings() ? requests.safe().guarded(path, preview) : path;
         return preview.path("changes").isEmpty()
                 ? List.of()
-                : List.of(new Step("tenant", tenant, preview, () -> api.patch(path, body)));
+                : List.of(new Step("tenant", tenant, preview, () -> api.patch(guarded, body)));
     }
 
     private static ArrayNode differences(Map<String, ObjectNode> known, Map<String, ObjectNode> wanted) {

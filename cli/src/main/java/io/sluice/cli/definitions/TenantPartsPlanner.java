@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,12 @@ final class TenantPartsPlanner {
     private void route(JsonNode document, GroupRouting now, boolean prune) {
         String group = document.path("name").asText();
         GroupRouting wanted = GroupRouting.declared(document);
+        HeldQueues held = HeldQueues.of(before, document);
+        ObjectNode earlier = AdminApi.JSON.createObjectNode().put("name", group);
+        if (document.has("form")) {
+            earlier.set("form", document.get("form"));
+        }
+        earlier.set("queues", held.changedOthers());
         wanted.exchanges().forEach((name, exchange) -> {
             String what = "exchange " + group + "/" + name;
             GroupRouting.Exchange known = now.exchanges().get(name);
@@ -122,10 +129,34 @@ final class TenantPartsPlanner {
         wanted.bindings().stream()
                 .filter(each -> !now.bindings().contains(each))
                 .forEach(each -> create(group, "bindings", each.describe(group), each));
-        policies(group, wanted.policies(), now.policies(), prune && document.has("policies"));
+        policies(earlier, wanted.policies(), now.policies(), prune && document.has("policies"));
+        if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
+            release(held, earlier);
+        }
         if (prune) {
             pruneRouting(document, wanted, now);
         }
+    }
+
+    /** Gives the held queues their new definitions. The dry run leaves out the changes of earlier requests. */
+    private void release(HeldQueues held, ObjectNode earlier) {
+        String path = AdminApi.path("tenants", tenant, "definition");
+        JsonNode preview = api.put(
+                ApplyPlanner.with(path, "dryRun=true"),
+                requests.assumptions().withGroup(withOnly(held.released()), earlier));
+        if (!preview.path("changes").isEmpty()) {
+            String guarded = ApplyPlanner.with(
+                    requests.guarded(path, preview),
+                    "force=" + preview.path("needsForce").asBoolean());
+            ObjectNode body = withOnly(held.wanted());
+            steps.add(new Step("tenant", tenant, preview, () -> api.put(guarded, body)));
+        }
+    }
+
+    private static ObjectNode withOnly(JsonNode group) {
+        ObjectNode document = AdminApi.JSON.createObjectNode();
+        document.putArray("groups").add(group);
+        return without(document);
     }
 
     /** A client binds its queue only as it starts, so later messages would be dropped as unrouted. */
@@ -139,16 +170,42 @@ final class TenantPartsPlanner {
         if (document.has("bindings")) {
             // The bindings of a pruned queue end with it, so its allowance is enough.
             Set<String> queues = ApplyPlanner.byName(document.path("queues")).keySet();
+            List<GroupRouting.Binding> added = wanted.bindings().stream()
+                    .filter(each -> !now.bindings().contains(each))
+                    .toList();
+            List<GroupRouting.Binding> deleted = new ArrayList<>();
             now.bindings().stream()
                     .filter(each -> !wanted.bindings().contains(each) && !spared.contains(each))
                     .filter(each -> !requests.safe().on() || each.toExchange() || queues.contains(each.destination()))
-                    .forEach(each -> delete(group, "bindings", each.describe(group), each));
+                    .forEach(each -> {
+                        ObjectNode earlier = AdminApi.JSON.createObjectNode().put("name", group);
+                        addRoutes(earlier.putArray("bindings"), added, each);
+                        addRoutes(earlier.putArray("deletedBindings"), deleted, each);
+                        added.stream()
+                                .filter(GroupRouting.Binding::toExchange)
+                                .map(GroupRouting.Binding::destination)
+                                .distinct()
+                                .filter(wanted.exchanges()::containsKey)
+                                .forEach(name -> earlier.withArray("exchanges")
+                                        .add(GroupRouting.withoutDefaults(Objects.requireNonNull(
+                                                wanted.exchanges().get(name)))));
+                        delete(earlier, "bindings", each.describe(group), each);
+                        deleted.add(each);
+                    });
         }
         if (document.has("exchanges")) {
             now.exchanges().keySet().stream()
                     .filter(name -> !wanted.exchanges().containsKey(name) && !sources.contains(name))
-                    .forEach(name -> deleteNamed(group, "exchanges", "exchange", name));
+                    .forEach(name -> deleteNamed(
+                            AdminApi.JSON.createObjectNode().put("name", group), "exchanges", "exchange", name));
         }
+    }
+
+    /** Adds the bindings that can be part of another route to the destination of a removed binding. */
+    private static void addRoutes(ArrayNode list, List<GroupRouting.Binding> bindings, GroupRouting.Binding removed) {
+        bindings.stream()
+                .filter(each -> each.toExchange() || each.destination().equals(removed.destination()))
+                .forEach(each -> list.add(AdminApi.JSON.<JsonNode>valueToTree(each)));
     }
 
     /** Those that clients of AMQP 0-9-1 have declared, and that the file names without taking them over. */
@@ -170,23 +227,27 @@ final class TenantPartsPlanner {
         return names;
     }
 
+    /** @param earlier the planned changes of the group, to which it adds its own */
     private void policies(
-            String group, Map<String, DeclaredPolicy> wanted, Map<String, DeclaredPolicy> now, boolean prune) {
+            ObjectNode earlier, Map<String, DeclaredPolicy> wanted, Map<String, DeclaredPolicy> now, boolean prune) {
+        String group = earlier.path("name").asText();
         String path = AdminApi.groupPath(tenant, group, "policies");
         boolean exists = exists(group);
         wanted.values().stream()
                 .filter(each -> !each.equals(now.get(each.name())))
                 .sorted(DeclaredPolicy.STRONGEST_FIRST)
-                .forEach(each -> steps.add(requests.post(
-                        tenant,
-                        preview("policy " + group + "/" + each.name(), now.get(each.name()), each),
-                        path,
-                        each.toJson(),
-                        exists)));
+                .forEachOrdered(each -> {
+                    ObjectNode change = preview("policy " + group + "/" + each.name(), now.get(each.name()), each);
+                    steps.add(requests.post(tenant, change, path, each.toJson(), exists ? earlier : null));
+                    earlier.withArray("policies").add(each.toJson());
+                });
         now.values().stream()
                 .filter(each -> prune && !wanted.containsKey(each.name()))
                 .sorted(DeclaredPolicy.STRONGEST_FIRST.reversed())
-                .forEach(each -> deleteNamed(group, "policies", "policy", each.name()));
+                .forEachOrdered(each -> {
+                    deleteNamed(earlier, "policies", "policy", each.name());
+                    earlier.withArray("deletedPolicies").addObject().put("name", each.name());
+                });
     }
 
     private static ObjectNode preview(String what, @Nullable DeclaredPolicy known, DeclaredPolicy wanted) {
@@ -203,14 +264,14 @@ final class TenantPartsPlanner {
         return ApplyPlanner.byName(before.path("groups")).containsKey(group);
     }
 
-    private void deleteNamed(String group, String list, String kind, String name) {
-        delete(group, list, kind + " " + group + "/" + name, Map.of("name", name));
+    private void deleteNamed(ObjectNode earlier, String list, String kind, String name) {
+        delete(earlier, list, kind + " " + earlier.path("name").asText() + "/" + name, Map.of("name", name));
     }
 
-    private void delete(String group, String list, String what, Object item) {
-        String path = AdminApi.groupPath(tenant, group, list, "delete");
+    private void delete(ObjectNode earlier, String list, String what, Object item) {
+        String path = AdminApi.groupPath(tenant, earlier.path("name").asText(), list, "delete");
         steps.add(requests.post(
-                tenant, ApplyPlanner.change("delete", what), path, AdminApi.JSON.valueToTree(item), true));
+                tenant, ApplyPlanner.change("delete", what), path, AdminApi.JSON.valueToTree(item), earlier));
     }
 
     private void create(String group, String list, String what, Object item) {

@@ -15,6 +15,7 @@ final class UndeclarableFields {
             "",
             List.of(
                     "account",
+                    "assume",
                     "suspended",
                     "created",
                     "changed",

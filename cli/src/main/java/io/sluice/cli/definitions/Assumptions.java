@@ -1,0 +1,66 @@
+package io.sluice.cli.definitions;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sluice.cli.access.AdminApi;
+import io.sluice.cli.terminal.CliException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a dry run which earlier requests of the same run it must treat as made. The server then judges each request
+ * against the state that the request will meet. A node of an earlier release gets no assumption.
+ */
+final class Assumptions {
+    /** The admin API accepts no longer list. */
+    private static final int MAX_ITEMS = 1_000;
+
+    private final AdminApi api;
+    private @Nullable Boolean supported;
+
+    Assumptions(AdminApi api) {
+        this.api = api;
+    }
+
+    /** Asks the node once, and only if a run needs the response. */
+    boolean areSupported() {
+        if (supported == null) {
+            try {
+                supported = api.get("/v1/session").path("safeSettings").asBoolean();
+            } catch (CliException e) {
+                if (!e.isNotFound()) {
+                    throw e;
+                }
+                supported = false;
+            }
+        }
+        return supported;
+    }
+
+    /** Returns the body for a dry run that assumes these limits of the tenant's plan. */
+    JsonNode withPlan(ObjectNode body, JsonNode plan) {
+        return with(body, "plan", plan);
+    }
+
+    /** Returns the body for a dry run that assumes these changes of a group, which are lists beside its name. */
+    JsonNode withGroup(ObjectNode body, ObjectNode changes) {
+        ObjectNode group = changes.deepCopy();
+        group.properties()
+                .removeIf(
+                        field -> field.getValue().isArray() && field.getValue().isEmpty());
+        boolean fits = group.properties().stream()
+                .allMatch(field ->
+                        field.getKey().equals("queues") || field.getValue().size() <= MAX_ITEMS);
+        boolean hasChanges =
+                group.properties().stream().anyMatch(field -> field.getValue().isArray());
+        return fits && hasChanges ? with(body, "group", group) : body;
+    }
+
+    private JsonNode with(ObjectNode body, String part, JsonNode assumed) {
+        if (!areSupported()) {
+            return body;
+        }
+        ObjectNode copy = body.deepCopy();
+        copy.putObject("assume").set(part, assumed);
+        return copy;
+    }
+}
