@@ -66,13 +66,15 @@ final class Peaks {
             tracks.values().forEach(track -> Arrays.fill(track.steps, at, at + COLUMNS, 0));
         }
         for (TenantSample sample : samples) {
-            Track track =
-                    tracks.computeIfAbsent(sample.tenant(), any -> tracks.size() < MAX_TENANTS ? new Track() : null);
-            if (track != null) {
-                add(track, at, sample);
+            if (isRecorded(sample.tenant())) {
+                add(tracks.computeIfAbsent(sample.tenant(), any -> new Track()), at, sample);
             }
         }
         tick++;
+    }
+
+    private boolean isRecorded(String tenant) {
+        return tracks.size() < MAX_TENANTS || tracks.containsKey(tenant);
     }
 
     private void add(Track track, int at, TenantSample sample) {
@@ -101,7 +103,7 @@ final class Peaks {
 
     /** @param uptimeMs the time since this node began to take samples */
     synchronized Peak of(String tenant, long nowMs, long uptimeMs) {
-        long recordedMs = tracks.size() < MAX_TENANTS || tracks.containsKey(tenant) ? uptimeMs : 0;
+        long recordedMs = isRecorded(tenant) ? uptimeMs : 0;
         Track track = tracks.getOrDefault(tenant, new Track());
         Map<LimitName, Long> second = new EnumMap<>(LimitName.class);
         Map<LimitName, Long> tenSeconds = new EnumMap<>(LimitName.class);
