@@ -7,7 +7,7 @@
  * builds the names by which a requester allows a removal nevertheless.
  *
  * <p>A changed setting can do harm too. {@link HarmTable} classifies every setting. {@link QueueHarms},
- * {@link LimitHarms} and {@link RoutingHarms} compare a change in the harmful direction with the recent use (ADR 0270).
+ * {@link LimitHarms} and {@link RoutingHarms} compare a change in the harmful direction with the recent use (ADR 0264).
  */
 @NullMarked
 package io.sluice.tenantmanager.service.inuse;
