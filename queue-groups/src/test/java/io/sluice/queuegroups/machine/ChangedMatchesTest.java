@@ -4,8 +4,6 @@ import static io.sluice.queuegroups.machine.Harness.GROUP;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.queuegroups.api.command.SelectorScanCommand;
-import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.MatchSurvey;
@@ -13,6 +11,8 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
+import io.sluice.queuegroups.api.command.PayloadReader;
+import io.sluice.queuegroups.api.command.SelectorScanCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.machine.Clients.Taker;
 import io.sluice.queuegroups.machine.Messages.Spec;

@@ -2,12 +2,12 @@ package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
 import io.sluice.client.SluiceClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,8 @@ class SafePlanIT {
                     SluiceClient other = cluster.connect(2, "t7", key)) {
                 Files.writeString(file, "plan: gold\nlimits: {connections: 1}\n" + tenants);
                 Eventually.holds(
-                        () -> cluster.admin(0, "PUT", "/v1/plans/gold?dryRun=true", "{\"limits\":{\"connections\":1}}").containsKey("inUse"),
+                        () -> cluster.admin(0, "PUT", "/v1/plans/gold?dryRun=true", "{\"limits\":{\"connections\":1}}")
+                                .containsKey("inUse"),
                         () -> "the connections to other nodes do not count");
                 assertThat(cli.call("apply --safe -f " + file).err())
                         .containsOnlyOnce("can reject clients")

@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.rest.request;
 
-import java.util.Objects;
 import io.sluice.protocol.NamePattern;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
@@ -18,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +97,7 @@ public final class AssumptionBodies {
     }
 
     private static Stream<JsonObject> each(JsonObject changes, String list) {
-        return Objects.requireNonNullElseGet(changes.getJsonArray(list), JsonArray::new).stream().map(JsonObject.class::cast);
+        return Objects.requireNonNullElseGet(changes.getJsonArray(list), JsonArray::new).stream()
+                .map(JsonObject.class::cast);
     }
 }
