@@ -220,7 +220,7 @@ affinity: {}
 podAntiAffinityPreset: soft
 # Empty to prefer separate zones and machines. A constraint without a labelSelector selects the nodes.
 topologySpreadConstraints: []
-# A node does not call the Kubernetes API, so its pod gets no token.
+# Also for the jobs that check upgrades and apply tenants. None of these pods gets a token for the Kubernetes API.
 serviceAccount:
   create: false
   name: ""
@@ -235,6 +235,7 @@ extraEnvFrom: []
 extraVolumes: []
 extraVolumeMounts: []
 initContainers: []
+# A sidecar must end on SIGTERM, or it keeps its pod for the whole terminationGracePeriodSeconds.
 sidecars: []
 
 # Further resources of the release, as objects or as text. They may contain templates.

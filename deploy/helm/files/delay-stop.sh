@@ -5,11 +5,13 @@
 set -u
 ready_nodes=$1 override=${TMPDIR:-/tmp}/stop-now
 # The node's options, such as the port of an agent, could keep a second JVM from starting.
-unset SLUICE_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+# The command shares the memory limit of the node.
+export SLUICE_JAVA_OPTS='-Xms16m -Xmx32m'
 
 # Kubernetes discards the output of a hook, so this writes into the log of the container.
 log() {
-  echo "preStop: $1" >>"${CONTAINER_LOG:-/proc/1/fd/2}"
+  echo "preStop: $1" >>"${CONTAINER_LOG:-/proc/1/fd/2}" || true
 }
 
 # The retries outlast an election.
@@ -19,14 +21,23 @@ is_ready() {
 }
 
 # If all pods are terminating, as after `helm uninstall`, they must not wait for each other.
-any_node_stays() {
-  getent ahosts "$ready_nodes" >/dev/null
+# The second name shows that DNS works at all.
+all_nodes_stop() {
+  ! getent ahosts "$ready_nodes" >/dev/null && getent ahosts kubernetes.default.svc >/dev/null
 }
 
-logged=''
+logged='' lonely_rounds=0
 until [[ -e $override ]] || reason=$(sluice node can-stop "$SLUICE_NODE_ID" 2>&1); do
-  is_ready && any_node_stays || exit 0
+  if ! is_ready; then
+    log 'the node stops, because it is not ready'
+    break
+  fi
+  all_nodes_stop && lonely_rounds=$((lonely_rounds + 1)) || lonely_rounds=0
+  if ((lonely_rounds == 3)); then
+    log 'the node stops, because no other node stays'
+    break
+  fi
   [[ $reason == "$logged" ]] || log "$reason (to stop it anyway: kubectl exec $POD_NAME -- touch $override)"
   logged=$reason
-  sleep 5
+  sleep 3
 done

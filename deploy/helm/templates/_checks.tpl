@@ -71,7 +71,8 @@
 {{- $class := $claim.storageClassName | default "" }}
 {{- if ne $class ($storage.className | default "") }}
 {{- $cause := printf "Kubernetes does not let an upgrade change the class '%s'" $class }}
-{{- fail (printf "storage.className: %s; keep it, or follow 'Change the storage class' in %s" $cause $steps) }}
+{{- $section := ternary "Restore a backup" "Change the storage class" (empty (include "sluice.isRedundant" .root)) }}
+{{- fail (printf "storage.className: %s; keep it, or follow '%s' in %s" $cause $section $steps) }}
 {{- end }}
 {{- end }}
 

@@ -6,12 +6,12 @@ a list of variables (extra). The last two replace variables of the chart.
 */}}
 {{- define "sluice.variables" -}}
 {{- $given := list }}
-{{- range $name, $value := .settings }}
-{{- $given = append $given (dict "name" $name "value" (include "sluice.value" $value)) }}
-{{- end }}
 {{- range .extra }}
 {{- $text := ternary (dict "value" (include "sluice.value" .value)) dict (hasKey . "value") }}
 {{- $given = append $given (merge $text .) }}
+{{- end }}
+{{- range $name, $value := .settings }}
+{{- $given = append $given (dict "name" $name "value" (include "sluice.value" $value)) }}
 {{- end }}
 {{- $names := dict }}
 {{- range $given }}
@@ -24,7 +24,13 @@ a list of variables (extra). The last two replace variables of the chart.
 {{- range fromYamlArray .own }}
 {{- if not (hasKey $names .name) }}{{ $kept = append $kept . }}{{ end }}
 {{- end }}
-{{- toYaml (concat $kept $given) }}
+{{- /* A variable can refer only to earlier ones, and those of the chart refer to POD_NAME. */}}
+{{- $first := list }}
+{{- $rest := list }}
+{{- range concat $kept $given }}
+{{- if eq .name "POD_NAME" }}{{ $first = append $first . }}{{ else }}{{ $rest = append $rest . }}{{ end }}
+{{- end }}
+{{- toYaml (concat $first $rest) }}
 {{- end }}
 
 {{/* What a job needs to call the admin API. */}}
@@ -95,7 +101,7 @@ a list of variables (extra). The last two replace variables of the chart.
   valueFrom:
     fieldRef: {fieldPath: status.podIP}
 - {name: SLUICE_CLUSTER_NODES, value: {{ include "sluice.nodes" . | quote }}}
-{{- if not (include "sluice.isEarlierImage" .) }}
+{{- if and (include "sluice.isRedundant" .) (not (include "sluice.isEarlierImage" .)) }}
 # A pod's volume is empty only if it is new or was lost.
 - {name: SLUICE_NODE_REPLACE_IF_EMPTY, value: "true"}
 {{- end }}
@@ -119,6 +125,12 @@ a list of variables (extra). The last two replace variables of the chart.
 {{- define "sluice.followsToken" -}}
 {{- $given := include "sluice.givenVariables" . | fromYaml }}
 {{- if not (or (include "sluice.isEarlierImage" .) (hasKey $given "SLUICE_ADMIN_TOKEN")) }}yes{{ end }}
+{{- end }}
+
+{{/* Not empty if the other nodes can restore the data of a node. */}}
+{{- define "sluice.isRedundant" -}}
+{{- $copies := (include "sluice.givenVariables" . | fromYaml).SLUICE_LOG_REPLICAS | default "3" }}
+{{- if and (gt (int .Values.replicas) 1) (ge (int $copies) 3) }}yes{{ end }}
 {{- end }}
 
 {{- define "sluice.zoneLabel" -}}

@@ -5,6 +5,9 @@ metadata: {{- include "sluice.jobPodMetadata" $metadata | nindent 2 }}
 spec:
   {{- include "sluice.podFields" . | nindent 2 }}
   automountServiceAccountToken: false
+  {{- with include "sluice.serviceAccount" . }}
+  serviceAccountName: {{ . }}
+  {{- end }}
   restartPolicy: Never
   containers:
     - name: apply

@@ -6,6 +6,12 @@ metadata: {{- include "sluice.jobPodMetadata" $metadata | nindent 2 }}
 spec:
   {{- include "sluice.podFields" . | nindent 2 }}
   automountServiceAccountToken: false
+  {{- /* The account may have the pull secret. One that the chart creates may not exist yet. */}}
+  {{- if not (.Values.serviceAccount).create }}
+  {{- with include "sluice.serviceAccount" . }}
+  serviceAccountName: {{ . }}
+  {{- end }}
+  {{- end }}
   restartPolicy: Never
   containers:
     - name: check
@@ -49,6 +55,7 @@ metadata:
   {{- include "sluice.metadata" (dict "root" . "annotations" $hook) | nindent 2 }}
 spec:
   backoffLimit: 0
+  activeDeadlineSeconds: 900
   ttlSecondsAfterFinished: 3600
   template: {{- $pod | nindent 4 }}
 {{- end }}

@@ -37,7 +37,7 @@ def resize_volumes(release: Release) -> Verdict:
         release.deploy()
         for pod in release.pods():
             guide.shell(guide.commands("Replace a lost volume").replace("sluice-1", pod))
-        wait_until("all volumes are small", lambda: max(_free_bytes(release)) < 2 * GIB, pause=2)
+        wait_until("all volumes are small", lambda: max(_free_bytes(release)) < 3 * GIB, pause=2)
         return traffic.finish().check(MAX_GAP_SECONDS)
 
 

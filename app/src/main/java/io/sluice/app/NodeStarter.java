@@ -329,7 +329,7 @@ final class NodeStarter {
         QueueGroups groups = membership.isAlone()
                 ? StartStep.await("opening the shards", opening)
                 : StartStep.awaitWithoutLimit("opening the shards", opening);
-        parts.add("shards", () -> StartStep.await("closing the shards", groups.close()));
+        parts.add("shards", () -> StartStep.awaitClose("closing the shards", groups.close()));
         FirstStart.end(data.path());
         return groups;
     }
@@ -388,7 +388,7 @@ final class NodeStarter {
         AdapterPorts ports = new AdapterPorts(config);
         List<GatewayProtocol> protocols =
                 new Adapters(config, tenants, cluster, clock, meters, vertx.eventBus()).protocols(ports);
-        Gateway gateway = StartStep.await(
+        Gateway gateway = StartStep.awaitBesideShards(
                 "binding %sgateway.tcpPort %d and gateway.httpPort %d on %s"
                         .formatted(
                                 ports.describe(),
@@ -412,7 +412,7 @@ final class NodeStarter {
                                 cluster.clientEndpoints()),
                         config.tracing(),
                         startSpans()));
-        parts.add("gateway", () -> StartStep.await("closing the gateway", gateway.close()));
+        parts.add("gateway", () -> StartStep.awaitClose("closing the gateway", gateway.close()));
         listening.set(true);
         tenants.chargeBodies(gateway.bodyMemory());
         tenants.chargePages(gateway.pageMemory());

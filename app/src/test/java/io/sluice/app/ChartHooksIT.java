@@ -55,15 +55,23 @@ class ChartHooksIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, true", "true, false", "true, touch stop-now"})
-    void aPodDoesNotWaitIfItIsNotReadyOrAllPodsStopOrAnOperatorSaysSo(String curl, String getent) throws Exception {
-        program("sluice", "echo >>calls; (($(wc -l <calls) == 4))");
+    @CsvSource(delimiter = '|', textBlock = """
+            false | true                            | 1 | it is not ready
+            true  | [[ $2 != mq-ready ]]            | 3 | no other node stays
+            true  | touch stop-now                  | 1 | to stop it anyway
+            true  | false                           | 6 | to stop it anyway
+            true  | [[ $(wc -l <calls)$2 != 2mq* ]] | 6 | to stop it anyway
+            """)
+    void aPodGivesUpOnlyForAGoodReasonAndNotForAFailureOfDns(String curl, String getent, int calls, String logged)
+            throws Exception {
+        program("sluice", "echo >>calls; echo mq-0 is down; (($(wc -l <calls) == 6))");
         program("curl", curl);
         program("getent", getent);
 
         run(0, "delay-stop.sh", "mq-ready");
 
-        assertThat(Files.readAllLines(dir.resolve("calls"))).hasSize(1);
+        assertThat(Files.readAllLines(dir.resolve("calls"))).hasSize(calls);
+        assertThat(dir.resolve("log")).content().contains(logged);
     }
 
     private String run(int exitCode, String script, String... arguments) throws Exception {

@@ -38,6 +38,7 @@ class ChartValuesTest {
             clientTls: {secretname: a}                            | 'secretname' not allowed
             replicaCount: 5                                       | 'replicaCount' not allowed
             replicas: 2                                           | give 1, or 3 or more
+            replicas:                                             | replicas
             replicas: three                                       | /replicas
             amqp: 'false'                                         | /amqp
             heap: 4g                                              | resources.requests.memory to 8192Mi
@@ -155,6 +156,16 @@ class ChartValuesTest {
     }
 
     @Test
+    void variablesComeAfterThoseThatTheyMayReferTo() throws Exception {
+        assertThat(chart.render("""
+            settings: {SLUICE_GATEWAY_ADVERTISED_HOST: $(HOST)}
+            extraEnv: [{name: HOST, value: a}, {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
+            """))
+                .containsOnlyOnce("name: POD_NAME")
+                .containsSubsequence("name: POD_NAME", "value: $(POD_NAME)", "name: HOST", "value: $(HOST)");
+    }
+
+    @Test
     void anExposedServiceOmitsTheOperatorsPorts() throws Exception {
         List<JsonObject> services = chart.resources("service: {type: LoadBalancer, nodePorts: {amqp: 30672}}").stream()
                 .filter(each -> each.getString("kind").equals("Service"))
@@ -182,6 +193,7 @@ class ChartValuesTest {
         assertThat(chart.render("image: {tag: 0.5.0}"))
                 .contains("pre-upgrade")
                 .doesNotContain("node can-stop", "REPLACE_IF_EMPTY", "604800");
+        assertThat(chart.render("settings: {SLUICE_LOG_REPLICAS: 1}")).doesNotContain("REPLACE_IF_EMPTY");
         assertThat(chart.render("replicas: 1")).doesNotContain("node can-stop", "pre-upgrade", "604800");
     }
 

@@ -10,6 +10,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,23 +24,25 @@ class CanStopTest {
     /** Each word describes one of the nodes n1, n2 and so on, and its replica of the only shard. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            voter voter voter                | 0 n1 can stop
-            voter                            | 0 n1 can stop
-            voter voter none                 | 0 n1 can stop
-            voter voter voter learner        | 0 n1 can stop
-            voter voter voter voter lagging  | 0 n1 can stop
-            down voter voter                 | 0 n1 can stop
-            starting voter down              | 0 n1 can stop
-            learner voter voter              | 0 n1 can stop
-            voter voter down                 | 1 n3 is down or starting
-            voter starting voter voter voter | 1 n2 is down or starting
-            voter voter learner              | 1 shard-0 has too few other replicas that are up to date
-            voter lagging voter              | 1 shard-0 has too few other replicas that are up to date
+            voter voter voter                | n1 can stop
+            voter                            | n1 can stop
+            voter voter none                 | n1 can stop
+            voter voter voter voter lagging  | n1 can stop
+            down voter voter                 | n1 can stop
+            starting voter down              | n1 can stop
+            learner voter voter              | n1 can stop
+            ailing ailing voter              | n1 can stop
+            voter voter ailing               | n3 is unhealthy: the disk hangs
+            voter voter down                 | n3 is down or starting
+            voter starting voter voter voter | n2 is down or starting
+            voter voter learner              | shard-0 has too few other replicas that are up to date
+            voter voter voter learner        | shard-0 has too few other replicas that are up to date
+            voter lagging voter              | shard-0 has too few other replicas that are up to date
             """)
     void aNodeCanStopIfTheOthersDoItsWork(String nodes, String expected) throws IOException {
         assertThat(run(cluster(nodes), "n1"))
-                .startsWith(expected.substring(0, 2))
-                .contains(expected.substring(2));
+                .startsWith(expected.endsWith("can stop") ? "0 " : "1 ")
+                .contains(expected);
     }
 
     @Test
@@ -50,6 +54,21 @@ class CanStopTest {
         ObjectNode electing = cluster("voter voter voter");
         electing.withObject("/shards/0").put("leader", "");
         assertThat(run(electing, "n1")).startsWith("1 ").contains("shard-0 has no leader");
+    }
+
+    @Test
+    void followersOfABusyLeaderAreUpToDateAlthoughTheirReportsAreOlder() throws IOException {
+        AtomicLong index = new AtomicLong();
+        Supplier<ObjectNode> busy = () -> {
+            ObjectNode cluster = cluster("voter voter voter");
+            long now = index.addAndGet(50_000);
+            cluster.withObject("/shards/0/replicas/0").put("appliedIndex", now);
+            cluster.withObject("/shards/0/replicas/1").put("appliedIndex", now - 40_000);
+            cluster.withObject("/shards/0/replicas/2").put("appliedIndex", now - 20_000);
+            return cluster;
+        };
+
+        assertThat(run(busy, "n1")).startsWith("0 ");
     }
 
     @Test
@@ -68,19 +87,28 @@ class CanStopTest {
             nodes.addObject()
                     .put("id", id)
                     .put("alive", !state.equals("down"))
-                    .put("tcp", state.equals("starting") ? "" : "127.0.0.1:7610");
+                    .put("tcp", state.equals("starting") ? "" : "127.0.0.1:7610")
+                    .putArray("ailments");
+            if (state.equals("ailing")) {
+                nodes.get(nodes.size() - 1).withArrayProperty("ailments").add("the disk hangs");
+            }
             if (!state.equals("none")) {
                 replicas.addObject()
                         .put("node", id)
                         .put("role", state.equals("learner") ? "learner" : "voter")
-                        .put("lagEntries", state.equals("lagging") ? 1_001 : 1_000);
+                        .put("appliedIndex", state.equals("lagging") ? 99 : 100);
             }
         }
         return cluster;
     }
 
     private String run(ObjectNode cluster, String node) throws IOException {
-        try (ScriptedAdminServer server = new ScriptedAdminServer(request -> cluster.toString())) {
+        return run(() -> cluster, node);
+    }
+
+    private String run(Supplier<ObjectNode> cluster, String node) throws IOException {
+        try (ScriptedAdminServer server =
+                new ScriptedAdminServer(request -> cluster.get().toString())) {
             Map<String, String> environment = Map.of(
                     "SLUICE_SERVER",
                     server.url(),

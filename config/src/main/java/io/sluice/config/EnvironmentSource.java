@@ -30,8 +30,9 @@ final class EnvironmentSource {
     /** A reference to another variable, which the platform should have replaced by its value. */
     private static final Pattern REFERENCE = Pattern.compile("\\$(\\([A-Za-z_][\\w.-]*\\)|\\{[A-Za-z_][\\w.-]*})");
 
-    /** The defaults of these settings would start another node, so an empty variable stays a mistake. */
-    private static final Set<String> IDENTITY = Set.of("node.id", "node.data");
+    /** The defaults of these settings have effects that cannot be undone, so an empty variable stays a mistake. */
+    private static final Set<String> IRREVERSIBLE =
+            Set.of("node.id", "node.data", "cluster.name", "cluster.holdFormatVersion", "log.shards", "log.replicas");
 
     private final Map<String, SettingSpec> byVariable = new LinkedHashMap<>();
     private final Map<String, Raw> into;
@@ -59,7 +60,7 @@ final class EnvironmentSource {
 
     private void take(SettingSpec spec, String variable, String value) {
         String source = "environment variable " + variable;
-        if (value.isEmpty() && !spec.rule().value().isEmpty() && !IDENTITY.contains(spec.path())) {
+        if (value.isEmpty() && !spec.rule().value().isEmpty() && !IRREVERSIBLE.contains(spec.path())) {
             warnings.add(variable + " is empty, and is ignored");
             return;
         }

@@ -99,8 +99,10 @@ class VariablesTest {
         assertThat(loaded.config().gateway().tcpPort()).isEqualTo(1001);
         assertThat(loaded.config().node().zone()).isEmpty();
         assertThat(loaded.warnings()).containsExactly("SLUICE_GATEWAY_TCP_PORT is empty, and is ignored");
-        assertThatThrownBy(() -> load("", Map.of("SLUICE_NODE_ID", "", "SLUICE_NODE_DATA", "")))
-                .hasMessageContaining("2 mistakes");
+        assertThatThrownBy(() -> load(
+                        "",
+                        Map.of("SLUICE_NODE_ID", "", "SLUICE_NODE_DATA", "", "SLUICE_CLUSTER_HOLD_FORMAT_VERSION", "")))
+                .hasMessageContaining("3 mistakes");
     }
 
     @Test

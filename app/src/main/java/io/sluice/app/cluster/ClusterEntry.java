@@ -59,7 +59,7 @@ public final class ClusterEntry {
                                         config.cluster().busPort(),
                                         config.cluster().host()),
                         Grid.start(config, tls));
-        parts.add("grid", () -> StartStep.await("leaving the cluster", vertx.close()));
+        parts.add("grid", () -> StartStep.awaitClose("leaving the cluster", vertx.close()));
         return vertx;
     }
 
@@ -122,7 +122,7 @@ public final class ClusterEntry {
         if (membership.isAlone()) {
             return;
         }
-        HazelcastInstance grid = StartStep.await(
+        HazelcastInstance grid = StartStep.awaitBesideShards(
                 "joining the cluster on %s (cluster.host) with cluster.gridPort %d"
                         .formatted(config.cluster().host(), config.cluster().gridPort()),
                 Grid.directory(vertx).joined());

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,9 @@ public final class StartStep {
     /** A step fails after so many samples in a row without progress. */
     private static final int MAX_IDLE_SAMPLES = 60;
 
+    /** Beside running shards, only so many samples can count as progress. */
+    private static final int MAX_SAMPLES_BESIDE_SHARDS = 900;
+
     private static final long LOG_EVERY_NS = TimeUnit.SECONDS.toNanos(10);
 
     private StartStep() {}
@@ -34,6 +38,22 @@ public final class StartStep {
      */
     public static <T> T await(String step, Future<T> future) throws IOException {
         return await(step, future, new StartProgress()::hasAdvanced, SAMPLE_MS, MAX_IDLE_SAMPLES);
+    }
+
+    /** As {@link #await}, while the shards run. Their work looks like progress, so it counts only for some time. */
+    public static <T> T awaitBesideShards(String step, Future<T> future) throws IOException {
+        BooleanSupplier advanced = limit(new StartProgress()::hasAdvanced, MAX_SAMPLES_BESIDE_SHARDS);
+        return await(step, future, advanced, SAMPLE_MS, MAX_IDLE_SAMPLES);
+    }
+
+    /** Waits for a step of the shutdown, for a fixed time. A supervisor may never kill a node that hangs here. */
+    public static <T> T awaitClose(String step, Future<T> future) throws IOException {
+        return await(step, future, () -> false, SAMPLE_MS, MAX_IDLE_SAMPLES);
+    }
+
+    static BooleanSupplier limit(BooleanSupplier advanced, int maxSamples) {
+        AtomicInteger samples = new AtomicInteger();
+        return () -> samples.incrementAndGet() <= maxSamples && advanced.getAsBoolean();
     }
 
     /** As {@link #await}, for a step that waits for other nodes and logs that by itself. */

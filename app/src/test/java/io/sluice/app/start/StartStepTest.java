@@ -35,6 +35,15 @@ class StartStepTest {
     }
 
     @Test
+    void failsInTheEndIfOtherWorkLooksLikeProgress() {
+        BooleanSupplier always = StartStep.limit(() -> samples.incrementAndGet() > 0, 20);
+
+        assertThatThrownBy(() -> StartStep.await("the step", step.future(), always, 1, 3))
+                .hasMessageStartingWith("the step made no progress");
+        assertThat(samples).hasValue(20);
+    }
+
+    @Test
     void aThreadThatComputesIsProgress() throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         Thread worker = new Thread(() -> {

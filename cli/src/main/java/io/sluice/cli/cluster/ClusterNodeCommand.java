@@ -28,6 +28,8 @@ import picocli.CommandLine.Parameters;
 public final class ClusterNodeCommand extends CommandGroup {
     private static final int POLLS = 120;
     private static final long POLL_MS = 500;
+    /** Enough for every node to have reported again, which it does once a second. */
+    private static final int STOP_POLLS = 4;
 
     @Command(description = "Show the nodes with their versions, and the shards, leaders, replicas and certificates.")
     void status(@Mixin AdminOptions admin) {
@@ -38,12 +40,18 @@ public final class ClusterNodeCommand extends CommandGroup {
             name = "can-stop",
             description = "Succeed if the cluster can do without this node: all other nodes respond, and have its"
                     + " shards' data. Run it before each step of a rolling restart.")
-    void canStop(@Mixin AdminOptions admin, @Parameters(paramLabel = "NODE") String node) {
-        StopCheck check = new StopCheck(admin.api().get("/v1/cluster"));
-        if (!check.isMember(node)) {
+    void canStop(@Mixin AdminOptions admin, @Parameters(paramLabel = "NODE") String node) throws InterruptedException {
+        AdminApi api = admin.api();
+        JsonNode first = api.get("/v1/cluster");
+        StopCheck check = new StopCheck(node, first);
+        if (!check.isMember(first)) {
             throw new CliException("the cluster has no node " + node + ": `node status` lists its nodes");
         }
-        List<String> obstacles = check.obstacles(node);
+        List<String> obstacles = check.obstacles(first);
+        for (int poll = 0; !obstacles.isEmpty() && poll < STOP_POLLS; poll++) {
+            Thread.sleep(POLL_MS);
+            obstacles = check.obstacles(api.get("/v1/cluster"));
+        }
         if (!obstacles.isEmpty()) {
             throw new CliException(node + " must keep running for now: " + String.join("; ", obstacles));
         }

@@ -2,77 +2,108 @@ package io.sluice.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
-/** Decides from the response of {@code GET /v1/cluster} whether a cluster can do without one of its nodes. */
+/**
+ * Decides from responses of {@code GET /v1/cluster} whether a cluster can do without one of its nodes.
+ *
+ * <p>The nodes report at different moments, so under load every follower seems to lag. A replica is therefore <em>up to
+ * date</em> if it has applied all that any replica had applied in the first response.
+ */
 final class StopCheck {
-    /** A replica that is further behind would delay confirms while it catches up. */
-    static final long MAX_LAG_ENTRIES = 1_000;
-
     private static final int MIN_REDUNDANT_REPLICAS = 3;
+    private static final String CONTROL = "control";
 
-    private final JsonNode cluster;
-    private final Set<String> members = new HashSet<>();
-    private final Set<String> serving = new HashSet<>();
+    private final String node;
+    /** By the name of the shard. */
+    private final Map<String, Long> requiredIndexes = new HashMap<>();
 
-    StopCheck(JsonNode cluster) {
-        this.cluster = cluster;
-        for (JsonNode node : cluster.path("nodes")) {
-            members.add(node.path("id").asText());
-            // A node that is starting or stopping reports no address for clients.
-            if (node.path("alive").asBoolean() && !node.path("tcp").asText().isEmpty()) {
-                serving.add(node.path("id").asText());
+    StopCheck(String node, JsonNode first) {
+        this.node = node;
+        for (JsonNode shard : first.path("shards")) {
+            for (JsonNode replica : shard.path("replicas")) {
+                requiredIndexes.merge(
+                        shard.path("name").asText(),
+                        replica.path("appliedIndex").asLong(),
+                        Math::max);
             }
         }
     }
 
-    boolean isMember(String node) {
-        return members.contains(node);
+    boolean isMember(JsonNode cluster) {
+        return cluster.path("nodes").findValuesAsText("id").contains(node);
     }
 
     /** Returns the reasons for which the node must keep running. The texts stay the same while their cause lasts. */
-    List<String> obstacles(String node) {
+    List<String> obstacles(JsonNode cluster) {
         List<String> obstacles = new ArrayList<>();
-        if (!serving.contains(node)) {
-            return obstacles;
+        Set<JsonNode> ownAilments = new HashSet<>();
+        for (JsonNode member : cluster.path("nodes")) {
+            if (member.path("id").asText().equals(node)) {
+                if (!serves(member)) {
+                    return obstacles;
+                }
+                member.path("ailments").forEach(ownAilments::add);
+            }
         }
-        members.stream()
-                .filter(member -> !serving.contains(member))
-                .sorted()
-                .forEach(member -> obstacles.add(member + " is down or starting"));
+        cluster.path("nodes").forEach(member -> checkNode(member, ownAilments, obstacles));
         if (!cluster.path("changing").isEmpty()) {
             obstacles.add("replicas are moving between nodes");
         }
         if (obstacles.isEmpty()) {
-            for (JsonNode shard : cluster.path("shards")) {
-                String name = shard.path("name").asText();
-                if (shard.path("leader").asText().isEmpty()) {
-                    obstacles.add(name + " has no leader");
-                } else if (needs(shard, node)) {
-                    obstacles.add(name + " has too few other replicas that are up to date");
-                }
-            }
+            cluster.path("shards").forEach(shard -> checkShard(shard, obstacles));
         }
         return obstacles;
     }
 
+    /** A problem that this node has too is no obstacle, because its repair may need the restart. */
+    private static void checkNode(JsonNode member, Set<JsonNode> ownAilments, List<String> obstacles) {
+        String id = member.path("id").asText();
+        if (!serves(member)) {
+            obstacles.add(id + " is down or starting");
+        }
+        for (JsonNode ailment : member.path("ailments")) {
+            if (!ownAilments.contains(ailment)) {
+                obstacles.add(id + " is unhealthy: " + ailment.asText());
+            }
+        }
+    }
+
+    /** A node that is starting or stopping reports no address for clients. */
+    private static boolean serves(JsonNode member) {
+        return member.path("alive").asBoolean() && !member.path("tcp").asText().isEmpty();
+    }
+
+    private void checkShard(JsonNode shard, List<String> obstacles) {
+        String name = shard.path("name").asText();
+        if (shard.path("leader").asText().isEmpty()) {
+            obstacles.add(name + " has no leader");
+        } else if (needsNode(name, shard.path("replicas"))) {
+            obstacles.add(name + " has too few other replicas that are up to date");
+        }
+    }
+
     /** A shard with fewer than three replicas always stops with one of its nodes, so waiting would not help it. */
-    private static boolean needs(JsonNode shard, String node) {
+    private boolean needsNode(String shard, JsonNode replicas) {
         boolean votes = false;
         int voterCount = 0;
         int currentOtherCount = 0;
-        for (JsonNode replica : shard.path("replicas")) {
+        for (JsonNode replica : replicas) {
             if (replica.path("role").asText().equals("voter")) {
                 voterCount++;
                 if (replica.path("node").asText().equals(node)) {
                     votes = true;
-                } else if (replica.path("lagEntries").asLong() <= MAX_LAG_ENTRIES) {
+                } else if (replica.path("appliedIndex").asLong() >= requiredIndexes.getOrDefault(shard, 0L)) {
                     currentOtherCount++;
                 }
             }
         }
-        return votes && shard.path("replicas").size() >= MIN_REDUNDANT_REPLICAS && currentOtherCount <= voterCount / 2;
+        // A learner of a data shard replaces a lost voter, which still counts. The control shard has lasting learners.
+        int seatCount = shard.equals(CONTROL) ? voterCount : replicas.size();
+        return votes && replicas.size() >= MIN_REDUNDANT_REPLICAS && currentOtherCount <= seatCount / 2;
     }
 }
