@@ -165,9 +165,13 @@ final class SourceSetup {
         return new SubscriptionSpec(name(), "", true).withExclusive(!isShared());
     }
 
-    /** In JMS, another topic or selector replaces a durable subscription that nobody uses. */
+    /**
+     * In JMS, another topic or selector replaces a durable subscription that nobody uses. A declared subscription
+     * stays, and its shard decides whether it admits the selector.
+     */
     private Future<Void> deleteIfChanged(SubscriptionPlace old, QueueAddress topic) {
-        if (old.topic().equals(topic) && Selector.parse(old.where()).equals(Selector.parse(where))) {
+        if (old.topic().equals(topic)
+                && (old.declared() || Selector.parse(old.where()).equals(Selector.parse(where)))) {
             return Future.succeededFuture();
         }
         if (old.consumerCount() > 0) {

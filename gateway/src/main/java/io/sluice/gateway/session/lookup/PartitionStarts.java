@@ -20,6 +20,9 @@ import java.util.function.ObjIntConsumer;
  * a durable subscription and another partition does not, that partition was added later, and the subscription reads it
  * from the beginning. {@link #onResponse} has the exceptions.
  *
+ * <p>If a client names another filter or selector than a declared subscription has, partition 0 is opened first. It
+ * admits only the subscription's former ones, whereas the other partitions admit all (ADR 0263).
+ *
  * <p><em>Confined to:</em> one event loop.
  */
 public final class PartitionStarts {
@@ -44,6 +47,9 @@ public final class PartitionStarts {
 
     /** Whether a partition retains the subscription's messages until it is opened there. */
     private boolean lossless;
+
+    /** Whether the other partitions wait until partition 0 has admitted the client's filter and selector. */
+    private boolean checksMatch;
 
     private int openedCount;
 
@@ -80,7 +86,12 @@ public final class PartitionStarts {
         StartPosition.Kind start = spec.start().kind();
         if (queue.declares(spec)) {
             lossless = true;
-            openFrom(0, grown ? spec.withSeek(false) : spec);
+            checksMatch = !grown && queue.differsFromDeclaration(spec);
+            if (checksMatch) {
+                openOne(0, spec);
+            } else {
+                openFrom(0, grown ? spec.withSeek(false) : spec);
+            }
         } else if (spec.name().isEmpty()) {
             lossless = start == StartPosition.Kind.EARLIEST
                     || start == StartPosition.Kind.TIME
@@ -103,12 +114,17 @@ public final class PartitionStarts {
 
     /**
      * Records that one more partition has the subscription. If the subscription is being created, opens partition 0
-     * when all others have it.
+     * when all others have it. If partition 0 has admitted a former filter or selector, opens the others.
      */
     public void onOpened() {
-        if (++openedCount == queue.size() - 1 && creating) {
+        if (++openedCount == queue.size() - 1 && creating || checksMatch) {
             openFrom(0, spec);
         }
+    }
+
+    /** Returns whether partition 0 has to check the client's filter and selector. Valid once an opener is called. */
+    public boolean checksMatch() {
+        return checksMatch;
     }
 
     /** Opens no further partition. */

@@ -4,9 +4,11 @@ import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Selector;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.tenantmanager.api.GroupView;
@@ -114,6 +116,24 @@ public record PartitionedQueue(List<QueueRef> partitions, QueueOptions options) 
         return options.get(QueueOption.FORM) == GroupForm.WORK
                 || !name.isEmpty() && name.equals(defaultName)
                 || options.get(QueueOption.SUBSCRIPTIONS).entries().containsKey(name);
+    }
+
+    /**
+     * Returns whether the spec names a declared subscription, but another filter or selector than the declaration has.
+     * Only partition 0 can tell whether the subscription had them before.
+     */
+    boolean differsFromDeclaration(SubscriptionSpec spec) {
+        if (type() == GroupForm.WORK || !declares(spec)) {
+            return false;
+        }
+        String filter = options.get(QueueOption.SUBSCRIPTIONS).entries().getOrDefault(spec.name(), "");
+        String where = options.get(QueueOption.SELECTORS).entries().getOrDefault(spec.name(), "");
+        boolean sameFilter = spec.filter().isEmpty() || spec.filter().equals(filter.isEmpty() ? KeyFilter.ALL : filter);
+        boolean sameSelector = spec.where().isEmpty()
+                || spec.where().equals(where)
+                || Selector.problem(spec.where()) == null
+                        && Selector.parse(spec.where()).equals(Selector.parse(where));
+        return !sameFilter || !sameSelector;
     }
 
     /** Returns why the queue cannot be read as a whole with this subscription, or null. */

@@ -9,6 +9,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.api.GroupView;
@@ -85,8 +86,10 @@ public final class SubscriptionSearch {
         }
         for (SubscriptionStats each : response.result().subscriptions()) {
             if (each.durable() && each.name().equals(name)) {
-                found.complete(Optional.of(
-                        new SubscriptionPlace(QueueAddress.of(topic.address()), each.where(), each.consumers())));
+                boolean declared =
+                        PartitionedQueue.outlastsConsumers(scope, topic, new SubscriptionSpec(name, "", true));
+                found.complete(Optional.of(new SubscriptionPlace(
+                        QueueAddress.of(topic.address()), each.where(), each.consumers(), declared)));
                 return;
             }
         }

@@ -93,7 +93,13 @@ final class PulledPartitions implements PartitionPull.Listener {
             registry.add(key, this);
             loop.timers().after(LINGER_MS, this::endIfUnused);
             lastKeepAliveNs = nowNs;
-            starts.start(0, declared ? (partSpec, partition) -> ready.set(partition) : this::sendEmptyReceive);
+            starts.start(0, (partSpec, partition) -> {
+                if (declared && !(partition == 0 && starts.checksMatch())) {
+                    ready.set(partition);
+                } else {
+                    sendEmptyReceive(partSpec, partition);
+                }
+            });
         } else if (!declared && nowNs - lastKeepAliveNs >= KEEP_ALIVE_EVERY_NS) {
             // A receive may end at its first partition, but the subscription must not expire in the others.
             lastKeepAliveNs = nowNs;

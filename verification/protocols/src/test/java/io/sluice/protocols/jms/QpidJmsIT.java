@@ -6,6 +6,7 @@ import static io.sluice.protocols.jms.JmsApp.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.protocol.MappedNames;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
 import jakarta.jms.BytesMessage;
@@ -217,6 +218,22 @@ class QpidJmsIT {
         again.createDurableSubscriber(again.createTopic("another"), "s").close();
         again.unsubscribe("s");
         assertThatThrownBy(() -> again.unsubscribe("s")).isInstanceOf(InvalidDestinationException.class);
+    }
+
+    @Test
+    void declaredSubscriptionAdmitsADurableSubscriberWithItsFormerSelector() throws Exception {
+        String options = "{\"form\":\"topic\",\"subscriptions\":{\"%1$s\":\"#\"},\"selectors\":{\"%1$s\":\"%2$s\"}}";
+        String name = MappedNames.subscription("s||Shop");
+        define("news", options.formatted(name, "text = 'a'"));
+        Topic news = session.createTopic("news");
+        send(session, news, "a", "b");
+        define("news", options.formatted(name, "text IN ('a', 'c')"));
+        send(session, news, "c");
+
+        Session shop = app.connect("jms.clientID=Shop").createSession();
+        assertThatThrownBy(() -> shop.createDurableSubscriber(news, "s", "text = 'b'", false))
+                .hasMessageContaining("has the selector");
+        expect(shop.createDurableSubscriber(news, "s", "text = 'a'", false), "a", "c");
     }
 
     @Test

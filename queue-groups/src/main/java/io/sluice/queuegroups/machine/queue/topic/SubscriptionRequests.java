@@ -135,11 +135,18 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
 
     /**
      * Describes the subscription's filter or selector if the spec conflicts with it, and otherwise returns null. A
-     * declared subscription also admits the clients that name a match which it had before.
+     * declared subscription also admits the clients that name a match which it had before. An added partition lacks
+     * those matches, so only partition 0 checks them. Gateways open that partition first for such a client.
      */
-    private static @Nullable String difference(TopicSubscription existing, SubscriptionSpec spec) {
+    private @Nullable String difference(TopicSubscription existing, SubscriptionSpec spec) {
         String difference = existing.match().difference(spec);
-        return difference != null && existing.isDeclared() && existing.formerMatches.admit(spec) ? null : difference;
+        if (difference == null || !existing.isDeclared()) {
+            return difference;
+        }
+        boolean leftToPartitionZero = parts.context().isSibling()
+                && parts.context().shard().has(FormatFeature.CHANGED_MATCHES)
+                && spec.problem(parts.topicTotals().definition().keySyntax()) == null;
+        return leftToPartitionZero || existing.formerMatches.admit(spec) ? null : difference;
     }
 
     /**
