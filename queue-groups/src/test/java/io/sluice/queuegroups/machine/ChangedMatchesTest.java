@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A definition changes the filter or the selector of a subscription. */
@@ -249,6 +250,41 @@ class ChangedMatchesTest {
         rig.publish(0, "c");
 
         assertThat(rig.drain(taker)).containsExactly(1L, 2L, 4L, 5L);
+        rig.deleteQueueAndCheckLedger();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"topic, a, ''", "stream, a, ''", "topic, '#', XPATH '/order'", "stream, '#', id > 5"})
+    void theSubscriptionOfAFormerWorkQueueKeepsAllMessagesUntilALaterChange(String form, String filter, String where) {
+        DeclaringRig rig = new DeclaringRig("work");
+        rig.define();
+        rig.publish(0, "a", "b");
+        rig.options.putAll(Map.of("form", form, "defaultSubscription", "s"));
+        rig.declare("s", filter, where);
+        rig.define();
+        rig.publish(0, "c");
+
+        Taker taker = rig.join("s", 10);
+        assertThat(rig.drain(taker)).containsExactly(1L, 2L, 3L);
+        assertThat(rig.h.stats(QUEUE).ready()).as("retained").isEqualTo(form.equals("stream") ? 3 : 0);
+
+        rig.declare("s", "b", "");
+        rig.publish(0, "a", "b");
+        assertThat(rig.drain(taker)).containsExactly(5L);
+        rig.deleteQueueAndCheckLedger();
+    }
+
+    /** A shard that was unavailable gets the changes of two requests in one definition. */
+    @Test
+    void aTopicThatBecomesAStreamWithANarrowerFilterRetainsItsBacklog() {
+        DeclaringRig rig = new DeclaringRig("topic");
+        rig.declare("s", "#", "");
+        rig.publish(0, "a", "b");
+        rig.options.put("form", "stream");
+        rig.declare("s", "a", "");
+
+        assertThat(rig.drain(rig.join("s", 10))).containsExactly(1L);
+        assertThat(rig.h.stats(QUEUE).ready()).as("retained").isEqualTo(2);
         rig.deleteQueueAndCheckLedger();
     }
 

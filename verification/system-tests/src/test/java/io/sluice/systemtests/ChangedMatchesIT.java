@@ -1,13 +1,16 @@
 package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
+import io.sluice.client.Receiver;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.testkit.Tenant;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -141,6 +145,67 @@ class ChangedMatchesIT {
             publish(client, "a.1", "b.2");
         }
         assertThat(apply(1, queue.formatted("a.*"), ""))
-                .contains("skips those of its 2 unread messages", "--allow queue:T/g/q");
+                .contains("skips those of its 2 unread messages", "--allow subscription:T/g/q/s")
+                .doesNotContain("--allow queue:");
+        apply(0, queue.formatted("a.*"), "--allow subscription:T/g/q/s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"topic, stream", "stream, topic", "state, topic", "topic, state"})
+    void theQueueTypeAndAFilterChangeOnlyOneAfterTheOther(String from, String to) throws Exception {
+        String queue = "form: %s, subscriptions: {s: '%s'}";
+        apply(0, queue.formatted(from, "#"), "");
+        assertThat(apply(1, queue.formatted(to, "a.*"), "")).contains("make the two changes one after the other");
+        apply(0, queue.formatted(from, "a.*"), "");
+        apply(0, "form: " + to + ", subscriptions: {s: 'a.*', added: 'b.*'}", "--force --allow queue:T/g/q");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"topic", "stream"})
+    void theSubscriptionOfAFormerWorkQueueKeepsAllMessagesAlsoAfterASecondApply(String form) throws Exception {
+        String queue = "form: " + form + ", subscriptions: {default: 'a.*'}";
+        apply(0, "form: work", "");
+        try (SluiceClient client = shop.connect()) {
+            publish(client, "a.1", "b.2");
+            assertThat(apply(0, queue, "")).contains("subscription 'default' gets every message");
+            publish(client, "b.3");
+            apply(0, queue, "");
+            publish(client, "b.4");
+            client.consumer("g/q", SUBSCRIPTION.withSubscription("default"), deliveries::add);
+            assertThat(ackKeys(4)).containsExactly("a.1", "b.2", "b.3", "b.4");
+        }
+    }
+
+    @Test
+    void addedPartitionsServeTheClientsOfAFormerFilterButNoOthers() throws Exception {
+        String queue = "form: topic, partitions: %d, subscriptions: {s: '%s'}";
+        String[] keys = IntStream.range(0, 20).mapToObj(i -> "b." + i).toArray(String[]::new);
+        ConsumerOptions former = SUBSCRIPTION.withFilter("a.*");
+        apply(0, queue.formatted(2, "a.*"), "");
+        try (SluiceClient client = shop.connect()) {
+            var running = client.consumer("g/q", former, deliveries::add);
+            apply(0, queue.formatted(2, "#"), "");
+            apply(0, queue.formatted(4, "#"), "");
+            publish(client, keys);
+            assertThat(ackKeys(keys.length)).containsExactlyInAnyOrder(keys);
+            running.close();
+
+            var later = client.consumer("g/q", former, deliveries::add);
+            publish(client, keys);
+            assertThat(ackKeys(keys.length)).containsExactlyInAnyOrder(keys);
+            later.close();
+
+            publish(client, keys);
+            assertThatThrownBy(() -> client.consumer("g/q", SUBSCRIPTION.withFilter("c.*"), deliveries::add))
+                    .hasMessageContaining("has the filter");
+            Receiver wrong = client.receiver("g/q").with(new SubscriptionSpec("s", "c.*", true));
+            for (int partition = 0; partition < 4; partition++) {
+                assertThatThrownBy(() -> wrong.receive(1, 0)).hasMessageContaining("has the filter");
+            }
+            Receiver admitted = client.receiver("g/q").with(new SubscriptionSpec("s", "a.*", true));
+            for (int left = keys.length; left > 0; left--) {
+                assertThat(admitted.receive(1, 5_000)).hasSize(1);
+            }
+        }
     }
 }

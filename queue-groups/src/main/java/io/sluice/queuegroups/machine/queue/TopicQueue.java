@@ -139,9 +139,8 @@ public final class TopicQueue implements Queue {
     /** Also creates or changes the subscriptions that the options declare, and the unfiltered list of a stream. */
     @Override
     public void redefine(QueueDefinition definition) {
-        boolean deadLetterQueueChanged =
-                definition.deadLetterQueueId() != definition().deadLetterQueueId();
-        admin.matches().apply(definition(), definition);
+        QueueDefinition before = definition();
+        boolean deadLetterQueueChanged = definition.deadLetterQueueId() != before.deadLetterQueueId();
         totals.redefine(definition);
         if (context.shard().has(FormatFeature.LIVE_OPTIONS)) {
             lists.allForChange().forEach(TopicMessageList::applyDefinition);
@@ -151,6 +150,9 @@ public final class TopicQueue implements Queue {
             subscription.redefine(definition, deadLetterQueueChanged);
             subscriptions.scheduleDispatch(subscription);
         }
+        // Follows the new type, so that a stream keeps its messages. Precedes new subscriptions, since a backlog would
+        // have to be copied if one of them shared its list.
+        admin.matches().apply(before, definition);
         definition.options().get(QueueOption.SUBSCRIPTIONS).entries().forEach(subscriptions::declare);
         if (!definition.defaultSubscription().isEmpty()) {
             subscriptions.declare(definition.defaultSubscription(), "");

@@ -17,6 +17,7 @@ import java.util.Optional;
 
 /**
  * Refuses a change of filters or selectors that a shard cannot make now, or that would block the shard for too long.
+ * Also refuses such a change together with a change of the queue type, whose forecast assumes the present filters.
  * Each instance serves one request.
  */
 final class MatchChangeCheck {
@@ -60,10 +61,7 @@ final class MatchChangeCheck {
         for (int i = 0; i < surveys.size(); i++) {
             MatchSurvey survey = surveys.get(i);
             long runs = copiedRuns.merge(change.parts().get(i).address(), survey.copiedRuns(), Long::sum);
-            String obstacle = runs > SubscriptionSurvey.MAX_RUNS
-                    ? "it shares too many messages with other subscriptions of its filter: let it catch up, or change"
-                            + " fewer subscriptions at a time"
-                    : survey.obstacle();
+            String obstacle = obstacle(change, survey, runs);
             if (!obstacle.isEmpty()) {
                 return Optional.of(Refused.conflict(
                         "subscriptions",
@@ -72,5 +70,16 @@ final class MatchChangeCheck {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the cause and the remedy if the subscription cannot change in the surveyed partition, or else "". */
+    private static String obstacle(MatchChange change, MatchSurvey survey, long runs) {
+        if (change.changesQueueType() && !survey.named().isEmpty()) {
+            return "the request also changes the queue's form: make the two changes one after the other";
+        }
+        return runs > SubscriptionSurvey.MAX_RUNS
+                ? "it shares too many messages with other subscriptions of its filter: let it catch up, or change"
+                        + " fewer subscriptions at a time"
+                : survey.obstacle();
     }
 }

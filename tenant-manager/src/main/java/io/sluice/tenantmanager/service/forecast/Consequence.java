@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service.forecast;
 
 import io.sluice.tenantmanager.service.inspect.Surveys;
+import java.util.List;
 
 /**
  * One effect of a change on messages or clients, as a dry run lists it.
@@ -11,9 +12,17 @@ import io.sluice.tenantmanager.service.inspect.Surveys;
  * @param undoCommand the command line that undoes the change, or empty
  * @param needsForce whether the change is refused unless it is forced
  * @param item the name by which a safe change can allow this effect; empty until {@code Removal} sets it
+ * @param subscriptionPath the names of the group, the queue and the subscription if the item is that subscription;
+ *     otherwise empty
  */
 public record Consequence(
-        String what, boolean drops, long messages, String undoCommand, boolean needsForce, String item) {
+        String what,
+        boolean drops,
+        long messages,
+        String undoCommand,
+        boolean needsForce,
+        String item,
+        List<String> subscriptionPath) {
     public static final long UNCOUNTED = Surveys.UNCOUNTED;
 
     static Consequence note(String what) {
@@ -22,24 +31,28 @@ public record Consequence(
 
     /** Without messages it is only a note. */
     static Consequence loss(String what, long messages) {
-        return new Consequence(what, messages != 0, messages, "", false, "");
+        return new Consequence(what, messages != 0, messages, "", false, "", List.of());
     }
 
     /** It drops nothing, but breaks a promise of the queue. */
     static Consequence risk(String what) {
-        return new Consequence(what, false, 0, "", true, "");
+        return new Consequence(what, false, 0, "", true, "", List.of());
     }
 
     Consequence undoneBy(String command) {
-        return new Consequence(what, drops, messages, command, needsForce, item);
+        return new Consequence(what, drops, messages, command, needsForce, item, subscriptionPath);
     }
 
     Consequence needingForce() {
-        return new Consequence(what, true, messages, undoCommand, true, item);
+        return new Consequence(what, true, messages, undoCommand, true, item, subscriptionPath);
     }
 
     public Consequence withItem(String named) {
-        return new Consequence(what, drops, messages, undoCommand, needsForce, named);
+        return new Consequence(what, drops, messages, undoCommand, needsForce, named, subscriptionPath);
+    }
+
+    Consequence ofSubscription(List<String> path) {
+        return new Consequence(what, drops, messages, undoCommand, needsForce, item, path);
     }
 
     public static String plural(long count, String noun) {

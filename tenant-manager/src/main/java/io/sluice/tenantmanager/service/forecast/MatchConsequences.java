@@ -1,7 +1,6 @@
 package io.sluice.tenantmanager.service.forecast;
 
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.MatchSurvey;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -19,7 +18,10 @@ record MatchConsequences(Surveys surveys) {
         return MatchChange.between(before, after).stream()
                 .map(change -> new ConsequenceQuery(
                         change.homeGroup(),
-                        () -> change.survey(surveys.shards()).map(found -> of(change, found))))
+                        () -> change.survey(surveys.shards())
+                                .map(found -> of(change, found).stream()
+                                        .map(each -> each.ofSubscription(change.path()))
+                                        .toList())))
                 .toList();
     }
 
@@ -34,8 +36,10 @@ record MatchConsequences(Surveys surveys) {
             return List.of(
                     Consequence.note(subject + "gets a wider filter or selector, and keeps its messages" + copy));
         }
+        // An XPATH is evaluated on delivery, and so applies to the unread messages too.
+        boolean readsBody = change.after().selector(change.name()).readsBody();
         long atRisk = found.stream()
-                .filter(part -> !change.widens(part) && appliesToUnread(change, part))
+                .filter(part -> !change.widens(part) && (part.scans() || readsBody))
                 .mapToLong(MatchSurvey::unread)
                 .sum();
         String backlog = atRisk == 0
@@ -43,13 +47,5 @@ record MatchConsequences(Surveys surveys) {
                 : "skips those of its " + Consequence.plural(atRisk, "unread message") + " that no longer match";
         return List.of(Consequence.loss(
                 subject + "gets a filter or selector that is not provably wider, and " + backlog + copy, atRisk));
-    }
-
-    /** A change to or from a state queue publishes the messages again, and an XPATH is evaluated on delivery. */
-    private static boolean appliesToUnread(MatchChange change, MatchSurvey part) {
-        boolean wasState = change.parts().get(0).queue().form() == GroupForm.STATE;
-        return part.scans()
-                || change.after().selector(change.name()).readsBody()
-                || wasState != (change.after().form() == GroupForm.STATE);
     }
 }

@@ -71,6 +71,10 @@ final class QueueTypeConsequences {
         if (from == GroupForm.WORK) {
             note("consumers that name no subscription share the durable subscription '" + standard() + "'");
             note("consumers that have a selector are closed");
+            if (inPlace && declaresMatchOfDefault()) {
+                note("subscription '" + standard() + "' gets every message, whatever this request declares for it:"
+                        + " declare it with '#' now, and give it its filter and selector in a later request");
+            }
         }
         if (to == GroupForm.WORK) {
             deletedSubscriptions();
@@ -87,6 +91,12 @@ final class QueueTypeConsequences {
         }
         bounds(to);
         return found;
+    }
+
+    private boolean declaresMatchOfDefault() {
+        String filter = after.get(QueueOption.SUBSCRIPTIONS).entries().getOrDefault(standard(), "");
+        String where = after.get(QueueOption.SELECTORS).entries().getOrDefault(standard(), "");
+        return !where.isEmpty() || !filter.isEmpty() && !filter.equals(KeyFilter.ALL);
     }
 
     private void deletedSubscriptions() {

@@ -15,16 +15,35 @@ import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A new or changed declaration of a subscription. It changes the subscription's filter or selector if the subscription
  * exists with others. Only the shards can tell that, since consumers create subscriptions too. Safe for any thread.
- *
- * @param parts the partitions of the queue before the change
- * @param after the queue after the change
- * @param name the name of the subscription
  */
-public record MatchChange(List<QueuePart> parts, QueueRecord after, String name) {
+public final class MatchChange {
+    private final List<QueuePart> parts;
+    private final QueueRecord after;
+    private final String name;
+
+    /** The partitions usually have the same filter and selector, and parsing and proving them is costly. */
+    private final Map<Present, Relation> relations = new ConcurrentHashMap<>();
+
+    private record Present(String filter, String where) {}
+
+    /** How the declared filter and selector compare with the present ones. */
+    private enum Relation {
+        SAME,
+        WIDER,
+        OTHER
+    }
+
+    private MatchChange(List<QueuePart> parts, QueueRecord after, String name) {
+        this.parts = parts;
+        this.after = after;
+        this.name = name;
+    }
 
     /** Returns the declarations that differ, in the queues that could have named subscriptions before. */
     public static List<MatchChange> between(TenantRecord before, TenantRecord after) {
@@ -51,6 +70,31 @@ public record MatchChange(List<QueuePart> parts, QueueRecord after, String name)
         return filter == null ? List.of() : List.of(filter, where);
     }
 
+    /** Returns the partitions of the queue before the change. */
+    public List<QueuePart> parts() {
+        return parts;
+    }
+
+    /** Returns the queue after the change. */
+    public QueueRecord after() {
+        return after;
+    }
+
+    /** Returns the name of the subscription. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the names of the group, the queue and the subscription. */
+    public List<String> path() {
+        return List.of(homeGroup().name(), after.name(), name);
+    }
+
+    /** Returns whether the same request changes the queue type. */
+    public boolean changesQueueType() {
+        return parts.get(0).queue().form() != after.form();
+    }
+
     public GroupRecord homeGroup() {
         return parts.get(0).group();
     }
@@ -65,15 +109,28 @@ public record MatchChange(List<QueuePart> parts, QueueRecord after, String name)
     }
 
     private boolean isDeclared(DurablePage.Durable present) {
-        return present.filter().equals(filter())
-                && Selector.parse(present.where()).equals(after.selector(name));
+        return relationTo(present) == Relation.SAME;
     }
 
     /** Returns whether the subscription provably gets every message that it gets now in the surveyed partition. */
     public boolean widens(MatchSurvey survey) {
-        return survey.named().stream()
-                .allMatch(present -> after.options().get(QueueOption.KEY_SYNTAX).covers(filter(), present.filter())
-                        && after.selector(name).covers(Selector.parse(present.where())));
+        return survey.named().stream().allMatch(present -> relationTo(present) != Relation.OTHER);
+    }
+
+    private Relation relationTo(DurablePage.Durable present) {
+        return relations.computeIfAbsent(new Present(present.filter(), present.where()), this::compare);
+    }
+
+    private Relation compare(Present present) {
+        Selector declared = after.selector(name);
+        Selector selector = Selector.parse(present.where());
+        if (present.filter().equals(filter()) && selector.equals(declared)) {
+            return Relation.SAME;
+        }
+        return after.options().get(QueueOption.KEY_SYNTAX).covers(filter(), present.filter())
+                        && declared.covers(selector)
+                ? Relation.WIDER
+                : Relation.OTHER;
     }
 
     private String filter() {

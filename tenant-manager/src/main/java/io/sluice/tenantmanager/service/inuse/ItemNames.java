@@ -6,6 +6,7 @@ import io.sluice.protocol.Names;
 import io.sluice.protocol.Partitions;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -39,6 +40,11 @@ final class ItemNames {
 
     static String queue(String tenant, String group, String queue) {
         return of("queue", tenant, Partitions.home(group), MappedNames.queue(queue));
+    }
+
+    /** @param path the names of the group, the queue and the subscription */
+    static String subscription(String tenant, List<String> path) {
+        return of("subscription", tenant, path.toArray(String[]::new));
     }
 
     /** A hash tells bindings apart that differ only in their arguments. */

@@ -1,12 +1,12 @@
 package io.sluice.tenantmanager.service.inuse;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.forecast.UseFinding;
 import io.sluice.tenantmanager.service.inspect.MatchChange;
 import io.sluice.tenantmanager.service.inuse.ShardUseSearch.Look;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -16,28 +16,24 @@ import java.util.List;
 record NarrowedSubscriptions(ShardUseSearch search) {
     private static final String CAUSE = "; its new filter or selector is not provably wider";
 
-    /** Returns a search that examines one subscription at a time, and reports each that is in use. */
+    /** Returns a search that reports each such subscription that is in use, or that it could not examine in time. */
     Look between(TenantRecord before, TenantRecord after) {
         List<MatchChange> changes = search.control().state().has(FormatFeature.CHANGED_MATCHES)
                 ? MatchChange.between(before, after)
                 : List.of();
-        return () -> {
-            List<UseFinding> all = new ArrayList<>();
-            Future<?> last = Future.succeededFuture();
-            for (MatchChange change : changes) {
-                last = last.compose(earlier -> usesOf(before, change)).map(all::addAll);
-            }
-            return last.map(all);
-        };
+        return () -> Searches.all(
+                changes.stream().map(change -> searchFor(before, change)).toList());
     }
 
-    private Future<List<UseFinding>> usesOf(TenantRecord tenant, MatchChange change) {
-        String item = ItemNames.of(
-                "subscription",
-                tenant.name(),
-                change.homeGroup().name(),
-                change.after().name(),
-                change.name());
+    private Searches.Search searchFor(TenantRecord tenant, MatchChange change) {
+        String item = ItemNames.subscription(tenant.name(), change.path());
+        String subject = "subscription '" + change.name() + "' of " + QueuePart.addressOf(change.parts());
+        return new Searches.Search(
+                () -> usesOf(tenant, change, item),
+                () -> List.of(UseFinding.unknown(item, subject, Searches.NO_RESPONSE)));
+    }
+
+    private Future<List<UseFinding>> usesOf(TenantRecord tenant, MatchChange change, String item) {
         Look uses = search.ofSubscriptions(tenant, change.parts(), change.name(), false, item);
         return change.survey(search.shards())
                 .map(found -> found.stream().allMatch(change::widens))

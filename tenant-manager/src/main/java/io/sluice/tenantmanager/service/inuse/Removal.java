@@ -28,6 +28,9 @@ public record Removal(String tenant, String item, Function<Requester, Future<Lis
     }
 
     private Consequence named(Consequence consequence) {
+        if (!consequence.subscriptionPath().isEmpty()) {
+            return consequence.withItem(ItemNames.subscription(tenant, consequence.subscriptionPath()));
+        }
         return consequence.withItem(item.isEmpty() ? ItemNames.subjectOf(tenant, consequence.what()) : item);
     }
 }

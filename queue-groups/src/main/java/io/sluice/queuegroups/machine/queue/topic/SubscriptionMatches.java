@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.MatchSurvey;
@@ -27,9 +28,15 @@ import org.jspecify.annotations.Nullable;
 public record SubscriptionMatches(
         TopicSubscriptions subscriptions, TopicMessageLists lists, TopicParts parts, TopicMaintenance maintenance) {
 
-    /** Gives each existing subscription whose declaration is new or has changed the match that is declared now. */
+    /**
+     * Gives each existing subscription whose declaration is new or has changed the match that is declared now. The
+     * subscription of a former work queue keeps all messages, whatever the definition that converts the queue declares.
+     *
+     * <p>The admin API rejects a change of a match together with any other change of the queue type. A shard that was
+     * unavailable can still get both in one definition.
+     */
     public void apply(QueueDefinition before, QueueDefinition after) {
-        if (!parts.context().shard().has(FormatFeature.CHANGED_MATCHES)) {
+        if (!parts.context().shard().has(FormatFeature.CHANGED_MATCHES) || before.form() == GroupForm.WORK) {
             return;
         }
         for (String name :
