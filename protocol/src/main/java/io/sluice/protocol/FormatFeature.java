@@ -216,6 +216,8 @@ public enum FormatFeature {
     UNSCHEDULED_LISTS(6),
     /** A definition changes the filter and the selector of a subscription that it declares. */
     CHANGED_MATCHES(6),
+    /** The admin API of every node accepts {@code safeSettings} and {@code assume}. */
+    SAFE_SETTINGS(6),
     /** A merge or redrive continues into a topic, and messages in redrive outboxes reach a stream. */
     REDRIVE_INTO_TOPICS(6),
     /** {@link #DELETION_HOLDS} also covers dead letters, redriven messages, and the messages of a refill. */

@@ -425,6 +425,7 @@ public final class TenantManager implements AutoCloseable {
     public void showClients(NodeClients clients) {
         connections.serve(clients);
         keyUse.serve(clients);
+        samples.beginPeaks();
     }
 
     /** Remembers across restarts which keys are in use, until the result is closed. Call it before clients come. */

@@ -78,6 +78,7 @@ paths:
             type: boolean
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -114,6 +115,7 @@ paths:
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -191,6 +193,7 @@ paths:
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -319,6 +322,7 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -842,6 +846,7 @@ paths:
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -881,6 +886,7 @@ paths:
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -1060,6 +1066,7 @@ paths:
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -1105,6 +1112,7 @@ paths:
         - $ref: "#/components/parameters/Force"
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -1660,6 +1668,7 @@ paths:
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -1683,6 +1692,7 @@ paths:
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -1872,6 +1882,7 @@ paths:
         - $ref: "#/components/parameters/Replace"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/SafeSettings"
         - $ref: "#/components/parameters/Allow"
       requestBody:
         required: true
@@ -2769,7 +2780,15 @@ components:
     Safe:
       name: safe
       in: query
-      description: Reject the change with 409 if it drops messages, or harms an item that is or may be in use.
+      description: Reject the change with 409 if it drops messages, or removes an item that is or may be in use.
+      schema:
+        type: boolean
+    SafeSettings:
+      name: safeSettings
+      in: query
+      description: >-
+        List the limits and options that harm recent use in `inUse`, so that `safe=true` rejects them. Otherwise they
+        are in `warnings`.
       schema:
         type: boolean
     Allow:
@@ -7803,7 +7822,7 @@ components:
           description: Whether this node supports the parameter `safe`.
           const: true
         safeSettings:
-          description: Whether this node compares changed limits and options with their use, and supports `assume`.
+          description: Whether all nodes support `safeSettings` and `assume`, which holds from format version 6 on.
           type: boolean
         name:
           description: The operator's name, as in the audit log.

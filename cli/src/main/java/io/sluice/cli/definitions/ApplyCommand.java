@@ -89,8 +89,8 @@ public final class ApplyCommand implements Runnable {
         AdminApi api = admin.api();
         DroppingRequests requests = new DroppingRequests(api, keepMessages, guard, new Assumptions(api));
         guard.requireSupport(requests.api());
-        if (safe && !requests.judgesSettings()) {
-            admin.say("warning: this node's release does not compare limits and options with their use: upgrade it");
+        if (safe && !requests.assumptions().areSupported()) {
+            admin.say("warning: --safe rejects harmful limits and options only from format 6 on: upgrade the cluster");
         }
         ApplyPlanner planner = new ApplyPlanner(requests, prune, admin.ownTenant() != null);
         List<Step> steps = planner.plan(files, confine);

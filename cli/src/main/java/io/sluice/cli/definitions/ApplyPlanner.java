@@ -190,8 +190,8 @@ final class ApplyPlanner {
         ObjectNode body = TenantPartsPlanner.without(wanted);
         for (int i = 0; i < wanted.path("groups").size(); i++) {
             JsonNode group = wanted.path("groups").path(i);
-            if (group.has("policies")) {
-                HeldQueues held = HeldQueues.of(before, group);
+            if (GroupRouting.FIELDS.stream().anyMatch(group::has)) {
+                HeldQueues held = HeldQueues.of(before, group, known -> GroupRouting.fetch(api, tenant.name(), known));
                 if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
                     held.holdIn(body.path("groups").path(i));
                 }
@@ -205,10 +205,10 @@ final class ApplyPlanner {
         String plan = body.path("plan").asText("standard");
         PlanChange changed = changedPlans.get(plan);
         if (changed == null) {
-            return api.put(with(path, "dryRun=true"), body);
+            return api.put(requests.judging(path), body);
         }
         ObjectNode preview = (ObjectNode) api.put(
-                with(path, "dryRun=true"),
+                requests.judging(path),
                 requests.assumptions().withPlan(body.deepCopy().put("plan", "unlimited"), changed.body()));
         JsonNode tried = preview.path("changes");
         ArrayNode changes = preview.putArray("changes");

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a dry run which earlier requests of the same run it must treat as made. The server then judges each request
- * against the state that the request will meet. A node of an earlier release gets no assumption.
+ * against the state that the request will meet. Before format version 6, a request may reach a node of an earlier
+ * release, and so gets no assumption.
  */
 final class Assumptions {
     /** The admin API accepts no longer list. */

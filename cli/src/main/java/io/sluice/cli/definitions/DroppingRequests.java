@@ -11,9 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans requests that may drop messages, or take something from clients. The server says what each does. */
 record DroppingRequests(AdminApi api, boolean keepMessages, SafeRun safe, Assumptions assumptions) {
-    /** Returns whether this is a safe run, and the node checks plans and limit rules too. */
-    boolean judgesSettings() {
-        return safe.on() && assumptions.areSupported();
+    /**
+     * Returns the path of a dry run that also judges limits and options. The request itself does not repeat that check.
+     * Its evidence covers an hour, and it would compare the request with a state that exists only during the run.
+     */
+    String judging(String path) {
+        return ApplyPlanner.with(path, assumptions.areSupported() ? "dryRun=true&safeSettings=true" : "dryRun=true");
     }
 
     /** Has the server check again: messages and clients may arrive after the dry run. */
@@ -75,10 +78,11 @@ record DroppingRequests(AdminApi api, boolean keepMessages, SafeRun safe, Assump
      *     messages and cannot be asked
      */
     Step post(String tenant, ObjectNode change, String path, ObjectNode body, @Nullable ObjectNode earlier) {
+        String dryRun = path.matches(".*/policies(/delete)?") ? judging(path) : path + "?dryRun=true";
         return step(
                 tenant,
                 change,
-                () -> earlier == null ? change : api.post(path + "?dryRun=true", assumptions.withGroup(body, earlier)),
+                () -> earlier == null ? change : api.post(dryRun, assumptions.withGroup(body, earlier)),
                 path,
                 guarded -> api.post(guarded, body));
     }

@@ -10,16 +10,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
- * Finds the queues of a group that hand an option over to a policy. Such a queue keeps its old definition until the
- * policies are in place. Otherwise it would have no dead-letter exchange for a moment, and drop its dead letters.
+ * Finds the queues of a group that hand an option over to a policy, or get a dead-letter exchange that the same run
+ * creates or binds. Such a queue keeps its old definition until the routing and the policies are in place. Otherwise it
+ * would have no route for a moment, and drop its dead letters.
  *
  * @param known the group as it is, or a missing node
  * @param wanted the group as its file declares it
+ * @param unrouted the queues whose new dead-letter exchange gets its route in this run
  */
-record HeldQueues(JsonNode known, JsonNode wanted) {
+record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
     private static final String QUEUES = "queues";
 
     private static final Map<QueueOption<?>, PolicyKey> KEYS = Map.of(
@@ -32,11 +36,39 @@ record HeldQueues(JsonNode known, JsonNode wanted) {
             QueueOption.MAX_DELIVERIES, PolicyKey.DELIVERY_LIMIT,
             QueueOption.ACK_TIMEOUT_MS, PolicyKey.CONSUMER_TIMEOUT);
 
-    /** @param before the tenant's present definition */
-    static HeldQueues of(JsonNode before, JsonNode wantedGroup) {
+    /**
+     * Compares a declared group with the present one.
+     *
+     * @param before the tenant's present definition
+     * @param routing returns the present routing of a group; called only if a dead-letter exchange changes
+     */
+    static HeldQueues of(JsonNode before, JsonNode wanted, Function<JsonNode, GroupRouting> routing) {
         JsonNode known = ApplyPlanner.byName(before.path("groups"))
-                .get(wantedGroup.path("name").asText());
-        return new HeldQueues(known == null ? AdminApi.JSON.missingNode() : known, wantedGroup);
+                .getOrDefault(wanted.path("name").asText(), AdminApi.JSON.missingNode());
+        String option = QueueOption.DEAD_LETTER_EXCHANGE.label();
+        Map<String, JsonNode> present = ApplyPlanner.byName(known.path(QUEUES));
+        Map<String, String> exchanges = new TreeMap<>();
+        ApplyPlanner.byName(wanted.path(QUEUES)).forEach((name, queue) -> {
+            JsonNode old = present.get(name);
+            if (old != null && queue.has(option) && !queue.path(option).equals(old.path(option))) {
+                exchanges.put(name, queue.path(option).asText());
+            }
+        });
+        if (!exchanges.isEmpty()) {
+            exchanges.values().retainAll(newlyRouted(wanted, routing.apply(known)));
+        }
+        return new HeldQueues(known, wanted, exchanges.keySet());
+    }
+
+    /** Returns the exchanges that the run creates, or gives their first binding. */
+    private static Set<String> newlyRouted(JsonNode wanted, GroupRouting now) {
+        Set<String> names =
+                new TreeSet<>(ApplyPlanner.byName(wanted.path("exchanges")).keySet());
+        names.removeAll(now.exchanges().keySet());
+        wanted.path("bindings")
+                .forEach(binding -> names.add(binding.path("source").asText()));
+        now.bindings().forEach(binding -> names.remove(binding.source()));
+        return names;
     }
 
     Set<String> names() {
@@ -51,7 +83,8 @@ record HeldQueues(JsonNode known, JsonNode wanted) {
             JsonNode old = present.get(name);
             if (old != null
                     && canWait(old, queue)
-                    && options.stream().anyMatch(each -> old.has(each) && !queue.has(each))) {
+                    && (unrouted.contains(name)
+                            || options.stream().anyMatch(each -> old.has(each) && !queue.has(each)))) {
                 names.add(name);
             }
         });

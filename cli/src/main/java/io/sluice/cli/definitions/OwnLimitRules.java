@@ -33,17 +33,36 @@ final class OwnLimitRules {
         String path = AdminApi.path("tenants", tenant, "limit-rules");
         JsonNode preview;
         try {
-            preview = api.patch(path + "?dryRun=true", body);
+            preview = api.patch(requests.judging(path), body);
         } catch (CliException e) {
             if (!afterChanges || !e.isInvalid()) {
                 throw e;
             }
-            preview = ApplyPlanner.change("create", "limit rules " + body.path(FIELD));
+            preview = previewEach(requests, path, body.path(FIELD));
         }
-        String guarded = requests.judgesSettings() ? requests.safe().guarded(path, preview) : path;
         return preview.path("changes").isEmpty()
                 ? List.of()
-                : List.of(new Step("tenant", tenant, preview, () -> api.patch(guarded, body)));
+                : List.of(new Step("tenant", tenant, preview, () -> api.patch(path, body)));
+    }
+
+    /** Judges each rule alone. A rule whose queue or API key does not exist yet can harm no client. */
+    private static JsonNode previewEach(DroppingRequests requests, String path, JsonNode rules) {
+        ObjectNode preview = ApplyPlanner.change("create", "limit rules " + rules);
+        for (JsonNode rule : rules) {
+            ObjectNode body = AdminApi.JSON.createObjectNode();
+            body.putArray(FIELD).add(rule);
+            try {
+                JsonNode alone = requests.api().patch(requests.judging(path), body);
+                for (String list : List.of("inUse", "warnings")) {
+                    alone.path(list).forEach(each -> preview.withArray(list).add(each));
+                }
+            } catch (CliException e) {
+                if (!e.isInvalid()) {
+                    throw e;
+                }
+            }
+        }
+        return preview;
     }
 
     private static ArrayNode differences(Map<String, ObjectNode> known, Map<String, ObjectNode> wanted) {

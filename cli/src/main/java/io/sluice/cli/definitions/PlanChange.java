@@ -27,7 +27,7 @@ final class PlanChange {
         this.requests = requests;
         this.plan = plan;
         this.path = AdminApi.path("plans", plan.name()) + "?replace=true";
-        this.preview = (ObjectNode) requests.api().put(ApplyPlanner.with(path, "dryRun=true"), plan.body());
+        this.preview = (ObjectNode) requests.api().put(requests.judging(path), plan.body());
     }
 
     boolean changesAnything() {
@@ -53,8 +53,7 @@ final class PlanChange {
             }
         }
         AdminApi api = requests.api();
-        String guarded = requests.judgesSettings() ? requests.safe().guarded(path, preview, waiting) : path;
-        Step whole = new Step("plan", plan.name(), preview, () -> api.put(guarded, plan.body()));
+        Step whole = new Step("plan", plan.name(), preview, () -> api.put(path, plan.body()));
         if (waiting.isEmpty()) {
             first.add(whole);
             return;
@@ -70,7 +69,7 @@ final class PlanChange {
         }
         ObjectNode silent = AdminApi.JSON.createObjectNode();
         silent.putArray("changes");
-        first.add(new Step("plan", plan.name(), silent, () -> api.put(guarded, partial)));
+        first.add(new Step("plan", plan.name(), silent, () -> api.put(path, partial)));
         last.add(whole);
     }
 }

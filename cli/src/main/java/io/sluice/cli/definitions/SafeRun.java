@@ -59,16 +59,11 @@ record SafeRun(boolean on, Set<String> allowed) {
 
     /** Has the server check the request again. It gets the allowances for the items that its dry run has named. */
     String guarded(String path, JsonNode preview) {
-        return guarded(path, preview, Set.of());
-    }
-
-    /** @param judged further items to allow, whose harm other dry runs of this run have judged */
-    String guarded(String path, JsonNode preview, Set<String> judged) {
         if (!on) {
             return path;
         }
-        String items = Stream.concat(
-                        preview.findValuesAsText("item").stream().filter(allowed::contains), judged.stream())
+        String items = preview.findValuesAsText("item").stream()
+                .filter(allowed::contains)
                 .distinct()
                 .collect(Collectors.joining(","));
         String allow = URLEncoder.encode(items, StandardCharsets.UTF_8);

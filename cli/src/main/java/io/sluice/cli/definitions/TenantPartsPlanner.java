@@ -110,7 +110,7 @@ final class TenantPartsPlanner {
     private void route(JsonNode document, GroupRouting now, boolean prune) {
         String group = document.path("name").asText();
         GroupRouting wanted = GroupRouting.declared(document);
-        HeldQueues held = HeldQueues.of(before, document);
+        HeldQueues held = HeldQueues.of(before, document, known -> now);
         ObjectNode earlier = AdminApi.JSON.createObjectNode().put("name", group);
         if (document.has("form")) {
             earlier.set("form", document.get("form"));
@@ -121,14 +121,22 @@ final class TenantPartsPlanner {
             GroupRouting.Exchange known = now.exchanges().get(name);
             if (known == null) {
                 create(group, "exchanges", what, GroupRouting.withoutDefaults(exchange));
+                earlier.withArray("exchanges").add(GroupRouting.withoutDefaults(exchange));
             } else if (!known.equals(exchange)) {
                 throw new CliException(what + " exists as " + GroupRouting.withoutDefaults(known)
                         + " and cannot change: delete it first, or take another name");
             }
         });
+        Set<List<String>> routes = new HashSet<>();
         wanted.bindings().stream()
                 .filter(each -> !now.bindings().contains(each))
-                .forEach(each -> create(group, "bindings", each.describe(group), each));
+                .forEach(each -> {
+                    create(group, "bindings", each.describe(group), each);
+                    // One binding to a queue shows that an exchange can take dead letters.
+                    if (routes.add(List.of(each.source(), each.toExchange() ? each.destination() : ""))) {
+                        earlier.withArray("bindings").add(AdminApi.JSON.<JsonNode>valueToTree(each));
+                    }
+                });
         policies(earlier, wanted.policies(), now.policies(), prune && document.has("policies"));
         if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
             release(held, earlier);
@@ -141,9 +149,8 @@ final class TenantPartsPlanner {
     /** Gives the held queues their new definitions. The dry run leaves out the changes of earlier requests. */
     private void release(HeldQueues held, ObjectNode earlier) {
         String path = AdminApi.path("tenants", tenant, "definition");
-        JsonNode preview = api.put(
-                ApplyPlanner.with(path, "dryRun=true"),
-                requests.assumptions().withGroup(withOnly(held.released()), earlier));
+        JsonNode preview =
+                api.put(requests.judging(path), requests.assumptions().withGroup(withOnly(held.released()), earlier));
         if (!preview.path("changes").isEmpty()) {
             String guarded = ApplyPlanner.with(
                     requests.guarded(path, preview),

@@ -8,11 +8,11 @@ import java.util.Map;
  *
  * @param sinceMs the time from which this node has recorded the tenant's use
  * @param recordedMs the time since then
- * @param second by limit: the greatest rate of one second, or the greatest level. For the size of a message, it is the
- *     greatest average of one second
+ * @param second by limit: the greatest rate of one second, or the greatest level
  * @param tenSeconds by rate limit: the greatest average rate of ten seconds
  * @param published the number of all published messages
- * @param averageBytes their average size, or 0
+ * @param averageBytes their average size, or 0. No shorter time has a reliable average, since gateways count the bytes
+ *     before leaders count the messages
  * @param throttled whether a publish waited for a rate limit of the tenant
  */
 public record Peak(

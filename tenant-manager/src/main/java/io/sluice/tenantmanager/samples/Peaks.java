@@ -7,6 +7,8 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -33,8 +35,7 @@ final class Peaks {
             Map.entry(LimitName.DELIVER_BYTES, sample -> sample.get(Figure.BYTES_OUT)),
             Map.entry(LimitName.CONNECTIONS, sample -> sample.get(Figure.CONNECTIONS)),
             Map.entry(LimitName.STORAGE_BYTES, sample -> sample.get(Figure.STORAGE_BYTES)),
-            Map.entry(LimitName.UNACKED_MESSAGES, sample -> sample.get(Figure.UNACKED)),
-            Map.entry(LimitName.MESSAGE_BYTES, Peaks::messageBytes));
+            Map.entry(LimitName.UNACKED_MESSAGES, sample -> sample.get(Figure.UNACKED)));
 
     private static final int RATES = 4;
 
@@ -46,6 +47,7 @@ final class Peaks {
 
     private final Map<String, Track> tracks = new HashMap<>();
     private long tick;
+    private OptionalLong begunNs = OptionalLong.empty();
 
     private static final class Track {
         private final float[] steps = new float[STEPS * COLUMNS];
@@ -53,9 +55,9 @@ final class Peaks {
         private long activeAtTick;
     }
 
-    private static double messageBytes(TenantSample sample) {
-        double count = sample.get(Figure.PUBLISHED);
-        return count == 0 ? 0 : sample.get(Figure.BYTES_IN) / count;
+    /** Starts the recorded time. Until this node serves clients, its samples say nothing about their use. */
+    synchronized void begin(long nowNs) {
+        begunNs = OptionalLong.of(nowNs);
     }
 
     /** Called once a second. */
@@ -101,9 +103,9 @@ final class Peaks {
         track.steps[index] = Math.max(track.steps[index], (float) value);
     }
 
-    /** @param uptimeMs the time since this node began to take samples */
-    synchronized Peak of(String tenant, long nowMs, long uptimeMs) {
-        long recordedMs = isRecorded(tenant) ? uptimeMs : 0;
+    /** @param nowNs the time of the clock that {@link #begin} got */
+    synchronized Peak of(String tenant, long nowMs, long nowNs) {
+        long recordedMs = isRecorded(tenant) ? TimeUnit.NANOSECONDS.toMillis(nowNs - begunNs.orElse(nowNs)) : 0;
         Track track = tracks.getOrDefault(tenant, new Track());
         Map<LimitName, Long> second = new EnumMap<>(LimitName.class);
         Map<LimitName, Long> tenSeconds = new EnumMap<>(LimitName.class);

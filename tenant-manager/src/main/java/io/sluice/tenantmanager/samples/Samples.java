@@ -127,7 +127,12 @@ public final class Samples implements AutoCloseable {
 
     /** Returns the tenant's greatest use within about the last hour. */
     public Peak peak(String tenant) {
-        return peaks.of(tenant, cluster.nowMs(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
+        return peaks.of(tenant, cluster.nowMs(), System.nanoTime());
+    }
+
+    /** Starts the time that a {@link Peak} covers. Call it when this node's shards are open for clients. */
+    public void beginPeaks() {
+        peaks.begin(System.nanoTime());
     }
 
     /** What matters most to one tenant, without data of others. */

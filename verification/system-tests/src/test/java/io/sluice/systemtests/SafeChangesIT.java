@@ -77,6 +77,9 @@ class SafeChangesIT {
     private static final String POLICIES = "policies:\n";
     private static final String OWN = "{queues: 50}";
     private static final String RULES = "limitRules: []";
+    private static final String[] LATE = {"exchanges: [", "exchanges: [{name: late, type: fanout}, "};
+    private static final String[] BOUND_LATE =
+            both(LATE, "bindings:\n", "bindings:\n      - {source: late, destination: dead}\n");
 
     @TempDir
     Path dir;
@@ -109,6 +112,10 @@ class SafeChangesIT {
         return new Change("", says, List.of(edits));
     }
 
+    private static String[] both(String[] edits, String... more) {
+        return Stream.concat(Stream.of(edits), Stream.of(more)).toArray(String[]::new);
+    }
+
     private static String[] option(String queue, String option) {
         return new String[] {"{name: " + queue + ",", "{name: " + queue + ", " + option + ","};
     }
@@ -134,14 +141,14 @@ class SafeChangesIT {
         return List.of(
                 harmful("limit:shop/storageBytes", "use reached", limit("storageBytes: 10")),
                 harmful("limit:shop/connections", "use reached 2", limit("connections: 1")),
-                harmful("limit:shop/messageBytes", "average of up to", limit("messageBytes: 64")),
+                harmful("limit:shop/messageBytes", "an average of", limit("messageBytes: 64")),
                 harmful("limit:shop/unackedMessages", "use reached", limit("unackedMessages: 1")),
                 harmful(rate, "rate reached", limit("publish.messagesPerSecond: 5")),
                 harmful("limit:shop/publish.bytesPerSecond", "rate reached", limit("publish.bytesPerSecond: 20")),
                 harmful("limit:shop/deliver.messagesPerSecond", "rate reached", limit("deliver.messagesPerSecond: 2")),
                 harmful("limit:shop/operations.perSecond", "to reconnect", limit("operations.perSecond: 1")),
                 harmful("limit:shop/queues", "the tenant has 11", OWN, "{queues: 3}"),
-                harmful("limit:shop/groups", "the tenant has 3", "plan: gold\nlimits: {q", "plan: free\nlimits: {q"),
+                harmful("limit:shop/groups", "the tenant has 3", limit("groups: 2")),
                 harmful("plan:gold/storageBytes", "tenant shop: limit storageBytes", "1GB", "1"),
                 harmful(
                         "limit:shop/connections",
@@ -151,7 +158,12 @@ class SafeChangesIT {
                         "shop\nplan: gold",
                         "shop\nplan: tiny"),
                 harmful(rate + "/queue:amqp/backlog", "rate reached", rule("queue:amqp/backlog", "value: 1")),
-                harmful(rate + "/group:amqp", "rate reached", rule("group:amqp", "value: 2")));
+                harmful(rate + "/group:amqp", "rate reached", rule("group:amqp", "value: 2")),
+                harmful(
+                        "limit:shop/deliver.messagesPerSecond/queue:amqp/log",
+                        "rate reached",
+                        RULES,
+                        "limitRules: [{scope: 'queue:amqp/log', limit: deliver.messagesPerSecond, value: 1}]"));
     }
 
     private static List<Change> harmfulOptions() {
@@ -179,10 +191,14 @@ class SafeChangesIT {
                 harmful(ledger, "order of deliveries", "ledger, orderByKey: true", "ledger"),
                 harmful(ledger, "duplicate detection", ", dedupeHeader: id", ""),
                 harmful(ledger, "duplicate detection", option("ledger", "dedupeWindowMs: 300")),
+                harmful(ledger, "leads to no queue", option("ledger", "deadLetterExchange: dxl")),
+                harmful(ledger, "leads to no queue", policy("^ledger$", "dead-letter-exchange: dxl")),
+                harmful(ledger, "leads to no queue", both(option("ledger", "deadLetterExchange: late"), LATE)),
                 harmful("queue:shop/amqp/jobs", "has 2 consumers", option("jobs", "consumerMode: single")),
                 harmful("queue:shop/amqp/log", "maxAgeMs from 604800000 to 30000", "7d", "30s"),
                 harmful("queue:shop/amqp/marked", "removing the label", "{amqp.queue: x}", "{amqp.form: x}"),
                 harmful("binding:shop/amqp/events/mail/order.*", "queue mail", "'order.*'", "order.created"),
+                harmful("queue:shop/amqp/mail", "dead-letter route", option("mail", "deadLetterExchange: events")),
                 harmful("policy:shop/amqp/retry", "queue mail", "^mail$", "^mial$"),
                 harmful(
                         "queue:shop/amqp/jobs",
@@ -233,6 +249,14 @@ class SafeChangesIT {
                 harmless("disk -> memory", "name: spare\n", "name: spare\n    storage: memory\n"));
     }
 
+    private static List<Change> harmlessMoves() {
+        return List.of(
+                harmless("deadLetterExchange", option("ledger", "deadLetterExchange: dlx")),
+                harmless("deadLetterExchange", both(option("ledger", "deadLetterExchange: late"), BOUND_LATE)),
+                harmless("policy amqp/more", both(policy("^ledger$", "dead-letter-exchange: late"), BOUND_LATE)),
+                harmless("maxMessages", both(policy("^backlog$", "max-length: 100000"), ", maxMessages: 100000", "")));
+    }
+
     private String apply(int exitCode, String text, String flags) throws Exception {
         Path file = Files.writeString(dir.resolve("shop.yaml"), text);
         Cli.Ended ended = cli.call("apply --confine -f " + file + " " + flags);
@@ -243,6 +267,7 @@ class SafeChangesIT {
     private static Connection connect(Tenant tenant) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setUri(tenant.amqpUrl());
+        factory.setAutomaticRecoveryEnabled(false);
         return factory.newConnection();
     }
 
@@ -271,7 +296,7 @@ class SafeChangesIT {
         String lowest =
                 "{\"limits\": {\"deliver.messagesPerSecond\": 10, \"storageBytes\": 10, \"unackedMessages\": 1}}";
         Eventually.holds(
-                () -> TestNode.admin(node.local(), "PATCH", "/v1/tenants/shop?dryRun=true", lowest)
+                () -> TestNode.admin(node.local(), "PATCH", "/v1/tenants/shop?dryRun=true&safeSettings=true", lowest)
                                 .getJsonArray("inUse", new JsonArray())
                                 .size()
                         == 3,
@@ -280,27 +305,131 @@ class SafeChangesIT {
 
     @Test
     void refusesEachHarmfulChangeAndPassesEachHarmlessOne() throws Exception {
-        try (Tenant shop = Tenant.make(sluice.cluster(), "shop");
-                Connection connection = connect(shop)) {
+        try (Tenant shop = Tenant.make(sluice.cluster(), "shop")) {
             cli = new Cli(dir, node.local(), shop.name(), shop.key());
+            // This creates the API key "managing", which the file declares.
+            shop.amqpUrl();
             apply(0, FILE, "--safe");
-            use(shop, shop.connect(), connection.createChannel());
-            SoftAssertions softly = new SoftAssertions();
-            Stream.of(harmfulLimits(), harmfulOptions(), harmlessChanges())
-                    .flatMap(List::stream)
-                    .forEach(change -> softly.assertThatCode(() -> check(change))
-                            .as("%s", change)
-                            .doesNotThrowAnyException());
-            softly.assertAll();
-            String tiny = "{\"limits\": {\"storageBytes\": 10}}";
-            for (String request : List.of("PUT /v1/plans/gold", "PATCH /v1/tenants/shop")) {
-                String[] words = request.split(" ");
-                assertThatThrownBy(() -> node.local().admin(words[0], words[1] + "?safe=true", tiny))
-                        .hasMessageContaining("the change is not safe");
+            try (SluiceClient client = shop.connect();
+                    Connection connection = connect(shop)) {
+                Channel channel = connection.createChannel();
+                use(shop, client, channel);
+                SoftAssertions softly = new SoftAssertions();
+                Stream.of(harmfulLimits(), harmfulOptions(), harmlessChanges(), harmlessMoves())
+                        .flatMap(List::stream)
+                        .forEach(change -> softly.assertThatCode(() -> {
+                                    check(change);
+                                    assertThat(channel.consumerCount("jobs")).isEqualTo(2);
+                                })
+                                .as("%s", change)
+                                .doesNotThrowAnyException());
+                softly.assertAll();
+                assertThatOnlyAnOptInRefusesSettings();
+                assertThatAPlanRisesWhileATenantKeepsItsLimit();
             }
-            assertThatThrownBy(() -> node.local().admin("PUT", "/v1/tenants/shop", "{\"assume\": {}}"))
-                    .hasMessageContaining("only a dry run");
         }
+    }
+
+    private static void assertThatOnlyAnOptInRefusesSettings() throws Exception {
+        String tiny = "{\"limits\": {\"storageBytes\": 10}}";
+        for (String request : List.of("PUT /v1/plans/gold", "PATCH /v1/tenants/shop")) {
+            String[] words = request.split(" ");
+            assertThatThrownBy(() -> node.local().admin(words[0], words[1] + "?safe=true&safeSettings=true", tiny))
+                    .hasMessageContaining("the change is not safe");
+            assertThat(node.local().admin(words[0], words[1] + "?dryRun=true", tiny))
+                    .contains("warnings", "use reached")
+                    .doesNotContain("inUse");
+        }
+        String groups = "/v1/tenants/shop/groups/";
+        String policy = "{\"name\": \"ttl\", \"pattern\": \"^orders$\", \"definition\": {\"message-ttl\": 30000}}";
+        assertThat(node.local().admin("POST", groups + "amqp/policies?safe=true", policy))
+                .contains("warnings", "after only 30000 ms");
+        assertThatThrownBy(() -> node.local().admin("PATCH", groups + "cache?safe=true", "{\"storage\": \"memory\"}"))
+                .hasMessageContaining("disk to memory");
+        String override = "{\"deadLetterExchange\": \"events\"}";
+        assertThat(node.local().admin("PATCH", groups + "amqp/queues/mail?dryRun=true", override))
+                .contains("dead-letter route")
+                .doesNotContain("inUse");
+        assertThatThrownBy(() -> node.local().admin("PUT", "/v1/tenants/shop", "{\"assume\": {}}"))
+                .hasMessageContaining("only a dry run");
+    }
+
+    private void assertThatAPlanRisesWhileATenantKeepsItsLimit() throws Exception {
+        apply(0, FILE.replace("1GB", "10"), "--prune");
+        assertThat(apply(0, FILE.replace(OWN, "{queues: 50, storageBytes: 10}"), "--safe"))
+                .contains("changes made: 2");
+    }
+
+    @Test
+    void temporaryQueuesAreJudged(Tenant tenant) throws Exception {
+        String file = "tenant: " + tenant.name()
+                + "\nplan: unlimited\nlimitRules: [%s]\ngroups: [{name: amqp, queues: [%s], policies: [%s]}]";
+        cli = new Cli(dir, node.local(), tenant.name(), tenant.key());
+        apply(0, file.formatted("", "", ""), "");
+        try (Connection connection = connect(tenant)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("replies", false, false, true, null);
+            channel.basicConsume("replies", true, (tag, message) -> {}, tag -> {});
+            for (int i = 0; i < SENT; i++) {
+                channel.basicPublish("", "replies", null, new byte[1]);
+            }
+            String rule = "{scope: 'group:amqp', limit: publish.messagesPerSecond, value: 1}";
+            for (String queues : List.of("", "{name: idle}")) {
+                apply(0, file.formatted("", queues, ""), "");
+                Eventually.holds(
+                        () -> apply(0, file.formatted(rule, queues, ""), "--dry-run")
+                                .contains("! "),
+                        () -> "the rule passes");
+            }
+            assertThat(apply(1, file.formatted("", "{name: replies, ttlMs: 60}", ""), "--safe"))
+                    .contains("after only 60 ms");
+            String policy = "{name: short, pattern: ^replies$, definition: {message-ttl: 60}}";
+            assertThat(apply(1, file.formatted("", "", policy), "--safe"))
+                    .contains("after only 60 ms", "--allow policy:" + tenant.name() + "/amqp/short");
+        }
+    }
+
+    @Test
+    void aRuleForANewQueueDoesNotHideATenantsOtherRules(Tenant tenant) throws Exception {
+        String file = "tenant: " + tenant.name() + "\n%s\ngroups: [{name: g, queues: [{name: q}%s]}]";
+        String keys = "keys: [{name: test, permissions: ['publish:*/*', 'consume:*/*']},"
+                + " {name: team, secretFile: team, permissions: ['manage:*/*']}]";
+        String secret = UUID.randomUUID().toString() + UUID.randomUUID();
+        Files.writeString(dir.resolve("team"), secret);
+        cli = new Cli(dir, node.local(), tenant.name(), tenant.key());
+        apply(0, file.formatted("plan: unlimited\n" + keys, ""), "");
+        publish(tenant, "q");
+        cli = new Cli(dir, node.local(), tenant.name(), secret).withoutAdminToken();
+        String rule = "{scope: 'queue:g/%s', limit: publish.messagesPerSecond, value: 1}";
+        String text = file.formatted(
+                "limitRules: [" + rule.formatted("q") + ", " + rule.formatted("new") + "]", ", {name: new}");
+        Eventually.holds(() -> apply(0, text, "--dry-run").contains("! "), () -> "the rule is not judged");
+        assertThat(apply(1, text, "--safe")).contains("queue:g/q", "nothing was changed");
+    }
+
+    private static void publish(Tenant tenant, String queue) throws Exception {
+        try (SluiceClient client = tenant.connect();
+                Publisher publisher = client.publisher("g")) {
+            IntStream.range(0, SENT)
+                    .mapToObj(i -> publisher.publish(
+                            queue, Message.of("x".repeat(1_000)).withKey("a.b")))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void aBacklogThatAWiderFilterStoresTwiceMustFitTheQuota(Tenant tenant) throws Exception {
+        String file = "tenant: " + tenant.name() + "\nplan: unlimited\nlimits: {storageBytes: %s}\n"
+                + "groups: [{name: g, queues: [{name: t, form: topic, subscriptions: {one: '%s', two: 'a.*'}}]}]";
+        cli = new Cli(dir, node.local(), tenant.name(), tenant.key());
+        apply(0, file.formatted("150KB", "a.*"), "");
+        publish(tenant, "t");
+        String wider = file.formatted("150KB", "a.#");
+        Eventually.holds(() -> apply(0, wider, "--dry-run").contains("! "), () -> "the copy is not judged");
+        assertThat(apply(1, wider, "--safe"))
+                .contains("would count twice", "--allow subscription:" + tenant.name() + "/g/t/one");
+        apply(0, file.formatted("1MB", "a.#"), "--safe");
     }
 
     private void check(Change change) throws Exception {
@@ -317,8 +446,11 @@ class SafeChangesIT {
             }
             return;
         }
-        assertThat(apply(1, text, "--safe --prune")).contains(change.says, change.item, "nothing was changed");
-        assertThat(apply(0, FILE, "--prune --dry-run")).contains("nothing to change");
+        try {
+            assertThat(apply(1, text, "--safe --prune")).contains(change.says, change.item, "nothing was changed");
+        } finally {
+            assertThat(apply(0, FILE, "--prune")).contains("nothing to change");
+        }
         assertThat(apply(0, text, "--prune --dry-run").lines())
                 .anyMatch(line -> line.startsWith("! ") && line.contains(change.says));
         apply(0, text, "--safe --prune --dry-run --allow '" + change.item + "'");

@@ -50,7 +50,11 @@ class SafePlanIT {
                     SluiceClient other = cluster.connect(2, "t7", key)) {
                 Files.writeString(file, "plan: gold\nlimits: {connections: 1}\n" + tenants);
                 Eventually.holds(
-                        () -> cluster.admin(0, "PUT", "/v1/plans/gold?dryRun=true", "{\"limits\":{\"connections\":1}}")
+                        () -> cluster.admin(
+                                        0,
+                                        "PUT",
+                                        "/v1/plans/gold?dryRun=true&safeSettings=true",
+                                        "{\"limits\":{\"connections\":1}}")
                                 .containsKey("inUse"),
                         () -> "the connections to other nodes do not count");
                 assertThat(cli.call("apply --safe -f " + file).err())

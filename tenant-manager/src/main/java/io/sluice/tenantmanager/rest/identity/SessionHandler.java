@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.identity;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -25,7 +26,7 @@ final class SessionHandler {
                     new JsonObject()
                             .put("role", "operator")
                             .put("safeChanges", true)
-                            .put("safeSettings", true)
+                            .put("safeSettings", state.has(FormatFeature.SAFE_SETTINGS))
                             .put("name", request.caller().name())
                             .put(
                                     "operatorRole",
@@ -41,7 +42,7 @@ final class SessionHandler {
                 new JsonObject()
                         .put("role", "tenant")
                         .put("safeChanges", true)
-                        .put("safeSettings", true)
+                        .put("safeSettings", state.has(FormatFeature.SAFE_SETTINGS))
                         .put("tenant", caller.tenant())
                         .put("key", caller.label())
                         .put(

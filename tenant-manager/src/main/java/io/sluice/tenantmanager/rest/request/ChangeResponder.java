@@ -162,6 +162,7 @@ public final class ChangeResponder {
         return new SafetyOptions(
                 safe || request.dryRun(),
                 safe,
+                request.isTrue("safeSettings"),
                 Set.copyOf(Arrays.asList(request.parameter("allow", "").split(","))),
                 assumed);
     }

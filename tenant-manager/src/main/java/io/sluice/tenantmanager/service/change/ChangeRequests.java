@@ -143,7 +143,9 @@ public final class ChangeRequests {
     private static Future<Forecast> forecast(Steps steps, Requester requester, SafetyOptions safety) {
         return steps.forecast()
                 .compose(counted -> safety.reportsUses() && counted.result() instanceof Done
-                        ? steps.removal(counted.result()).compose(removal -> removal.addTo(counted, requester))
+                        ? steps.removal(counted.result())
+                                .compose(removal -> removal.addTo(counted, requester))
+                                .map(safety::select)
                         : Future.succeededFuture(counted));
     }
 

@@ -2,7 +2,10 @@ package io.sluice.tenantmanager.service.change;
 
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.service.forecast.Forecast;
+import io.sluice.tenantmanager.service.forecast.UseFinding;
+import io.sluice.tenantmanager.service.forecast.UseFinding.Kind;
 import io.sluice.tenantmanager.service.inuse.Assumption;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -12,11 +15,30 @@ import java.util.stream.Stream;
  *
  * @param reportsUses whether the response lists the removed things that are in use
  * @param refusesHarm whether the change is refused if it drops a message, or removes something that is or may be in use
+ * @param checksSettings whether a harmful limit or option counts as harm. Otherwise it is only a warning, since callers
+ *     of earlier releases do not order their requests for that check
  * @param allowedItems the names of the items that the change may harm nevertheless
  * @param assumed the changes that a dry run treats as made
  */
-public record SafetyOptions(boolean reportsUses, boolean refusesHarm, Set<String> allowedItems, Assumption assumed) {
-    public static final SafetyOptions NONE = new SafetyOptions(false, false, Set.of(), Assumption.NONE);
+public record SafetyOptions(
+        boolean reportsUses,
+        boolean refusesHarm,
+        boolean checksSettings,
+        Set<String> allowedItems,
+        Assumption assumed) {
+    public static final SafetyOptions NONE = new SafetyOptions(false, false, false, Set.of(), Assumption.NONE);
+
+    /** Returns the forecast as this request gets it. An allowed setting needs no warning. */
+    Forecast select(Forecast forecast) {
+        if (checksSettings) {
+            return forecast;
+        }
+        List<UseFinding> uses = forecast.uses().stream()
+                .filter(each -> each.kind() != Kind.SETTING || !allowedItems.contains(each.item()))
+                .map(each -> each.kind() == Kind.SETTING ? each.withKind(Kind.WARNING) : each)
+                .toList();
+        return new Forecast(forecast.result(), forecast.consequences(), uses);
+    }
 
     Optional<Refused> refusal(Forecast forecast) {
         if (!refusesHarm) {

@@ -6,23 +6,43 @@ package io.sluice.tenantmanager.service.forecast;
  * @param item the name of the removed thing; see {@code ItemNames}
  * @param what describes the thing and the evidence, for people
  * @param known false if the use could be neither confirmed nor ruled out
- * @param isWarning whether a safe change passes nevertheless
  * @param tenant the tenant that the change of a plan would harm; empty for other changes
  */
-public record UseFinding(String item, String what, boolean known, boolean isWarning, String tenant) {
+public record UseFinding(String item, String what, boolean known, Kind kind, String tenant) {
     private static final long MINUTE_MS = 60_000;
 
+    /** Decides which safe changes the finding stops. */
+    public enum Kind {
+        /** Stops every safe change. */
+        LOSS,
+        /** A harmful limit or option. It stops only a request that asks for the check of settings. */
+        SETTING,
+        WARNING
+    }
+
     public UseFinding(String item, String what, boolean known) {
-        this(item, what, known, false, "");
+        this(item, what, known, Kind.LOSS, "");
     }
 
     public static UseFinding warning(String what) {
-        return new UseFinding("", what, false, true, "");
+        return new UseFinding("", what, false, Kind.WARNING, "");
+    }
+
+    public boolean isWarning() {
+        return kind == Kind.WARNING;
+    }
+
+    public UseFinding withKind(Kind other) {
+        return new UseFinding(item, what, known, other, tenant);
+    }
+
+    public UseFinding withItem(String other) {
+        return new UseFinding(other, what, known, kind, tenant);
     }
 
     /** Returns a copy that names the tenant. */
     public UseFinding of(String harmed) {
-        return new UseFinding(item, what, known, isWarning, harmed);
+        return new UseFinding(item, what, known, kind, harmed);
     }
 
     public static UseFinding found(String item, String subject, String evidence) {

@@ -97,6 +97,8 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
         DELAY("delay"),
         CONSUMERS("consumers"),
         MARKERS("markers"),
+        /** See {@link NarrowedSubscriptions}. */
+        MATCH("match"),
         USAGE("usage");
 
         final String label;

@@ -4,6 +4,7 @@ import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.Partitions;
+import io.sluice.tenantmanager.service.inspect.MatchChange;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.TreeMap;
@@ -39,6 +40,15 @@ final class ItemNames {
 
     static String queue(String tenant, String group, String queue) {
         return of("queue", tenant, Partitions.home(group), MappedNames.queue(queue));
+    }
+
+    static String subscription(String tenant, MatchChange change) {
+        return of(
+                "subscription",
+                tenant,
+                change.homeGroup().name(),
+                change.after().name(),
+                change.name());
     }
 
     /** A hash tells bindings apart that differ only in their arguments. */

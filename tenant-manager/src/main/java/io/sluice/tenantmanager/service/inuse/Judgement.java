@@ -54,7 +54,8 @@ record Judgement(Level level, String reason) {
         return switch (level) {
             case HARMLESS -> List.of();
             case WARNING -> List.of(UseFinding.warning(what));
-            case UNKNOWN, HARMFUL -> List.of(new UseFinding(item, what, level == Level.HARMFUL));
+            case UNKNOWN, HARMFUL ->
+                List.of(new UseFinding(item, what, level == Level.HARMFUL, UseFinding.Kind.SETTING, ""));
         };
     }
 }

@@ -42,6 +42,11 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
         return List.copyOf(found.values());
     }
 
+    /** Returns a tenant's effective limit. */
+    static Amount effective(LimitSettings plan, LimitSettings own, LimitName limit) {
+        return amounts(plan, own, false).getOrDefault(new Slot(LimitScopes.TENANT, limit), Amount.UNLIMITED);
+    }
+
     /** A permanent rule sorts before the temporary rule that hides it. */
     private static Map<Slot, Amount> amounts(LimitSettings plan, LimitSettings own, boolean permanent) {
         Map<Slot, Amount> amounts = new LinkedHashMap<>();
@@ -91,8 +96,11 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
                                 peak.delivered() > 0,
                                 "a greater prefetch is rejected, and prefetches are not checked"));
             case MESSAGE_BYTES ->
-                Judgement.of(after.value(), used, "the tenant's messages had an average of up to " + used + " bytes")
-                        .or(warnIf(used > 0, "the size of the tenant's largest message is not recorded"));
+                Judgement.of(
+                                after.value(),
+                                peak.averageBytes(),
+                                "the tenant's messages had an average of " + peak.averageBytes() + " bytes")
+                        .or(warnIf(peak.published() > 0, "the size of the tenant's largest message is not recorded"));
         };
     }
 

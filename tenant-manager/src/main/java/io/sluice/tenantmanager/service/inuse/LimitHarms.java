@@ -1,14 +1,18 @@
 package io.sluice.tenantmanager.service.inuse;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.MatchSurvey;
 import io.sluice.queuegroups.api.QueuePast;
+import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.UsePage;
 import io.sluice.tenantmanager.admission.Usage;
 import io.sluice.tenantmanager.api.LimitScopes;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.identity.Key;
+import io.sluice.tenantmanager.control.limits.Amount;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
@@ -20,6 +24,7 @@ import io.sluice.tenantmanager.samples.Peak;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.forecast.UseFinding;
+import io.sluice.tenantmanager.service.inspect.MatchChange;
 import io.sluice.tenantmanager.service.inspect.PartitionCalls;
 import io.sluice.tenantmanager.service.inspect.Surveys;
 import io.sluice.tenantmanager.service.inuse.HarmRule.Scope;
@@ -30,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +63,50 @@ record LimitHarms(
                             HarmTable.of(Scope.TENANT, "weight"));
             searches.add(new Searches.Search(() -> Future.succeededFuture(found), () -> found));
         }
+        Amount quota = LimitChange.effective(plan, after.limits(), LimitName.STORAGE_BYTES);
+        List<MatchChange> matches = quota.unlimited() || !control.state().has(FormatFeature.CHANGED_MATCHES)
+                ? List.of()
+                : MatchChange.between(before, after);
+        if (!matches.isEmpty()) {
+            searches.add(new Searches.Search(
+                    () -> ofCopies(before, matches, quota.value()),
+                    () -> copyFindings(before, matches, Judgement.unknown(Searches.NO_RESPONSE))));
+        }
         return Searches.all(searches);
+    }
+
+    /** A changed subscription of a topic stores the backlog that it shares with others a second time. */
+    private Future<List<UseFinding>> ofCopies(TenantRecord tenant, List<MatchChange> matches, long quotaBytes) {
+        List<MatchChange> copying = new ArrayList<>();
+        Future<Long> total = Future.succeededFuture(0L);
+        for (MatchChange match : matches) {
+            total = total.compose(earlier -> match.survey(uses.shards()).map(found -> {
+                long bytes = found.stream().mapToLong(MatchSurvey::copiedBytes).sum();
+                if (bytes > 0) {
+                    copying.add(match);
+                }
+                return earlier + bytes;
+            }));
+        }
+        return total.map(bytes -> {
+            long stored = current(tenant, LimitName.STORAGE_BYTES);
+            String evidence = "the tenant stores " + stored + " bytes, up to " + bytes
+                    + " of them would count twice, and its quota storageBytes is " + quotaBytes;
+            return copyFindings(tenant, copying, Judgement.of(quotaBytes, stored + bytes, evidence));
+        });
+    }
+
+    private static List<UseFinding> copyFindings(TenantRecord tenant, List<MatchChange> matches, Judgement judgement) {
+        HarmRule rule = HarmTable.of(Scope.LIMIT, LimitName.STORAGE_BYTES.label());
+        return matches.stream()
+                .flatMap(match -> judgement
+                        .findings(
+                                ItemNames.subscription(tenant.name(), match),
+                                "the new filter or selector of subscription '" + match.name() + "' of "
+                                        + QueuePart.addressOf(match.parts()),
+                                rule)
+                        .stream())
+                .toList();
     }
 
     Future<List<UseFinding>> ofPlan(ControlCommand.PutPlan put) {
@@ -193,29 +242,52 @@ record LimitHarms(
             return ofKeyRule(tenant, change, peak, isShort);
         }
         QueueAddress address = change.scope().startsWith(LimitScopes.QUEUE) ? QueueAddress.of(name) : null;
-        List<QueuePart> parts = address != null
+        List<QueuePart> defined = address != null
                 ? tenant.parts(address.group(), address.queue())
                 : tenant.withSiblings(name).stream()
                         .flatMap(group -> group.queues().values().stream().map(queue -> new QueuePart(group, queue)))
                         .toList();
         List<QueuePart> ready =
-                parts.stream().filter(part -> part.queue().ready()).toList();
-        if (ready.isEmpty()) {
+                defined.stream().filter(part -> part.queue().ready()).toList();
+        if (address != null && ready.isEmpty()) {
             return Future.succeededFuture(Judgement.HARMLESS);
         }
         ShardUseSearch.Look look = address != null
                 ? uses.ofQueue(tenant, ready, "")
                 : uses.ofGroups(tenant, tenant.withSiblings(name), "group " + name, "");
-        return look.get().compose(found -> {
-            Judgement unknown = isShort ? unrecorded(found, peak) : Judgement.HARMLESS;
-            if (found.isEmpty()) {
-                return Future.succeededFuture(Judgement.HARMLESS);
-            } else if (ready.size() > MAX_PARTITIONS || !control.state().has(FormatFeature.QUEUE_INSIGHTS)) {
-                return Future.succeededFuture(change.judge(peak, 0).or(unknown));
-            }
-            return QueueLoad.read(uses.shards(), ready)
-                    .map(load -> ofQueues(change, peak, load).or(unknown));
-        });
+        GroupRecord home = address != null ? null : tenant.groups().get(name);
+        return look.get()
+                .compose(found -> found.isEmpty()
+                        ? Future.succeededFuture(Judgement.HARMLESS)
+                        : temporaryQueues(home)
+                                .compose(temporary -> ofParts(change, peak, ready, temporary))
+                                .map(rate -> isShort ? rate.or(unrecorded(found, peak)) : rate));
+    }
+
+    private Future<List<QueuePart>> temporaryQueues(@Nullable GroupRecord group) {
+        return group == null || !group.ready()
+                ? Future.succeededFuture(List.of())
+                : new Surveys(control.state(), uses.shards())
+                        .all(group)
+                        .map(survey -> ShardUseSearch.temporaryQueues(group, survey));
+    }
+
+    /** A stream does not count the messages that clients fetch by offset, so only the tenant's peak has them. */
+    private Future<Judgement> ofParts(
+            LimitChange change, Peak peak, List<QueuePart> defined, List<QueuePart> temporary) {
+        List<QueuePart> parts =
+                Stream.concat(defined.stream(), temporary.stream()).toList();
+        if (parts.size() > MAX_PARTITIONS
+                || !control.state().has(FormatFeature.QUEUE_INSIGHTS)
+                || !change.countsPublishes()
+                        && parts.stream().anyMatch(part -> part.queue().form() == GroupForm.STREAM)) {
+            return Future.succeededFuture(change.judge(peak, 0));
+        }
+        Judgement ended = temporary.isEmpty()
+                ? Judgement.HARMLESS
+                : Judgement.warning("the rates of temporary queues that have been deleted are not recorded");
+        return QueueLoad.read(uses.shards(), parts)
+                .map(load -> ofQueues(change, peak, load).or(ended));
     }
 
     /** Queues count their messages by the minute. Shorter peaks are estimated as their share of the tenant's. */
@@ -224,7 +296,10 @@ record LimitHarms(
         long size = change.countsBytes() ? load.averageBytes(peak.averageBytes()) : 1;
         long rate = Math.round(load.peakRate(count) * size);
         double ofTenant = change.countsPublishes() ? peak.published() : peak.delivered();
-        double share = Math.min(1, load.total(count) / Math.max(1, ofTenant));
+        ToLongFunction<QueueStats> ever = change.countsPublishes() ? QueueStats::accepted : QueueStats::left;
+        // The record of a new or moved queue lacks its first messages.
+        long unrecorded = load.sum(each -> each.unrecorded() == 0 ? 0 : ever.applyAsLong(each.stats()));
+        double share = Math.min(1, Math.max(load.total(count), unrecorded) / Math.max(1, ofTenant));
         return Judgement.of(change.after().value(), rate, "its rate reached " + rate + "/s within the last hour")
                 .or(change.judgeRate(peak, share, "its estimated"));
     }

@@ -32,12 +32,7 @@ record NarrowedSubscriptions(ShardUseSearch search) {
     }
 
     private Future<List<UseFinding>> usesOf(TenantRecord tenant, MatchChange change) {
-        String item = ItemNames.of(
-                "subscription",
-                tenant.name(),
-                change.homeGroup().name(),
-                change.after().name(),
-                change.name());
+        String item = ItemNames.subscription(tenant.name(), change);
         Look uses = search.ofSubscriptions(tenant, change.parts(), change.name(), false, item);
         return change.survey(search.shards())
                 .map(found -> found.stream().allMatch(change::widens))

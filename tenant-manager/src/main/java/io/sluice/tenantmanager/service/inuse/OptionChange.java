@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.service.inuse;
 import static io.sluice.tenantmanager.service.forecast.Consequence.plural;
 
 import io.sluice.protocol.ConsumerMode;
+import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.QueuePast;
@@ -62,15 +63,37 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             return false;
         }
         return switch (rule.check()) {
-            case NONE, FIXED, COUNTED, EFFECT, MARKERS, USAGE -> false;
+            case NONE, FIXED, COUNTED, EFFECT, MARKERS, MATCH, USAGE -> false;
             case AGE -> QueueSurvey.shortensLife(before, after);
-            case LENGTH -> after.get(QueueOption.MAX_MESSAGES) > 0 || after.get(QueueOption.MAX_BYTES) > 0;
+            case LENGTH -> tightensLength();
             case ROUTE -> losesDeadLetterRoute();
             case IN_USE ->
                 rule.harm() != HarmRule.Harm.DUPLICATES
                         || !before.get(QueueOption.DEDUPE_HEADER).isEmpty();
             case WARNING, ACK_TIME, RETRIES, DELAY, CONSUMERS -> true;
         };
+    }
+
+    /** A rule of the length limits matters only where a limit exists, and not if it makes room or keeps more. */
+    private boolean tightensLength() {
+        boolean limitsBytes = after.get(QueueOption.MAX_BYTES) > 0;
+        OverflowPolicy overflow = after.get(QueueOption.OVERFLOW);
+        if (!limitsBytes && after.get(QueueOption.MAX_MESSAGES) == 0) {
+            return false;
+        } else if (option == QueueOption.BOUNDS) {
+            return after.get(QueueOption.BOUNDS).equals("all");
+        } else if (option == QueueOption.MAX_BYTES_OF) {
+            return limitsBytes
+                    && after.get(QueueOption.BOUNDS).equals("ready")
+                    && after.get(QueueOption.MAX_BYTES_OF).equals("messages");
+        } else if (option == QueueOption.REFUSAL) {
+            return overflow == OverflowPolicy.REJECT
+                    && (after.get(QueueOption.REFUSAL).equals("message")
+                            || before.get(QueueOption.REFUSAL).equals("dead-letter"));
+        }
+        return option != QueueOption.OVERFLOW
+                || before.get(QueueOption.OVERFLOW) != OverflowPolicy.DROP_OLDEST
+                || overflow == OverflowPolicy.REJECT;
     }
 
     /** Another dead-letter queue is no loss, since it must exist. */
@@ -119,6 +142,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         };
     }
 
+    /** The age of a message counts from the end of its delay, as the TTL does. */
     private Judgement age(Use use) {
         long lifeMs = QueueSurvey.lifeMs(after);
         long waitedMs = use.load.peak(QueuePast.Point::oldestAgeMs);
@@ -135,7 +159,8 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     private Judgement length(Use use) {
-        long maxMessages = option == QueueOption.MAX_BYTES ? 0 : after.get(QueueOption.MAX_MESSAGES);
+        boolean onlyBytes = option == QueueOption.MAX_BYTES || option == QueueOption.MAX_BYTES_OF;
+        long maxMessages = onlyBytes ? 0 : after.get(QueueOption.MAX_MESSAGES);
         long maxBytes = option == QueueOption.MAX_MESSAGES ? 0 : after.get(QueueOption.MAX_BYTES);
         Judgement found = maxMessages == 0 ? Judgement.HARMLESS : room(maxMessages, use.load, "");
         if (maxBytes > 0) {
@@ -143,7 +168,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             long each = size == 0 ? USUAL_BYTES : size;
             String fit = "about " + plural(maxBytes / each, "message") + " of " + each + " bytes fit, and ";
             found = found.or(
-                    maxBytes < each
+                    maxBytes < each && option == QueueOption.MAX_BYTES
                             ? Judgement.harmful(fit + "the queue is in use")
                             : room(maxBytes / each, use.load, fit));
         }
@@ -152,14 +177,18 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 : found;
     }
 
-    private static Judgement room(long fitting, QueueLoad load, String prefix) {
+    /** A limit that stays has already met the queue's bursts, so only the backlog counts for its rules. */
+    private Judgement room(long fitting, QueueLoad load, String prefix) {
         long backlog = load.peak(point -> point.waiting() + point.unacked());
-        long burst = load.max(QueueLoad.Partition::burst);
-        long unrecorded = load.max(QueueLoad.Partition::unrecorded);
         // A queue that has just as many messages as fit is full.
         Judgement found = Judgement.of(
-                        fitting - 1, backlog, prefix + "its backlog reached " + plural(backlog, "message"))
-                .or(Judgement.of(fitting, burst, prefix + plural(burst, "message") + " arrived in a short time"));
+                Math.max(0, fitting - 1), backlog, prefix + "its backlog reached " + plural(backlog, "message"));
+        if (option != QueueOption.MAX_MESSAGES && option != QueueOption.MAX_BYTES) {
+            return found;
+        }
+        long burst = load.max(QueueLoad.Partition::burst);
+        long unrecorded = load.max(QueueLoad.Partition::unrecorded);
+        found = found.or(Judgement.of(fitting, burst, prefix + plural(burst, "message") + " arrived in a short time"));
         return fitting < unrecorded
                 ? found.or(Judgement.unknown(prefix + "the queue has had " + plural(unrecorded, "message")
                         + ", but its backlog is recorded for less than " + QueueLoad.MIN_RECORD_MS / MINUTE_MS
@@ -167,7 +196,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 : found;
     }
 
-    /** Where no message waits, the oldest one is unacked. */
+    /** Where no message waits, the oldest one is unacked. Otherwise its age does not show when it was delivered. */
     private Judgement ackTime(QueueLoad load) {
         long timeoutMs = after.get(QueueOption.ACK_TIMEOUT_MS);
         long unackedMs = load.peak(point -> point.waiting() == 0 ? point.oldestAgeMs() : 0);
@@ -180,9 +209,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     private Judgement delay(Judgement inUse) {
-        long delayMs = after.get(QueueOption.DELAY_MS);
-        long ttlMs = after.get(QueueOption.TTL_MS);
-        return delayMs - before.get(QueueOption.DELAY_MS) >= MINUTE_MS || ttlMs > 0 && delayMs >= ttlMs
+        return after.get(QueueOption.DELAY_MS) - before.get(QueueOption.DELAY_MS) >= MINUTE_MS
                 ? inUse
                 : Judgement.warning(inUse.reason());
     }

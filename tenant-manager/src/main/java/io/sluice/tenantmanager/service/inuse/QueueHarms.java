@@ -4,6 +4,8 @@ import static io.sluice.tenantmanager.service.forecast.Consequence.plural;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.KafkaNames;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RabbitArguments;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -41,10 +43,41 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
      *
      * @param parts its partitions as they are now
      * @param others changes of what is no option
+     * @param first its dead-letter exchange if it had none before, or null
      */
-    record Changed(List<QueuePart> parts, List<OptionChange> options, List<Other> others) {
+    record Changed(
+            List<QueuePart> parts,
+            List<OptionChange> options,
+            List<Other> others,
+            @Nullable FirstExchange first) {
+        /** Compares effective options. */
+        static Changed of(
+                List<QueuePart> parts,
+                QueueOptions before,
+                QueueOptions after,
+                List<Other> others,
+                GroupRoutes routes) {
+            String exchange = after.get(QueueOption.DEAD_LETTER_EXCHANGE);
+            boolean isFirst = before.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty() && !exchange.isEmpty();
+            return new Changed(
+                    parts,
+                    OptionChange.between(before, after),
+                    others,
+                    isFirst ? new FirstExchange(exchange, routes) : null);
+        }
+
+        Changed withoutRoutes() {
+            return new Changed(
+                    parts,
+                    options.stream()
+                            .filter(each -> each.rule().check() != HarmRule.Check.ROUTE)
+                            .toList(),
+                    others,
+                    first);
+        }
+
         boolean isEmpty() {
-            return options.isEmpty() && others.isEmpty();
+            return options.isEmpty() && others.isEmpty() && first == null;
         }
 
         boolean losesRoute() {
@@ -59,6 +92,9 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         }
     }
 
+    /** A queue's first dead-letter exchange. If it leads to no queue, the messages that stay now will be dropped. */
+    record FirstExchange(String name, GroupRoutes routes) {}
+
     /** @param refuses whether the change is harmful for a queue in use; otherwise it gets a warning */
     record Other(HarmRule rule, String change, boolean refuses) {
         Judgement judge(String evidence) {
@@ -66,33 +102,88 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         }
     }
 
-    /** Judges the queues that both definitions have. */
+    /** Judges the queues that both definitions have, and the temporary queues that new queues take over. */
     Future<List<UseFinding>> ofDefinition(TenantRecord before, TenantRecord after, Assumption assumed) {
         Future<List<Changed>> all = Future.succeededFuture(new ArrayList<>());
         for (GroupRecord group : before.homeGroups().values()) {
-            List<QueueRecord> edited = after.groups().getOrDefault(group.name(), group).queues().values().stream()
-                    .filter(next -> isEdited(group.queues().get(next.name()), next))
-                    .toList();
-            if (!edited.isEmpty()) {
-                Future<Function<QueueRecord, QueueOptions>> effective = effective(group, assumed);
-                all = all.compose(found -> effective.compose(options -> control.runOnWorker(() -> {
-                    edited.forEach(next -> found.add(changed(before.parts(group.name(), next.name()), next, options)));
-                    return Future.succeededFuture(found);
-                })));
+            GroupRecord next = after.groups().getOrDefault(group.name(), group);
+            if (!next.queues().equals(group.queues())) {
+                Future<List<Changed>> inGroup = changedIn(before, group, next, assumed);
+                all = all.compose(found -> inGroup.map(found::addAll).map(found));
             }
         }
         return all.compose(changed -> {
             List<Searches.Search> searches = new ArrayList<>(searches(before, changed));
             for (Changed each : changed) {
                 if (each.losesRoute()) {
-                    String item = each.item(before);
-                    searches.add(new Searches.Search(
-                            uses.ofDeadLetterRoute(before, each.parts, item),
-                            () -> List.of(UseFinding.unknown(item, subject(each), Searches.NO_RESPONSE))));
+                    searches.add(ofLostRoute(before, after, each));
                 }
             }
             return Searches.all(searches);
         });
+    }
+
+    /** The loss of the queue's own route stops every safe change. Overriding a policy's route counts as a setting. */
+    private Searches.Search ofLostRoute(TenantRecord before, TenantRecord after, Changed queue) {
+        QueuePart part = queue.parts.get(0);
+        QueueOptions next = after.parts(part.group().name(), part.queue().name())
+                .get(0)
+                .queue()
+                .options();
+        boolean losesOwn = OptionChange.between(part.queue().options(), next).stream()
+                .anyMatch(each -> each.rule().check() == HarmRule.Check.ROUTE);
+        UseFinding.Kind kind = losesOwn ? UseFinding.Kind.LOSS : UseFinding.Kind.SETTING;
+        String item = queue.item(before);
+        return new Searches.Search(
+                () -> uses.ofDeadLetterRoute(before, queue.parts, item)
+                        .get()
+                        .map(found ->
+                                found.stream().map(each -> each.withKind(kind)).toList()),
+                () -> List.of(UseFinding.unknown(item, subject(queue), Searches.NO_RESPONSE)
+                        .withKind(kind)));
+    }
+
+    private Future<List<Changed>> changedIn(
+            TenantRecord tenant, GroupRecord group, GroupRecord next, Assumption assumed) {
+        List<QueueRecord> edited = next.queues().values().stream()
+                .filter(queue -> isEdited(group.queues().get(queue.name()), queue))
+                .toList();
+        GroupRoutes routes = new GroupRoutes(uses, group, assumed.in(group).routing());
+        return namesakes(group, next)
+                .compose(temporary -> edited.isEmpty() && temporary.isEmpty()
+                        ? Future.succeededFuture(List.<Changed>of())
+                        : effective(group, assumed)
+                                .compose(options -> control.runOnWorker(() -> {
+                                    List<Changed> found = new ArrayList<>();
+                                    edited.forEach(queue -> found.add(
+                                            changed(tenant.parts(group.name(), queue.name()), queue, options, routes)));
+                                    for (QueuePart part : temporary) {
+                                        QueueRecord queue =
+                                                next.queues().get(part.queue().name());
+                                        // The consequences of the takeover name a lost dead-letter route.
+                                        if (queue != null
+                                                && QueueSurvey.canTakeOver(
+                                                        part.queue().options(), queue.options())) {
+                                            found.add(changed(List.of(part), queue, options, routes)
+                                                    .withoutRoutes());
+                                        }
+                                    }
+                                    return Future.succeededFuture(found);
+                                })));
+    }
+
+    /** Returns the temporary queues that have the names of new queues. The count of messages reports a silent shard. */
+    private Future<List<QueuePart>> namesakes(GroupRecord group, GroupRecord next) {
+        List<QueueSurvey.Proposed> added = next.queues().keySet().stream()
+                .filter(name -> !group.queues().containsKey(name))
+                .map(name -> QueueSurvey.Proposed.unchanged(LocalQueueIds.of(group.id(), name)))
+                .toList();
+        return added.isEmpty() || !group.ready() || !control.state().has(FormatFeature.LOSSLESS_REDEFINITION)
+                ? Future.succeededFuture(List.of())
+                : new Surveys(control.state(), uses.shards())
+                        .some(group, added)
+                        .map(survey -> ShardUseSearch.temporaryQueues(group, survey))
+                        .otherwise(List.<QueuePart>of());
     }
 
     private static boolean isEdited(@Nullable QueueRecord queue, QueueRecord next) {
@@ -114,7 +205,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
     }
 
     private static Changed changed(
-            List<QueuePart> parts, QueueRecord next, Function<QueueRecord, QueueOptions> options) {
+            List<QueuePart> parts, QueueRecord next, Function<QueueRecord, QueueOptions> options, GroupRoutes routes) {
         QueueRecord queue = parts.get(0).queue();
         List<Other> labels = new ArrayList<>();
         queue.labels().forEach((name, value) -> {
@@ -127,24 +218,45 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                         now == null && MARKERS.contains(name) || name.equals(RabbitArguments.LABEL)));
             }
         });
-        return new Changed(parts, OptionChange.between(options.apply(queue), options.apply(next)), labels);
+        return Changed.of(parts, options.apply(queue), options.apply(next), labels, routes);
     }
 
-    /** Returns the searches for all changes but those of dead-letter routes, whose item depends on the request. */
+    /** Returns the searches for all changes but lost dead-letter routes, whose item depends on the request. */
     List<Searches.Search> searches(TenantRecord tenant, List<Changed> changed) {
         List<Searches.Search> searches = new ArrayList<>();
         for (Changed all : changed) {
-            List<OptionChange> options = all.options.stream()
-                    .filter(each -> each.rule().check() != HarmRule.Check.ROUTE)
-                    .toList();
-            Changed queue = new Changed(all.parts, options, all.others);
-            if (!queue.isEmpty()) {
+            Changed queue = all.withoutRoutes();
+            if (queue.first != null) {
+                searches.add(ofFirstExchange(tenant, queue, queue.first));
+            }
+            if (!queue.options.isEmpty() || !queue.others.isEmpty()) {
                 searches.add(new Searches.Search(
                         () -> use(tenant, queue).map(use -> judge(tenant, queue, use)),
                         () -> findings(tenant, queue, OptionChange::unjudged, Searches.NO_RESPONSE)));
             }
         }
         return searches;
+    }
+
+    private Searches.Search ofFirstExchange(TenantRecord tenant, Changed queue, FirstExchange first) {
+        String item = queue.item(tenant);
+        String option = QueueOption.DEAD_LETTER_EXCHANGE.label();
+        Function<Judgement, List<UseFinding>> findings = judgement -> judgement.findings(
+                item,
+                subject(queue) + ": " + option + " from none to " + first.name,
+                HarmTable.of(Scope.QUEUE, option));
+        String loss = "that exchange does not exist or leads to no queue, so dead letters would be dropped, and ";
+        return new Searches.Search(
+                () -> first.routes
+                        .leadsToQueue(first.name)
+                        .compose(leads -> leads
+                                ? Future.succeededFuture(List.<UseFinding>of())
+                                : uses.ofQueue(tenant, queue.parts, item).get())
+                        .map(found -> found.isEmpty()
+                                ? found
+                                : findings.apply(
+                                        Judgement.harmful(loss + found.get(0).what()))),
+                () -> findings.apply(Judgement.unknown(Searches.NO_RESPONSE)));
     }
 
     private Future<OptionChange.Use> use(TenantRecord tenant, Changed queue) {
@@ -187,12 +299,16 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         return "queue " + QueuePart.addressOf(queue.parts);
     }
 
-    /** Judges the move of a group from disk into memory. */
+    /** Judges the move of a group from disk into memory. Every safe change is refused for this loss. */
     Future<List<UseFinding>> ofMoveToMemory(TenantRecord tenant, GroupRecord group) {
         String item = ItemNames.group(tenant.name(), group.name());
         String subject = "group " + group.name();
-        Function<Judgement, List<UseFinding>> findings = judgement -> judgement.findings(
-                item, subject + ": storage from disk to memory", HarmTable.of(Scope.GROUP, "storage"));
+        Function<Judgement, List<UseFinding>> findings =
+                judgement -> judgement
+                        .findings(item, subject + ": storage from disk to memory", HarmTable.of(Scope.GROUP, "storage"))
+                        .stream()
+                        .map(found -> found.withKind(UseFinding.Kind.LOSS))
+                        .toList();
         String loss = "each restart or change of leader drops all its messages, and ";
         return new Surveys(control.state(), uses.shards())
                 .all(group)

@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.service.inuse;
 
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
@@ -12,6 +14,7 @@ import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
@@ -58,16 +61,25 @@ record QueueLoad(List<Partition> partitions) {
         }
     }
 
-    /** Fails if a shard does not respond. It needs format version 5. */
+    /** Omits a temporary queue that no longer exists. Fails if a shard does not respond. It needs format version 5. */
     static Future<QueueLoad> read(DataShards shards, List<QueuePart> parts) {
-        return PartitionCalls.each(parts, part -> {
-                    GroupRecord group = part.group();
-                    var query = new QueuePast.Query(group.id(), part.queue().id());
-                    return shards.stats(group.shard(), group.id(), part.queue().id())
-                            .compose(report -> shards.ask(group.shard(), ShardQuestion.QUEUE_PAST, query)
-                                    .map(past -> new Partition(report, past.points())));
-                })
-                .map(QueueLoad::new);
+        return PartitionCalls.each(
+                        parts, part -> read(shards, part.group(), part.queue().id()))
+                .map(all -> new QueueLoad(all.stream().flatMap(Optional::stream).toList()));
+    }
+
+    private static Future<Optional<Partition>> read(DataShards shards, GroupRecord group, long queueId) {
+        return shards.stats(group.shard(), List.of(new QueueId(group.id(), queueId)))
+                .compose(found -> {
+                    QueueReports.Report report = found.get(queueId);
+                    if (report == null) {
+                        return LocalQueueIds.isLocal(queueId)
+                                ? Future.succeededFuture(Optional.<Partition>empty())
+                                : Future.failedFuture("the shard does not have queue " + queueId);
+                    }
+                    return shards.ask(group.shard(), ShardQuestion.QUEUE_PAST, new QueuePast.Query(group.id(), queueId))
+                            .map(past -> Optional.of(new Partition(report, past.points())));
+                });
     }
 
     long max(ToLongFunction<Partition> value) {

@@ -4,13 +4,10 @@ import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
-import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.PolicyKey;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
-import io.sluice.queuegroups.api.RoutingPage;
-import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -23,15 +20,10 @@ import io.sluice.tenantmanager.service.inspect.HomePolicies;
 import io.sluice.tenantmanager.service.inspect.Surveys;
 import io.sluice.tenantmanager.service.inuse.HarmRule.Scope;
 import io.vertx.core.Future;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,15 +34,11 @@ import org.jspecify.annotations.Nullable;
  * Safe for any thread.
  */
 public final class RoutingHarms {
-    private static final int PAGE_SIZE = 500;
-
-    /** Further bindings are not read, and so cannot replace a removed one. */
-    private static final int MAX_ITEMS = 20_000;
-
     private final ControlService control;
     private final ShardUseSearch uses;
     private final QueueHarms queues;
     private final Subject subject;
+    private final GroupRoutes routing;
 
     /** The change that is judged. It is valid. */
     public record Subject(TenantRecord tenant, GroupRecord group, RoutingChange change, Assumption assumed) {}
@@ -63,6 +51,10 @@ public final class RoutingHarms {
         this.uses = queues.uses();
         this.queues = queues;
         this.subject = subject;
+        List<RoutingChange> changes =
+                new ArrayList<>(subject.assumed.in(subject.group).routing());
+        changes.add(subject.change);
+        this.routing = new GroupRoutes(uses, subject.group, changes);
     }
 
     public Removal removal() {
@@ -136,8 +128,31 @@ public final class RoutingHarms {
         outcome.queues.stream()
                 .filter(QueueHarms.Changed::losesRoute)
                 .forEach(each -> routes.add(uses.ofPolicyRoute(subject.tenant, policyName(), each.parts())));
-        return Searches.join(List.of(
-                ShardUseSearch.firstOf(routes).get(), Searches.all(queues.searches(subject.tenant, outcome.queues))));
+        List<Searches.Search> searches = outcome.queues.stream()
+                .flatMap(queue -> queues.searches(subject.tenant, List.of(queue)).stream()
+                        .map(search -> underPolicy(search, queue.parts().get(0).queue())))
+                .toList();
+        return Searches.join(List.of(ShardUseSearch.firstOf(routes).get(), Searches.all(searches)))
+                .map(found -> found.stream().distinct().toList());
+    }
+
+    /** Uses the policy's item where the next run may name other queues: for temporary ones, and after a timeout. */
+    private Searches.Search underPolicy(Searches.Search search, QueueRecord queue) {
+        String item = ItemNames.of("policy", subject.tenant.name(), subject.group.name(), policyName());
+        String what = "policy " + subject.group.name() + "/" + policyName() + " may harm queues that were not checked: "
+                + Searches.NO_RESPONSE;
+        UseFinding unchecked = new UseFinding(item, what, false, UseFinding.Kind.SETTING, "");
+        return new Searches.Search(
+                LocalQueueIds.isLocal(queue.id())
+                        ? () -> search.look()
+                                .get()
+                                .map(found -> found.stream()
+                                        .map(each -> each.withItem(item))
+                                        .toList())
+                        : search.look(),
+                () -> search.otherwise().get().stream()
+                        .map(each -> each.isWarning() ? each : unchecked)
+                        .toList());
     }
 
     private Future<PolicyOutcome> policyOutcome() {
@@ -161,11 +176,8 @@ public final class RoutingHarms {
                                 group.queues().values().stream()
                                         .filter(QueueRecord::ready)
                                         .map(queue -> subject.tenant.parts(group.name(), queue.name())),
-                                survey.queues().stream()
-                                        .filter(row -> LocalQueueIds.isLocal(row.queueId()))
-                                        .map(row -> new QueueRecord(
-                                                row.queueId(), row.name(), row.ownOptions(), new TreeMap<>(), 0, true))
-                                        .map(queue -> List.of(new QueuePart(group, queue))))
+                                ShardUseSearch.temporaryQueues(group, survey).stream()
+                                        .map(List::of))
                         .toList());
     }
 
@@ -176,10 +188,12 @@ public final class RoutingHarms {
             QueueOptions own = subject.assumed.in(subject.group).queues().getOrDefault(queue.name(), queue.options());
             PolicySpec old = before.choose(queue, own);
             PolicySpec next = after.choose(queue, own);
-            changed.add(new QueueHarms.Changed(
+            changed.add(QueueHarms.Changed.of(
                     parts,
-                    OptionChange.between(old == null ? own : old.over(own), next == null ? own : next.over(own)),
-                    LocalQueueIds.isLocal(queue.id()) ? expiry(old, next) : List.of()));
+                    old == null ? own : old.over(own),
+                    next == null ? own : next.over(own),
+                    LocalQueueIds.isLocal(queue.id()) ? expiry(old, next) : List.of(),
+                    routing));
         }
         changed.removeIf(QueueHarms.Changed::isEmpty);
         return changed;
@@ -198,65 +212,17 @@ public final class RoutingHarms {
         if (before.all().stream().allMatch(policy -> policy.alternate().isEmpty())) {
             return Future.succeededFuture(false);
         }
-        return list(false, 0, new ArrayList<>())
-                .compose(declared -> control.runOnWorker(() -> Future.succeededFuture(declared.size() >= MAX_ITEMS
-                        || Stream.concat(ExchangeSpec.BUILT_IN.stream(), exchanges(declared).stream())
-                                .filter(exchange -> exchange.alternate().isEmpty())
-                                .map(ExchangeSpec::name)
-                                .anyMatch(name -> HarmRule.Direction.REPLACED.covers(
-                                        before.alternateOf(name), after.alternateOf(name))))));
+        return routing.presentExchanges()
+                .compose(declared ->
+                        control.runOnWorker(() -> Future.succeededFuture(declared.size() >= GroupRoutes.MAX_ITEMS
+                                || Stream.concat(ExchangeSpec.BUILT_IN.stream(), declared.stream())
+                                        .filter(exchange -> exchange.alternate().isEmpty())
+                                        .map(ExchangeSpec::name)
+                                        .anyMatch(name -> HarmRule.Direction.REPLACED.covers(
+                                                before.alternateOf(name), after.alternateOf(name))))));
     }
 
     private Future<Boolean> isCovered(BindingSpec removed) {
-        return list(false, 0, new ArrayList<>())
-                .compose(exchanges -> list(true, 0, new ArrayList<>()).map(bindings -> {
-                    List<RoutingChange> all = new ArrayList<>(exchanges);
-                    all.addAll(bindings);
-                    all.addAll(subject.assumed.in(subject.group).routing());
-                    all.add(subject.change);
-                    return all;
-                }))
-                .compose(all -> control.runOnWorker(() -> Future.succeededFuture(
-                        new BindingCover(exchanges(all), bindings(all)).covers(stored(removed)))))
-                .otherwise(false);
-    }
-
-    private static List<ExchangeSpec> exchanges(List<RoutingChange> changes) {
-        return changes.stream()
-                .flatMap(each -> each instanceof RoutingChange.DeclareExchange declare
-                        ? Stream.of(declare.exchange())
-                        : Stream.<ExchangeSpec>empty())
-                .toList();
-    }
-
-    /** Returns the bindings that these changes leave. The map is sorted, since tenants could make hashes collide. */
-    private static Collection<BindingSpec> bindings(List<RoutingChange> changes) {
-        Map<ByteBuffer, BindingSpec> remaining = new TreeMap<>();
-        Function<BindingSpec, ByteBuffer> key =
-                binding -> ByteBuffer.wrap(new RoutingChange.Bind(stored(binding)).toBytes());
-        for (RoutingChange change : changes) {
-            if (change instanceof RoutingChange.Bind bind) {
-                remaining.put(key.apply(bind.binding()), stored(bind.binding()));
-            } else if (change instanceof RoutingChange.Unbind unbind) {
-                remaining.remove(key.apply(unbind.binding()));
-            }
-        }
-        return remaining.values();
-    }
-
-    /** A binding may name its queue by the alias. */
-    private static BindingSpec stored(BindingSpec binding) {
-        return binding.toExchange() ? binding : binding.withDestination(MappedNames.queue(binding.destination()));
-    }
-
-    private Future<List<RoutingChange>> list(boolean ofBindings, long afterId, List<RoutingChange> found) {
-        var wanted = new RoutingPage.Wanted(subject.group.id(), ofBindings, afterId, PAGE_SIZE);
-        return Surveys.withTimeout(uses.shards().ask(subject.group.shard(), ShardQuestion.ROUTING, wanted))
-                .compose(page -> {
-                    page.items().forEach(item -> found.add(item.decoded()));
-                    return page.items().size() < PAGE_SIZE || found.size() >= MAX_ITEMS
-                            ? Future.succeededFuture(found)
-                            : list(ofBindings, page.items().get(PAGE_SIZE - 1).id(), found);
-                });
+        return routing.covers(removed).otherwise(false);
     }
 }

@@ -11,6 +11,7 @@ import io.sluice.protocol.PolicyKey;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.UsePage;
 import io.sluice.queuegroups.api.UsePage.Subject;
@@ -30,6 +31,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -137,6 +139,15 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                                     sought, tenant, group, group.queues().values()));
                 })
                 .toList());
+    }
+
+    /** Returns the temporary queues that a survey of the group has found. Only the shard has their definitions. */
+    static List<QueuePart> temporaryQueues(GroupRecord group, QueueSurvey survey) {
+        return survey.queues().stream()
+                .filter(row -> LocalQueueIds.isLocal(row.queueId()))
+                .map(row -> new QueuePart(
+                        group, new QueueRecord(row.queueId(), row.name(), row.ownOptions(), new TreeMap<>(), 0, true)))
+                .toList();
     }
 
     public Removal ofTemporary(TenantRecord tenant, GroupRecord group, String name, boolean deletes) {

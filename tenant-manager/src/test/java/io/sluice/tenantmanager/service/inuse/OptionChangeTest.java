@@ -2,6 +2,8 @@ package io.sluice.tenantmanager.service.inuse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueDetails;
@@ -12,6 +14,7 @@ import io.sluice.tenantmanager.service.forecast.UseFinding;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,5 +59,48 @@ class OptionChangeTest {
                 .extracting(change ->
                         change.judge(use(restarted ? 2 : 60, restarted)).level())
                 .isEqualTo(expected);
+    }
+
+    private static Judgement.Level gravest(QueueOptions before, QueueOptions after, OptionChange.Use use) {
+        return OptionChange.between(before, after).stream()
+                .map(change -> change.judge(use))
+                .reduce(Judgement.HARMLESS, Judgement::or)
+                .level();
+    }
+
+    /** The queue has had no backlog, but more arrivals in a minute than its limit of 50. */
+    @Test
+    void anUnchangedLimitMovesIntoAPolicyAndBackUnlessTheQueueWasFull() {
+        QueueOptions own = QueueOptions.DEFAULT.with(QueueOption.MAX_MESSAGES, 50L);
+        QueueOptions fromPolicy =
+                PolicySpec.of("p", "q", "all", 0, Map.of("max-length", 50)).over(QueueOptions.DEFAULT);
+        assertThat(gravest(own, fromPolicy, use(2, true))).isEqualTo(Judgement.Level.WARNING);
+        assertThat(gravest(fromPolicy, own, use(2, true))).isEqualTo(Judgement.Level.WARNING);
+        assertThat(gravest(own, fromPolicy, use(60, false))).isEqualTo(Judgement.Level.HARMFUL);
+        assertThat(gravest(fromPolicy, own, use(60, false))).isEqualTo(Judgement.Level.HARMFUL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bounds, all, ready, HARMLESS",
+        "bounds, ready, all, HARMFUL",
+        "overflow, drop-oldest, dead-letter, HARMLESS",
+        "overflow, drop-oldest, reject, HARMFUL",
+        "refusal, auto, copy, HARMLESS",
+        "refusal, copy, message, HARMFUL",
+        "maxBytesOf, messages, bodies, HARMLESS",
+        "maxBytesOf, bodies, messages, HARMFUL"
+    })
+    void aRuleOfAFullQueueMayOnlyLoosen(String option, String from, String to, Judgement.Level expected) {
+        QueueOptions full = QueueOptions.DEFAULT.with(Map.of("maxBytes", 5_000L, "bounds", "ready"));
+        assertThat(gravest(full.with(Map.of(option, from)), full.with(Map.of(option, to)), use(60, false)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aDelayMayExceedTheTtl() {
+        QueueOptions before = QueueOptions.DEFAULT.with(QueueOption.TTL_MS, 5_000L);
+        assertThat(gravest(before, before.with(QueueOption.DELAY_MS, 10_000L), use(60, false)))
+                .isEqualTo(Judgement.Level.WARNING);
     }
 }

@@ -1,0 +1,151 @@
+package io.sluice.tenantmanager.service.inuse;
+
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.RoutingPage;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.service.inspect.HomePolicies;
+import io.sluice.tenantmanager.service.inspect.Surveys;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exchanges and bindings of one group after some changes. An instance serves one request, and reads each list from
+ * the shard at most once. Its futures fail if the shard does not respond. Safe for any thread.
+ */
+final class GroupRoutes {
+    /** Further exchanges and bindings are not read. */
+    static final int MAX_ITEMS = 20_000;
+
+    private static final int PAGE_SIZE = 500;
+
+    private final ShardUseSearch uses;
+    private final GroupRecord group;
+    private final List<RoutingChange> changes;
+    private @Nullable Future<List<RoutingChange>> declared;
+    private @Nullable Future<List<RoutingChange>> all;
+    private @Nullable Future<Set<String>> leading;
+
+    GroupRoutes(ShardUseSearch uses, GroupRecord group, List<RoutingChange> changes) {
+        this.uses = uses;
+        this.group = group;
+        this.changes = changes;
+    }
+
+    /** Returns the exchanges that the shard has now. */
+    Future<List<ExchangeSpec>> presentExchanges() {
+        return declared().map(GroupRoutes::exchanges);
+    }
+
+    /** Returns whether the remaining bindings route all messages of a removed binding. */
+    Future<Boolean> covers(BindingSpec removed) {
+        return all().compose(found -> uses.control()
+                .runOnWorker(() -> Future.succeededFuture(
+                        new BindingCover(exchanges(found), bindings(found)).covers(stored(removed)))));
+    }
+
+    /** Returns whether bindings or alternate exchanges lead from the exchange to a queue, for any routing key. */
+    synchronized Future<Boolean> leadsToQueue(String exchange) {
+        if (leading == null) {
+            leading = all().compose(found -> HomePolicies.read(uses.shards(), group, policies -> policies)
+                    .compose(policies ->
+                            uses.control().runOnWorker(() -> Future.succeededFuture(leading(found, policies)))));
+        }
+        return leading.map(names -> names.contains(exchange));
+    }
+
+    private Set<String> leading(List<RoutingChange> found, HomePolicies present) {
+        HomePolicies policies = new Assumption.InGroup(Map.of(), changes).applyTo(present);
+        Map<String, List<String>> sources = new TreeMap<>();
+        ArrayDeque<String> open = new ArrayDeque<>(List.of(ExchangeSpec.DEFAULT_NAME));
+        for (BindingSpec binding : bindings(found)) {
+            Collection<String> into = binding.toExchange()
+                    ? sources.computeIfAbsent(binding.destination(), any -> new ArrayList<>())
+                    : open;
+            into.add(binding.source());
+        }
+        Stream.concat(ExchangeSpec.BUILT_IN.stream(), exchanges(found).stream()).forEach(each -> {
+            String alternate = each.alternate().isEmpty() ? policies.alternateOf(each.name()) : each.alternate();
+            sources.computeIfAbsent(alternate, any -> new ArrayList<>()).add(each.name());
+        });
+        Set<String> names = new TreeSet<>();
+        while (!open.isEmpty()) {
+            String name = open.remove();
+            if (names.add(name)) {
+                open.addAll(sources.getOrDefault(name, List.of()));
+            }
+        }
+        return names;
+    }
+
+    private synchronized Future<List<RoutingChange>> declared() {
+        if (declared == null) {
+            declared = list(false, 0, new ArrayList<>());
+        }
+        return declared;
+    }
+
+    private synchronized Future<List<RoutingChange>> all() {
+        if (all == null) {
+            all = declared()
+                    .compose(exchanges -> list(true, 0, new ArrayList<>())
+                            .map(bindings -> Stream.of(exchanges, bindings, changes)
+                                    .flatMap(List::stream)
+                                    .toList()));
+        }
+        return all;
+    }
+
+    private static List<ExchangeSpec> exchanges(List<RoutingChange> changes) {
+        return changes.stream()
+                .flatMap(each -> each instanceof RoutingChange.DeclareExchange declare
+                        ? Stream.of(declare.exchange())
+                        : Stream.<ExchangeSpec>empty())
+                .toList();
+    }
+
+    /** Returns the bindings that these changes leave. The map is sorted, since tenants could make hashes collide. */
+    private static Collection<BindingSpec> bindings(List<RoutingChange> changes) {
+        Map<ByteBuffer, BindingSpec> remaining = new TreeMap<>();
+        Function<BindingSpec, ByteBuffer> key =
+                binding -> ByteBuffer.wrap(new RoutingChange.Bind(stored(binding)).toBytes());
+        for (RoutingChange change : changes) {
+            if (change instanceof RoutingChange.Bind bind) {
+                remaining.put(key.apply(bind.binding()), stored(bind.binding()));
+            } else if (change instanceof RoutingChange.Unbind unbind) {
+                remaining.remove(key.apply(unbind.binding()));
+            }
+        }
+        return remaining.values();
+    }
+
+    /** A binding may name its queue by the alias. */
+    private static BindingSpec stored(BindingSpec binding) {
+        return binding.toExchange() ? binding : binding.withDestination(MappedNames.queue(binding.destination()));
+    }
+
+    private Future<List<RoutingChange>> list(boolean ofBindings, long afterId, List<RoutingChange> found) {
+        var wanted = new RoutingPage.Wanted(group.id(), ofBindings, afterId, PAGE_SIZE);
+        return Surveys.withTimeout(uses.shards().ask(group.shard(), ShardQuestion.ROUTING, wanted))
+                .compose(page -> {
+                    page.items().forEach(item -> found.add(item.decoded()));
+                    return page.items().size() < PAGE_SIZE || found.size() >= MAX_ITEMS
+                            ? Future.succeededFuture(found)
+                            : list(ofBindings, page.items().get(PAGE_SIZE - 1).id(), found);
+                });
+    }
+}

@@ -1,0 +1,30 @@
+package io.sluice.systemtests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.nodes.EmbeddedNodes;
+import io.sluice.testkit.Tenant;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** During a rolling upgrade, the next request of {@code apply} may reach a node of the earlier release. */
+class SafeChangesAtFormat5IT {
+    @RegisterExtension
+    static final EmbeddedNodes sluice = new EmbeddedNodes(1, "--cluster-hold-format-version", "5");
+
+    @Test
+    void applyIsNotOfferedTheNewParameters(Tenant tenant, @TempDir Path dir) throws Exception {
+        TestNode node = new TestNode(sluice);
+        assertThat(TestNode.admin(node.local(), "GET", "/v1/session", "").getBoolean("safeSettings"))
+                .isFalse();
+        Path file = Files.writeString(
+                dir.resolve("all.yaml"),
+                "plan: gold\nlimits: {connections: 9}\n---\ntenant: " + tenant.name() + "\nplan: gold");
+        Cli.Ended ended = new Cli(dir, node.local(), tenant.name(), tenant.key()).call("apply --safe -f " + file);
+        assertThat(ended.exitCode()).as(ended.err()).isZero();
+        assertThat(ended.out() + ended.err()).contains("only from format 6 on");
+    }
+}
