@@ -29,6 +29,8 @@ public final class EventList {
             Event.Kind.CLIENT_TIMED_OUT,
             Event.Kind.CLIENT_REFUSED,
             Event.Kind.TRANSACTION_TIMED_OUT,
+            Event.Kind.CLIENT_REFUSED,
+            Event.Kind.CONSUMER_HUNG,
             Event.Kind.CLIENT_REFUSED);
 
     private final NodeLists lists;

@@ -189,7 +189,12 @@ public final class AdminRoutes {
                 new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
         handlers.put("listTenants", now::listTenants);
         new TransferHandlers(state, figures.transfers()).addTo(handlers);
-        handlers.put("getHeap", request -> figures.heap().ofNodes().onSuccess(nodes -> request.answer(200, nodes)));
+        handlers.put(
+                "getHeap",
+                request -> figures.heap()
+                        .ofNodes()
+                        .onSuccess(nodes -> request.answer(200, nodes))
+                        .onFailure(request::fail));
         handlers.put("getTenantMetrics", new TenantMetrics(state, figures.samples(), queues, parts.shards())::scrape);
         handlers.put("getNow", now::now);
         handlers.put("getTenantNow", now::tenant);

@@ -167,4 +167,31 @@ class NodeListsTest {
                     .containsExactlyInAnyOrder("client-timed-out", "transaction-timed-out");
         }
     }
+
+    /** A node of 0.5.0 fails its whole list for a kind that its release lacks. */
+    @Test
+    void aNodeOfFormat5CanReadEveryKindOfEvent(Vertx vertx) throws Exception {
+        String[] releasedKinds = """
+                rate-reached quota-used-up messages-dropped dead-letters-refused group-quarantined revoked-key-used
+                client-closed client-refused node-started node-lost node-cut-off node-unhealthy disk-short
+                leader-changed shard-without-leader forwarding-stalled limit-observed""".split("\\s", -1);
+        Events events = new Events(() -> 1);
+        for (Kind kind : Kind.values()) {
+            events.happened(kind, "acme", kind.label(), kind.label(), 1);
+        }
+        try (NodeLists first = new NodeLists(vertx, new Members("n1"));
+                NodeLists second = new NodeLists(vertx, new Members("n2"))) {
+            EventList asking = new EventList(first, new Events(() -> 1));
+            new EventList(second, events);
+            JsonObject released = JsonObject.of("tenant", "", "kind", "", "text", "", "before", 9, "most", 99);
+
+            assertThat(first.ask("events", released).await(20, TimeUnit.SECONDS).rows())
+                    .hasSize(Kind.values().length)
+                    .extracting(row -> row.getString("kindInFormat4", row.getString("kind")))
+                    .isSubsetOf(releasedKinds);
+            assertThat(asking.find(new EventList.Search("", "", "", 9, 99)).await(20, TimeUnit.SECONDS))
+                    .extracting(Event::kind)
+                    .containsExactlyInAnyOrder(Kind.values());
+        }
+    }
 }

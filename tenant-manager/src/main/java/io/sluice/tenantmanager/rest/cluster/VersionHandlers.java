@@ -25,15 +25,17 @@ public final class VersionHandlers {
     }
 
     public void show(Request request) {
-        versions.ask().onSuccess(nodes -> request.answer(200, view(nodes)));
+        versions.ask().onSuccess(nodes -> request.answer(200, view(nodes))).onFailure(request::fail);
     }
 
     /** Asks all nodes first: a node that has allowed a version cannot go back to the release before. */
     public void raise(Request request) {
-        versions.ask().onSuccess(before -> {
+        versions.ask().onFailure(request::fail).onSuccess(before -> {
             List<String> behind = below(before, "knows");
             if (behind.isEmpty()) {
-                versions.allow(FormatVersion.NEWEST).onSuccess(after -> raised(request, after));
+                versions.allow(FormatVersion.NEWEST)
+                        .onSuccess(after -> raised(request, after))
+                        .onFailure(request::fail);
             } else {
                 request.refuse(NodeHandlers.conflict("the format version stays at " + inForce() + ", since "
                         + String.join(", ", behind) + " did not answer or cannot read version " + FormatVersion.NEWEST

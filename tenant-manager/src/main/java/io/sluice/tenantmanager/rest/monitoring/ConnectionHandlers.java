@@ -57,7 +57,8 @@ public final class ConnectionHandlers {
                         request.parameter("before", ""),
                         limit + 1,
                         oldSecret))
-                .onSuccess(found -> request.answer(200, () -> page(found, limit)));
+                .onSuccess(found -> request.answer(200, () -> page(found, limit)))
+                .onFailure(request::fail);
     }
 
     /** Ids grow with time. */

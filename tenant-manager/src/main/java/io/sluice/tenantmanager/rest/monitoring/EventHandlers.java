@@ -43,7 +43,8 @@ public final class EventHandlers {
                         request.parameter("find", "").toLowerCase(Locale.ROOT),
                         before(request.parameter("before")),
                         limit + 1))
-                .onSuccess(found -> request.answer(200, () -> page(found, limit)));
+                .onSuccess(found -> request.answer(200, () -> page(found, limit)))
+                .onFailure(request::fail);
     }
 
     private static long before(@Nullable String time) {

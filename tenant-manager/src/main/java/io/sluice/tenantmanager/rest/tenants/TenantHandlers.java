@@ -268,7 +268,9 @@ public final class TenantHandlers {
                 .put("tenant", tenant.name())
                 .put("suspended", tenant.suspended())
                 .put("usage", usage(tenant));
-        heap.ofTenant(tenant.id()).onSuccess(held -> request.answer(200, answer.put("heap", held)));
+        heap.ofTenant(tenant.id())
+                .onSuccess(held -> request.answer(200, answer.put("heap", held)))
+                .onFailure(request::fail);
     }
 
     private JsonObject usage(TenantRecord tenant) {
