@@ -10,8 +10,8 @@ import java.util.Set;
 
 /**
  * Selects the stuck items that most deserve a metric series. Urgent items come before all others. Among the urgent
- * items, and among the others, tenants are served in rotation. Within one rotation, items that already have a series
- * come first, and then the oldest.
+ * items, and among the others, tenants are served in rotation. Within one tenant or one rotation, neglected items
+ * come first, then those that already have a series, and then the oldest.
  *
  * <p><em>Invariants:</em> it never contains more than twice the number of items that it may select. Not thread-safe.
  */
@@ -45,6 +45,7 @@ final class Shortlist {
 
     private void cut() {
         items.sort(Comparator.comparing((StuckItem item) -> !item.isUrgent())
+                .thenComparing(item -> !item.isNeglected())
                 .thenComparing(item -> !shown.contains(item.key()))
                 .thenComparingLong(item -> -item.oldestAgeMs()));
         Map<Long, Integer> taken = new HashMap<>();

@@ -48,9 +48,16 @@ record StuckItem(
         }
     }
 
-    /** Whether an alarm needs its series now or soon, and has no series of the whole tenant to fall back on. */
+    /** Whether an alert that names the item needs its series now or soon. */
     boolean isUrgent() {
-        return signs.unattended || signs.recent.deadLetters > 0 || (signs.stuck && oldestAgeMs() >= URGENT_AGE_MS);
+        return isNeglected() || signs.paused || signs.recent.drops > 0 || signs.recent.rejections > 0;
+    }
+
+    /** Whether the item is urgent because of its consumers. A pause or a limit may be what its owner intends. */
+    boolean isNeglected() {
+        return signs.unattended
+                || signs.recent.deadLetters > 0
+                || (signs.stuck && Math.max(oldestAgeMs(), signs.hungMs) >= URGENT_AGE_MS);
     }
 
     long oldestAgeMs() {

@@ -53,4 +53,24 @@ final class ShortlistTest {
         assertThat(best()).hasSize(50).allMatch(id -> shown.contains(new Key(id, "")));
         assertThat(leftOut).hasSize(11).containsEntry(0L, 1L).containsEntry(59L, 300L);
     }
+
+    @Test
+    void oneTenantsUnattendedQueuesLeaveSeriesForPausedFullAndDroppingQueuesOfOthers() {
+        LongStream.range(10, 60).forEach(id -> add(1, id, UNATTENDED));
+        add(2, 100, new Signs(false, false, 0, true, Incidents.NONE));
+        add(3, 101, new Signs(false, false, 0, false, new Incidents(0, 1, 0)));
+        add(4, 102, new Signs(false, false, 0, false, new Incidents(0, 0, 1)));
+
+        assertThat(best()).hasSize(50).contains(100L, 101L, 102L);
+        assertThat(leftOut).containsExactly(Map.entry(1L, 3L));
+    }
+
+    @Test
+    void aTenantsDroppingQueuesGiveWayToItsUnattendedOneAndAreCounted() {
+        LongStream.range(10, 60).forEach(id -> add(1, id, new Signs(false, false, 0, false, new Incidents(0, 1, 0))));
+        add(1, 100, UNATTENDED);
+
+        assertThat(best()).hasSize(50).startsWith(100L);
+        assertThat(leftOut).containsExactly(Map.entry(1L, 1L));
+    }
 }
