@@ -26,6 +26,7 @@ import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
+import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.stats.DroppedMessages;
@@ -286,6 +287,80 @@ final class StuckQueuesTest {
 
         pass(2_000);
         assertThat(having("hung_seconds", 50)).containsExactly("q10");
+    }
+
+    @Test
+    void aPartIsNotHungWhileItsGatewayReportsProgressInOtherPartitions() {
+        queue(10, Map.of());
+        var subscribe = new SubscribeCommand(10, 7, 1 << 20, SubscriptionSpec.NONE, "key", true, true);
+        int part = Harness.only(h.apply(subscribe.from(TENANT, GROUP, ORIGIN, 5)), ShardEvent.Subscribed.class)
+                .get(0)
+                .epoch();
+        publish(7, 10);
+        for (int frame = 1; frame <= 20; frame++) {
+            pass(79_000);
+            assertThat(having("hung_seconds", 50)).isEmpty();
+            h.apply(new SettleCommand(part, frame, 1, List.of(), List.of()).from(TENANT, GROUP, ORIGIN, 5));
+            walk();
+        }
+
+        pass(80_000);
+        assertThat(having("hung_seconds", 50)).containsExactly("q10");
+    }
+
+    @Test
+    void aConsumerStaysHungAcrossRedeliveryDelaysUntilItAcks() {
+        queue(10, Map.of("ackTimeoutMs", 40_000L));
+        int consumer = subscribe(10, 1, SubscriptionSpec.NONE);
+        publish(1, 10);
+        for (int tag = 1; tag <= 3; tag++) {
+            pass(39_000);
+            walk();
+            h.apply(h.settle(sender, consumer, tag, Harness.requeue(tag, tag, 300_000)));
+            assertThat(having("hung_seconds", 50)).hasSize(tag == 3 ? 1 : 0);
+            pass(300_000);
+        }
+        walk();
+        assertThat(meters.series("sluice_queue_hung_seconds", 50).values()).containsExactly(117.0);
+
+        h.apply(h.settle(sender, consumer, 4, Harness.ack(4, 4)));
+        publish(1, 10);
+        assertThat(having("hung_seconds", 50)).isEmpty();
+    }
+
+    @Test
+    void aPullReceiverThatPausesAfterItsExpiredLeasesIsHungForALimitedTime() {
+        queue(10, Map.of("redeliveryDelayMs", 0L));
+        publish(1, 10);
+        for (long id = 1; id <= 4; id++) {
+            var request = new ReceiveCommand.Request(id, 10, "", 1, 1 << 20, 0, 30_000);
+            h.apply(new ReceiveCommand(List.of(request)).from(TENANT, GROUP, ORIGIN, 9));
+            pass(29_000);
+            pass(2_000);
+            pass(5_000);
+        }
+        assertThat(having("hung_seconds", 50)).containsExactly("q10");
+
+        pass(900_000);
+        walk();
+        assertThat(having("hung_seconds", 50)).isEmpty();
+    }
+
+    @Test
+    void aConsumerThatReconnectsAndHangsAgainIsFoundAndShortLivedWorkersAreNot() {
+        queue(10, Map.of());
+        queue(11, Map.of());
+        publish(9, 10, 11);
+        for (int round = 1; round <= 3; round++) {
+            subscribe(10, 1, SubscriptionSpec.NONE);
+            int worker = subscribe(11, 1, SubscriptionSpec.NONE);
+            pass(45_000);
+            assertThat(having("hung_seconds", 50)).isEqualTo(round == 1 ? List.of() : List.of("q10"));
+            h.apply(h.settle(sender, worker, 1, Harness.ack(1, 1)));
+            h.apply(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, sender));
+            h.apply(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, sender - 1));
+            pass(1_000);
+        }
     }
 
     @Test

@@ -56,6 +56,7 @@ public final class MergedConsumer implements ClientConsumer {
     private final MergedOpening opening;
     private final RequeueBarrier barrier;
     private final MergedAckTimeout ackTimeout;
+    private final MergedProgress progress;
     private final MergedUnsubscribe unsubscribing;
     private final CancellableTimers timers;
     private final boolean resumable;
@@ -89,6 +90,7 @@ public final class MergedConsumer implements ClientConsumer {
         this.parts = new MergedParts(scope, queue, spec, prefetch, PartListener::new);
         this.opening = new MergedOpening(scope, this, parts, prefetch, settlements, timers);
         this.ackTimeout = new MergedAckTimeout(scope, queue.home(), tags, settlements, this);
+        this.progress = new MergedProgress(scope, tags, parts);
         this.unsubscribing = new MergedUnsubscribe(parts.all(), settlements, why -> endAndNotify(why.code, why.reason));
         this.resumable = scope.protocolHas(Trait.RESUMABLE) && scope.clusterAllows(FormatFeature.MERGED_CONSUMERS);
     }
@@ -181,7 +183,9 @@ public final class MergedConsumer implements ClientConsumer {
             return;
         }
         ackTimeout.onSettled(ranges);
+        long oldestTag = progress.oldestTag();
         Refusal end = settlements.settle(outcome, reason, delayMs, ranges);
+        progress.onSettled(outcome, oldestTag);
         if (end != null) {
             endAndNotify(end.code, end.reason);
         } else if (frames.appliedCount() > reportedFrames) {
@@ -247,7 +251,9 @@ public final class MergedConsumer implements ClientConsumer {
     @Override
     public void onCommitted(Outcome outcome, long firstTag, long lastTag) {
         ackTimeout.onSettled(Ranges.of(firstTag, lastTag));
+        long oldestTag = progress.oldestTag();
         settlements.onCommitted(outcome, firstTag, lastTag);
+        progress.onSettled(outcome, oldestTag);
         tagsChanged();
     }
 

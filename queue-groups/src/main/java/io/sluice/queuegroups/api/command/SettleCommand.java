@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastFrame the number of the last frame in this command
  * @param frames the number of frames in this command, at least 1
  * @param sent the tags under which the gateway sent messages to the client. If it is not null, the consumer is a part
- *     of a merged consumer from now on (see {@link SubscribeCommand#part})
+ *     of a merged consumer from now on (see {@link SubscribeCommand#part}). An empty list also reports that the client
+ *     has made progress, in whichever partition
  */
 public record SettleCommand(
         int epoch,
@@ -29,6 +30,9 @@ public record SettleCommand(
         List<Settlement> settlements,
         @Nullable List<ClientTags> sent) implements Payload {
     public static final int PART = 2;
+
+    /** The minimum time between two reports that the client of a merged consumer has made progress. */
+    public static final long PROGRESS_INTERVAL_MS = 20_000;
 
     private static final int HEAD_BYTES = 20;
     private static final int SETTLEMENT_BYTES = 25;

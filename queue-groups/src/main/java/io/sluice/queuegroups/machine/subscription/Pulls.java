@@ -250,7 +250,11 @@ public final class Pulls {
      * @param outcome null to extend
      */
     public boolean settleLate(long tag, long position, @Nullable Outcome outcome, long delayMs) {
-        return canSettleLate(tag, position) && returned.settleLate(position, outcome, delayMs);
+        boolean settled = canSettleLate(tag, position) && returned.settleLate(position, outcome, delayMs);
+        if (settled && outcome != null && !outcome.requeues()) {
+            holder.countFinish();
+        }
+        return settled;
     }
 
     /**

@@ -58,6 +58,8 @@ public final class Subscriber {
     private long unackedBytes;
     /** How often the subscriber has acked or discarded. It may wrap around, and is not replicated state. */
     private int finishCount;
+    /** How often a part's gateway has reported the client's progress. It is not replicated state either. */
+    private int reportCount;
 
     private boolean resumable = true;
     private boolean part;
@@ -450,12 +452,18 @@ public final class Subscriber {
         finishCount++;
     }
 
+    void countReportedProgress() {
+        reportCount++;
+    }
+
     /** Returns null if the subscriber is detached, or has no unacked message. */
     public @Nullable OldestUnacked oldestUnacked() {
         Lease first = attached() ? leases.first() : null;
-        return first == null
-                ? null
-                : new OldestUnacked(subscriptionId, client, first.endMs() != Run.NEVER, first.firstTag(), finishCount);
+        if (first == null) {
+            return null;
+        }
+        boolean pulled = first.endMs() != Run.NEVER;
+        return new OldestUnacked(subscriptionId, client, pulled, part, first.firstTag(), finishCount, reportCount);
     }
 
     public long unackedMessages() {

@@ -224,6 +224,9 @@ public final class SubscriptionConsumers {
     /** Records the tags under which the gateway sent a part's messages to the client of a merged consumer. */
     public void recordClientTags(Subscriber subscriber, List<ClientTags> sent) {
         PartTags.store(subscriber, parts.checkedOut(), sent);
+        if (sent.isEmpty()) {
+            subscriber.countReportedProgress();
+        }
     }
 
     /** Returns the event that confirms the consumer's subscription to its gateway. */

@@ -267,7 +267,8 @@ final class BacklogWalk {
                         && !keepsUp;
             }
             comparedCount += backlog.oldestUnacked().size();
-            long hungMs = backlog.paused() ? 0 : hung.hungMs(tenantId, queue.queueId, backlog, nowMs);
+            boolean waits = backlog.ready() > 0 || queue.stats.delayed() > 0;
+            long hungMs = backlog.paused() ? 0 : hung.hungMs(tenantId, key, backlog, waits, nowMs);
             boolean paused = backlog.paused() && backlog.ready() > 0;
             Signs signs = new Signs(unattended || old || hungMs > 0, unattended, hungMs, paused, recent);
             if (!signs.equals(Signs.NONE) || (subscription == null && queue.stats.failing() > 0)) {
@@ -314,7 +315,7 @@ final class BacklogWalk {
                 }
             });
             marks = newMarks;
-            hung.endWalk();
+            hung.endWalk(nowMs);
             return new StuckItems.Found(
                     queues.best(), subscriptions.best(), leftOut, stuckIds, unattendedIds, hungCounts);
         }

@@ -222,7 +222,8 @@ public final class ShardStats implements ChangeVisitor {
         walk.note(
                 groupId,
                 queueId,
-                stats != null && stats.ready() + stats.unacked() + stats.failing() + level.backlog() > 0);
+                stats != null
+                        && stats.ready() + stats.delayed() + stats.unacked() + stats.failing() + level.backlog() > 0);
         if (leads && stats != null && stats.ready() > 0) {
             dropped.lookForHoldUp(machine(), tenantId, groupId, queueId);
         }
