@@ -317,7 +317,8 @@ public final class TenantManager implements AutoCloseable {
     /** Shows the lag of so many consumer groups in the metrics, until the result is closed. */
     public AutoCloseable watchLag(int maxSeries) {
         ConsumerLags lags = new ConsumerLags(control.state(), parts.shards());
-        return new LagWatch(parts.vertx(), lags, control.log()::isLeader, maxSeries).start(parts.meters());
+        return new LagWatch(parts.vertx(), lags, new GroupMemberList(lists), control.log()::isLeader, maxSeries)
+                .start(parts.meters());
     }
 
     /** Token buckets in this node's memory: each node grants the whole rate. */

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.lag;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KafkaNames;
+import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ConsumerGroupPage.Commit;
@@ -23,8 +24,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the lag of consumer groups from stored state, so it needs no coordinator. Safe for any thread. */
@@ -32,7 +35,16 @@ public record ConsumerLags(ControlState state, DataShards shards) {
     private static final long SHARD_TIMEOUT_MS = 5_000;
 
     /** A consumer group. @param topics ordered by the names of their streams */
-    public record Group(String id, String protocolType, int memberCount, List<TopicLag> topics) {}
+    public record Group(String id, String protocolType, int memberCount, List<TopicLag> topics) {
+        /** Returns the numbers of the stream's partitions in which the group has a committed offset. */
+        Set<Integer> committedIn(String queue) {
+            return topics.stream()
+                    .filter(topic -> topic.queue().equals(queue))
+                    .flatMap(topic -> topic.partitions().stream())
+                    .map(Position::partition)
+                    .collect(Collectors.toSet());
+        }
+    }
 
     /**
      * Some consumer groups.
@@ -75,16 +87,60 @@ public record ConsumerLags(ControlState state, DataShards shards) {
                         commits.size() / 100));
     }
 
+    /**
+     * Reads the ends of the assigned partitions in which the group has no committed offset. Their offset is -1. Omits
+     * the partitions of deleted topics, and fails if a shard does not respond.
+     *
+     * @param assigned partition numbers by the name of their topic
+     * @param max the maximum number of partitions to read
+     */
+    Future<List<TopicLag>> uncommitted(
+            TenantRecord tenant, GroupRecord home, Group group, Map<String, List<Integer>> assigned, int max) {
+        Streams streams = new Streams(tenant, home);
+        Map<String, Map<Integer, QueuePart>> byTopic = new TreeMap<>();
+        List<QueuePart> parts = new ArrayList<>();
+        assigned.forEach((topic, numbers) -> {
+            String queue = MappedNames.queue(topic);
+            Set<Integer> committed = group.committedIn(queue);
+            for (int number : numbers) {
+                QueuePart part = committed.contains(number) ? null : streams.partOf(queue, number);
+                if (part != null && parts.size() < max) {
+                    byTopic.computeIfAbsent(topic, any -> new TreeMap<>()).put(number, part);
+                    parts.add(part);
+                }
+            }
+        });
+        return new PartitionStats(shards).known(parts).map(reports -> {
+            List<TopicLag> topics = new ArrayList<>();
+            byTopic.forEach((topic, ofTopic) -> {
+                List<Position> positions = new ArrayList<>();
+                ofTopic.forEach((number, part) -> positions.add(
+                        Streams.position(number, -1, 0, reports.get(part.queue().id()))));
+                topics.add(new TopicLag(topic, MappedNames.queue(topic), positions));
+            });
+            return topics;
+        });
+    }
+
     private record Streams(TenantRecord tenant, GroupRecord home) {
         /** Null if the topic was deleted, also if another one has its name now. */
         @Nullable
         QueuePart partOf(Commit commit) {
             QueueRecord first = home.queues().get(commit.queue());
-            if (first == null || first.form() != GroupForm.STREAM || first.lastingId(tenant.id()) != commit.topicId()) {
+            return first == null || first.lastingId(tenant.id()) != commit.topicId()
+                    ? null
+                    : partOf(commit.queue(), commit.partition());
+        }
+
+        /** Returns null unless a stream has that name and that partition. */
+        @Nullable
+        QueuePart partOf(String name, int partition) {
+            QueueRecord first = home.queues().get(name);
+            if (first == null || first.form() != GroupForm.STREAM) {
                 return null;
             }
-            GroupRecord group = tenant.group(Partitions.group(home.name(), commit.partition()));
-            QueueRecord queue = group == null ? null : group.queues().get(commit.queue());
+            GroupRecord group = tenant.group(Partitions.group(home.name(), partition));
+            QueueRecord queue = group == null ? null : group.queues().get(name);
             return group == null || queue == null ? null : new QueuePart(group, queue);
         }
 
@@ -94,7 +150,11 @@ public record ConsumerLags(ControlState state, DataShards shards) {
                 QueuePart part = partOf(commit);
                 if (part != null && commit.offset() >= 0) {
                     byQueue.computeIfAbsent(commit.queue(), first -> new ArrayList<>())
-                            .add(position(commit, reports.get(part.queue().id())));
+                            .add(position(
+                                    commit.partition(),
+                                    commit.offset(),
+                                    commit.committedMs(),
+                                    reports.get(part.queue().id())));
                 }
             }
             List<TopicLag> topics = new ArrayList<>();
@@ -107,13 +167,13 @@ public record ConsumerLags(ControlState state, DataShards shards) {
         }
 
         /** A stream counts its offsets from 1. */
-        private static Position position(Commit commit, @Nullable Report report) {
+        private static Position position(int partition, long offset, long committedMs, @Nullable Report report) {
             Map<String, Long> figures =
                     report == null ? Map.of() : report.details().figures();
             return new Position(
-                    commit.partition(),
-                    commit.offset(),
-                    commit.committedMs(),
+                    partition,
+                    offset,
+                    committedMs,
                     figures.getOrDefault("firstOffset", 0L) - 1,
                     figures.getOrDefault("nextOffset", 0L) - 1);
         }

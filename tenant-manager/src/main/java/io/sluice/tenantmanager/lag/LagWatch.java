@@ -1,7 +1,9 @@
 package io.sluice.tenantmanager.lag;
 
 import io.sluice.metrics.Meters;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.service.inspect.TransactionReader;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -29,6 +31,8 @@ public final class LagWatch implements AutoCloseable {
 
     private final Vertx vertx;
     private final ConsumerLags lags;
+    private final GroupMemberList members;
+    private final UncommittedPartitions uncommitted = new UncommittedPartitions(this::readUncommitted);
     private final BooleanSupplier leads;
     private final int max;
     private volatile List<LagSeries> shown = List.of();
@@ -37,9 +41,10 @@ public final class LagWatch implements AutoCloseable {
     private volatile boolean closed;
 
     /** @param max series of each name */
-    public LagWatch(Vertx vertx, ConsumerLags lags, BooleanSupplier leads, int max) {
+    public LagWatch(Vertx vertx, ConsumerLags lags, GroupMemberList members, BooleanSupplier leads, int max) {
         this.vertx = vertx;
         this.lags = lags;
+        this.members = members;
         this.leads = leads;
         this.max = max;
     }
@@ -60,6 +65,18 @@ public final class LagWatch implements AutoCloseable {
         meters.table(
                 columns,
                 limit -> rows.get().limit(leads.getAsBoolean() ? limit : 0).toList());
+    }
+
+    private Future<List<TopicLag>> readUncommitted(String name, String home, ConsumerLags.Group group, int maxCount) {
+        TenantRecord tenant = lags.state().tenant(name);
+        GroupRecord homeGroup = tenant == null ? null : tenant.group(home);
+        if (tenant == null || homeGroup == null) {
+            return Future.succeededFuture(List.of());
+        }
+        return members.assigned(tenant.id(), home, group.id())
+                .compose(assigned -> assigned.isEmpty()
+                        ? Future.failedFuture("the consumer group has no assignments at the moment")
+                        : lags.uncommitted(tenant, homeGroup, group, assigned, maxCount));
     }
 
     private void pause(long ms, StalledPartitions stalls) {
@@ -84,10 +101,13 @@ public final class LagWatch implements AutoCloseable {
         }
 
         private Future<LagWalk.Result> walk(TenantRecord tenant) {
+            long nowMs = TimeUnit.NANOSECONDS.toMillis(startNs);
+            UncommittedPartitions.Pass pass = uncommitted.begin(tenant.name(), nowMs);
             return new LagWalk(lags, tenant, MAX_OF_A_TENANT, silentShards)
                     .observedBy((home, group) ->
-                            stalls.compare(tenant.name(), home, group, TimeUnit.NANOSECONDS.toMillis(startNs)))
-                    .run();
+                            stalls.compare(tenant.name(), home, group, pass.waiting(home, group), nowMs))
+                    .run()
+                    .andThen(walked -> pass.end());
         }
 
         void after(String tenant) {
@@ -99,6 +119,7 @@ public final class LagWatch implements AutoCloseable {
                 shown = found;
                 shownTransactions = transactions;
                 shownStalls = stalls.rows(MAX_OF_A_TENANT, max);
+                uncommitted.retain(next == null ? lags.state().tenants().keySet() : Set.of());
                 // Many tenants make the rounds rarer.
                 long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
                 pause(Math.min(LONGEST_PAUSE_MS, PAUSE_MS + 10 * tookMs), stalls.nextRound());

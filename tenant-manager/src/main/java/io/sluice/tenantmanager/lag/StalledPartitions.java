@@ -1,19 +1,20 @@
 package io.sluice.tenantmanager.lag;
 
 import io.sluice.metrics.Meters;
-import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.tenantmanager.lag.UncommittedPartitions.Partition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds the partitions in which a Kafka consumer group with members commits no progress although records wait. The sums
  * of {@link LagSeries} hide such a partition while other partitions advance. An instance serves one round of
- * {@link LagWatch}, and compares the offsets with those of the round before. It also finds groups with members that
- * have no committed offset at all; only their coordinator has the topics that they read.
+ * {@link LagWatch}, and compares the offsets with those of the round before. A partition without a committed offset
+ * counts while records wait in it; see {@link UncommittedPartitions}.
  *
  * <p><em>Confined to:</em> one round, which calls it for one tenant at a time.
  */
@@ -44,6 +45,11 @@ final class StalledPartitions {
     private record Stall(Position at, long ms) {
         static final Comparator<Stall> LONGEST_FIRST = Comparator.comparingLong(stall -> -stall.ms);
 
+        /** Such a group may store its offsets elsewhere, and its time then grows for ever. */
+        boolean lacksOffsets() {
+            return at.partition == NONE;
+        }
+
         Meters.Row row() {
             List<String> labels = new ArrayList<>(List.of("tenant", at.tenant, "consumer_group", at.group));
             labels.addAll(
@@ -53,6 +59,9 @@ final class StalledPartitions {
             return new Meters.Row(labels, List.of(ms / 1e3));
         }
     }
+
+    /** @param rank the stall's place among those of its tenant */
+    private record Ranked(Stall stall, int rank) {}
 
     StalledPartitions() {
         this(Map.of());
@@ -66,24 +75,33 @@ final class StalledPartitions {
         return new StalledPartitions(marks);
     }
 
-    /** @param home the queue group of the consumer group @param nowMs by a monotonic clock */
-    void compare(String tenant, String home, ConsumerLags.Group group, long nowMs) {
+    /**
+     * @param home the queue group of the consumer group
+     * @param uncommitted the group's partitions without a committed offset in which records wait
+     * @param nowMs by a monotonic clock
+     */
+    void compare(String tenant, String home, ConsumerLags.Group group, List<Partition> uncommitted, long nowMs) {
         if (group.memberCount() == 0) {
             return;
         }
         String id = LagSeries.label(group.id());
-        if (group.topics().isEmpty()
-                && ConsumerGroupEntries.shownType(group.protocolType()).equals(ConsumerGroupEntries.CONSUMER_TYPE)) {
-            markAll(Stream.of(new Position(tenant, home, id, NONE, 0)), nowMs);
+        if (group.topics().isEmpty()) {
+            markAll(uncommitted.stream().limit(1).map(any -> new Position(tenant, home, id, NONE, 0)), nowMs);
+            return;
         }
+        List<Position> waiting = new ArrayList<>();
         for (TopicLag topic : group.topics()) {
             String queue = home + "/" + topic.queue();
-            markAll(
-                    topic.partitions().stream()
-                            .filter(each -> each.lag() > 0)
-                            .map(each -> new Position(tenant, queue, id, each.partition(), each.offset())),
-                    nowMs);
+            topic.partitions().stream()
+                    .filter(each -> each.lag() > 0)
+                    .forEach(each -> waiting.add(new Position(tenant, queue, id, each.partition(), each.offset())));
         }
+        uncommitted.forEach(
+                each -> waiting.add(new Position(tenant, home + "/" + each.queue(), id, each.number(), NONE)));
+        waiting.stream()
+                .collect(Collectors.groupingBy(Position::queue))
+                .values()
+                .forEach(ofTopic -> markAll(ofTopic.stream(), nowMs));
     }
 
     /** Marks the positions, and records the longest stall among them. */
@@ -105,14 +123,24 @@ final class StalledPartitions {
         return new Stall(at, nowMs - sinceMs);
     }
 
-    /** Returns one row for each consumer group and topic, the longest stalls first. */
+    /**
+     * Returns one row for each consumer group and topic. Groups without offsets come last. Within each of the two
+     * classes, tenants are served in rotation, with their longest stalls first.
+     */
     List<Meters.Row> rows(int maxOfATenant, int max) {
-        return stalls.values().stream()
-                .flatMap(ofTenant ->
-                        ofTenant.stream().sorted(Stall.LONGEST_FIRST).limit(maxOfATenant))
-                .sorted(Stall.LONGEST_FIRST)
+        List<Ranked> all = new ArrayList<>();
+        for (List<Stall> ofTenant : stalls.values()) {
+            ofTenant.sort(Comparator.comparing(Stall::lacksOffsets).thenComparing(Stall.LONGEST_FIRST));
+            for (int rank = 0; rank < Math.min(maxOfATenant, ofTenant.size()); rank++) {
+                all.add(new Ranked(ofTenant.get(rank), rank));
+            }
+        }
+        return all.stream()
+                .sorted(Comparator.comparing((Ranked each) -> each.stall.lacksOffsets())
+                        .thenComparingInt(Ranked::rank)
+                        .thenComparing(Ranked::stall, Stall.LONGEST_FIRST))
                 .limit(max)
-                .map(Stall::row)
+                .map(each -> each.stall.row())
                 .toList();
     }
 }

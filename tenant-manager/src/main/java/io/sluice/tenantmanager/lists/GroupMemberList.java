@@ -7,9 +7,11 @@ import io.sluice.tenantmanager.spi.NodeConsumerGroups.Membership;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Gets the members of a Kafka consumer group from the node that coordinates it. Safe for any thread. */
 public record GroupMemberList(NodeLists lists) {
@@ -32,6 +34,25 @@ public record GroupMemberList(NodeLists lists) {
     public Future<Optional<JsonObject>> find(long tenantId, String home, String groupId) {
         return lists.ask(FIND, JsonObject.of("tenant", tenantId, "home", home, "id", groupId))
                 .map(answer -> answer.rows().stream().findFirst());
+    }
+
+    /**
+     * Completes with the numbers of the partitions that the group's members have, by topic. The result is empty if no
+     * coordinator has responded with the group, and may be empty during a rebalance.
+     */
+    public Future<Map<String, List<Integer>>> assigned(long tenantId, String home, String groupId) {
+        return find(tenantId, home, groupId).map(found -> {
+            Map<String, List<Integer>> assigned = new TreeMap<>();
+            for (Object member : found.map(group -> group.getJsonArray(MEMBERS)).orElseGet(JsonArray::new)) {
+                for (Object each : ((JsonObject) member).getJsonArray("assigned", new JsonArray())) {
+                    JsonObject topic = (JsonObject) each;
+                    List<Integer> numbers =
+                            assigned.computeIfAbsent(topic.getString("topic"), any -> new ArrayList<>());
+                    topic.getJsonArray("partitions").forEach(number -> numbers.add(((Number) number).intValue()));
+                }
+            }
+            return assigned;
+        });
     }
 
     /** Returns the fields of a consumer group without members. */

@@ -2,11 +2,24 @@ package io.sluice.tenantmanager.lag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StalledPartitionsTest {
     private StalledPartitions stalls = new StalledPartitions();
+
+    /** The end of the partition 7, which is assigned to every group, and has no committed offset. */
+    private long uncommittedEnd;
+
+    private final List<String> requested = new ArrayList<>();
+    private final UncommittedPartitions uncommitted = new UncommittedPartitions((tenant, home, group, max) -> {
+        requested.add(group.id());
+        var position = new TopicLag.Position(7, -1, 0, 0, uncommittedEnd);
+        return Future.succeededFuture(List.of(new TopicLag("t", "t", List.of(position))));
+    });
 
     /** Partition 0 advances with the time, 1 is at the offset, and 2 has no lag. */
     private static ConsumerLags.Group group(int memberCount, long nowMs, long offset) {
@@ -19,10 +32,67 @@ class StalledPartitionsTest {
 
     private List<String> round(long nowMs, ConsumerLags.Group group) {
         stalls = stalls.nextRound();
-        stalls.compare("acme", "kafka", group, nowMs);
+        compare("acme", nowMs, List.of(group));
         return stalls.rows(20, 50).stream()
                 .map(row -> String.join(" ", row.tags()) + " " + row.values())
                 .toList();
+    }
+
+    private void compare(String tenant, long nowMs, List<ConsumerLags.Group> groups) {
+        UncommittedPartitions.Pass pass = uncommitted.begin(tenant, nowMs);
+        groups.forEach(group -> stalls.compare(tenant, "kafka", group, pass.waiting("kafka", group), nowMs));
+        pass.end();
+    }
+
+    private static List<ConsumerLags.Group> groups(int count, List<TopicLag> topics) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new ConsumerLags.Group("g" + i, "consumer", 1, topics))
+                .toList();
+    }
+
+    @Test
+    void stallsComeBeforeGroupsWithoutOffsetsAndTenantsAreServedInRotation() {
+        uncommittedEnd = 1;
+        List<TopicLag> stalled = group(1, 0, 3).topics();
+        for (long nowMs = 0; nowMs <= 180_000; nowMs += 60_000) {
+            stalls = stalls.nextRound();
+            compare("external", nowMs, groups(20, List.of()));
+            compare("many", nowMs, groups(20, stalled));
+            compare("late", nowMs, groups(nowMs < 120_000 ? 0 : 1, stalled));
+        }
+
+        assertThat(stalls.rows(20, 3)).extracting(row -> row.tags().get(1)).containsExactly("many", "late", "many");
+        assertThat(stalls.rows(20, 22)).extracting(row -> row.tags().get(1)).endsWith("many", "external");
+    }
+
+    @Test
+    void findsAnUncommittedPartitionOnceRecordsArriveAndUntilItsFirstCommit() {
+        uncommittedEnd = 5;
+        round(0, group(1, 0, 10));
+        assertThat(round(60_000, group(1, 60_000, 10)))
+                .as("it may have begun at the end")
+                .isEmpty();
+
+        uncommittedEnd = 6;
+        round(120_000, group(1, 120_000, 10));
+        assertThat(round(180_000, group(1, 180_000, 10)))
+                .containsExactly("tenant acme consumer_group billing queue kafka/t partition 7 [60.0]");
+
+        var committed = new TopicLag("t", "t", List.of(new TopicLag.Position(7, 6, 0, 0, 6)));
+        assertThat(round(185_000, new ConsumerLags.Group("billing", "consumer", 1, List.of(committed))))
+                .isEmpty();
+    }
+
+    @Test
+    void requestsTheAssignmentsOfAFewGroupsAtATimeInRotation() {
+        compare("acme", 0, groups(30, List.of()));
+        compare("acme", 29_000, groups(30, List.of()));
+        assertThat(requested).hasSize(20);
+
+        compare("acme", 30_000, groups(30, List.of()));
+        assertThat(requested).hasSize(30).doesNotHaveDuplicates();
+        compare("acme", 60_000, groups(30, List.of()));
+        assertThat(requested).hasSize(50).endsWith("g19");
     }
 
     @Test
@@ -44,10 +114,13 @@ class StalledPartitionsTest {
     void findsConsumersThatHaveCommittedNothing() {
         ConsumerLags.Group consumers = new ConsumerLags.Group("billing", "consumer", 2, List.of());
         round(0, consumers);
-        assertThat(round(60_000, consumers)).containsExactly("tenant acme consumer_group billing group kafka [60.0]");
+        assertThat(round(60_000, consumers)).as("the topic is empty").isEmpty();
+        uncommittedEnd = 1;
+        round(120_000, consumers);
+        assertThat(round(180_000, consumers)).containsExactly("tenant acme consumer_group billing group kafka [60.0]");
 
         ConsumerLags.Group workers = new ConsumerLags.Group("workers", "connect", 2, List.of());
-        round(0, workers);
-        assertThat(round(60_000, workers)).isEmpty();
+        round(240_000, workers);
+        assertThat(round(300_000, workers)).isEmpty();
     }
 }
