@@ -89,12 +89,9 @@ final class Destinations {
     /** A missing queue is made, if the key may manage it. A sender also finds a temporary one that has ended. */
     Future<FoundQueue> find(AmqpAddress address, Use use) {
         Future<FoundQueue> found = findOrMake(address, use);
-        return use == Use.SEND ? found.onFailure(cause -> countRejected(address.queue())) : found;
-    }
-
-    private void countRejected(QueueAddress queue) {
-        boolean permitted = caller.key().permissions().mayPublish(queue.group(), queue.queue());
-        connection.core.countRejected(permitted ? ErrorCode.NOT_FOUND : ErrorCode.FORBIDDEN, 1);
+        return use == Use.SEND
+                ? found.onFailure(cause -> connection.core.countRejected(AmqpFault.codeOf(cause), 1))
+                : found;
     }
 
     private Future<FoundQueue> findOrMake(AmqpAddress address, Use use) {
@@ -141,7 +138,7 @@ final class Destinations {
         if (!address.member().isEmpty()) {
             boolean isSame = address.isOwnMember()
                     || MappedNames.queue(address.member()).equals(view.labels().get(MEMBER));
-            return isSame ? Future.succeededFuture(found) : find(address.memberQueue(), use);
+            return isSame ? Future.succeededFuture(found) : findOrMake(address.memberQueue(), use);
         } else if (use == Use.SUBSCRIBE
                 && address.form() == null
                 && view.labels().containsKey(GUESSED)) {

@@ -81,7 +81,7 @@ final class QueueMaker {
             String remedy = address.isTemporary()
                     ? "it has ended with its link"
                     : "make it first, with a key that may manage it";
-            throw new AmqpFault(AmqpFault.NOT_FOUND, "there is no queue " + queue + ": " + remedy);
+            throw AmqpFault.of(ErrorCode.NOT_FOUND, "there is no queue " + queue + ": " + remedy);
         }
         QueueAddress dead = new QueueAddress(queue.group(), JmsDefaults.DEAD_LETTER_QUEUE);
         Map<String, Object> options = queue.equals(dead) ? new HashMap<>() : options(form);

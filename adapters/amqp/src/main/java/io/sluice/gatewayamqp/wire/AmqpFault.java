@@ -27,9 +27,15 @@ public final class AmqpFault extends RuntimeException {
     private static final int MAX_TEXT_BYTES = 360;
 
     private final String condition;
+    private final ErrorCode code;
 
     public AmqpFault(String condition, String description) {
+        this(condition, ErrorCode.BAD_FRAME, description);
+    }
+
+    private AmqpFault(String condition, ErrorCode code, String description) {
         super(description, null, false, false);
+        this.code = code;
         this.condition = condition;
     }
 
@@ -43,7 +49,15 @@ public final class AmqpFault extends RuntimeException {
             case BAD_FRAME -> DECODE_ERROR;
             default -> "amqp:internal-error";
         };
-        return new AmqpFault(condition, description);
+        return new AmqpFault(condition, code, description);
+    }
+
+    /** Returns the error code of a failure. A fault that was created without one has {@code BAD_FRAME}. */
+    public static ErrorCode codeOf(Throwable cause) {
+        if (cause instanceof AmqpFault fault) {
+            return fault.code;
+        }
+        return cause instanceof Refusal refusal ? refusal.code : ErrorCode.INTERNAL;
     }
 
     /** Any cause but a fault or a refusal is a bug, and is logged. */

@@ -104,9 +104,12 @@ final class MetadataHandler implements KafkaHandler {
         return over.future();
     }
 
-    /** Counts a topic that a producer cannot use as one rejected message, since it never sends its records. */
+    /**
+     * Counts a topic that a producer cannot use as one rejected message, since it never sends its records. A consumer
+     * sends the same request, so only its API key can tell it from a producer.
+     */
     private static void countRejected(KafkaClient client, TopicLookup topics, String name, boolean creates) {
-        if (!topics.may(name, TopicAccess.DESCRIBE)) {
+        if (!topics.may(name, TopicAccess.DESCRIBE) && topics.mayPublishAnywhere()) {
             client.gateway().core.countRejected(ErrorCode.FORBIDDEN, 1);
         } else if (topics.may(name, TopicAccess.PUBLISH) && !(creates && topics.may(name, TopicAccess.MANAGE))) {
             client.gateway().core.countRejected(ErrorCode.NOT_FOUND, 1);

@@ -155,6 +155,11 @@ public final class TopicLookup {
         return allows(MappedNames.queue(name), access);
     }
 
+    /** Whether the client's API key may publish to any topic name. */
+    public boolean mayPublishAnywhere() {
+        return permissions.mayPublishIn(group);
+    }
+
     /** A queue of any form, whatever the client may do with it. */
     public @Nullable QueueView queue(String queue) {
         return home == null ? null : home.queues().get(queue);

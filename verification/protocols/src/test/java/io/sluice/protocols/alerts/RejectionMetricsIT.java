@@ -1,5 +1,6 @@
 package io.sluice.protocols.alerts;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.ConnectionFactory;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
@@ -58,6 +60,44 @@ class RejectionMetricsIT {
             }
         }
         awaitRejections(account, "forbidden", "not_found");
+    }
+
+    @Test
+    void aJmsSendersFailedLookupCountsOnceAndWithItsCause(Account account) throws Exception {
+        String url = "amqp://" + account.node().address("amqp");
+        String key = account.newKey("narrow", "publish:*/*");
+        try (var managing = new JmsConnectionFactory(account.name(), account.key(), url).createConnection();
+                var narrow = new JmsConnectionFactory(account.name(), key, url).createConnection()) {
+            Session session = managing.createSession();
+            session.createProducer(session.createQueue("orders"));
+            assertThatThrownBy(() -> narrow.createSession().createProducer(session.createQueue("orders::missing")))
+                    .isInstanceOf(jakarta.jms.JMSException.class);
+            account.admin("PATCH", "", "{\"limits\":{\"queues\":1}}");
+            assertThatThrownBy(() -> session.createProducer(session.createQueue("further")))
+                    .isInstanceOf(jakarta.jms.JMSException.class);
+        }
+        awaitRejections(account, "quota_exceeded");
+        assertThat(rejections(account, "not_found")).singleElement().asString().matches(".* 1(\\.0)?");
+    }
+
+    @Test
+    void aKafkaConsumersRequestForMetadataIsNoPublish(Account account) throws Exception {
+        String key = account.newKey("reader", "consume:kafka/allowed");
+        try (var consumer = KafkaClients.consumer(account, KafkaClients.login(account.name(), key))) {
+            assertThatThrownBy(() -> consumer.partitionsFor("other")).isInstanceOf(TopicAuthorizationException.class);
+        }
+        // This rejection shows that the metrics are up to date.
+        aProducerForAMissingGroup(account);
+        assertThat(rejections(account, "forbidden")).isEmpty();
+    }
+
+    private static List<String> rejections(Account account, String reason) throws Exception {
+        String series = "sluice_rejected_total{reason=\"%s\",tenant=\"%s\"}".formatted(reason, account.name());
+        return account.node()
+                .admin("GET", "/metrics", "")
+                .lines()
+                .filter(line -> line.startsWith(series))
+                .toList();
     }
 
     @Test
