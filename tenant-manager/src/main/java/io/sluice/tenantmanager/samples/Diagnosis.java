@@ -52,8 +52,8 @@ final class Diagnosis {
                         this::refused,
                         this::waits,
                         this::heldBack,
-                        this::consumerHung,
-                        this::expiryHeld)
+                        this::expiryHeld,
+                        this::consumerHung)
                 .map(Supplier::get)
                 .flatMap(Optional::stream)
                 .findFirst()
@@ -67,8 +67,8 @@ final class Diagnosis {
                 .or(this::refused)
                 .or(this::heldBack)
                 .or(this::heldByRule)
-                .or(this::consumerHung)
                 .or(this::expiryHeld)
+                .or(this::consumerHung)
                 .orElseGet(() ->
                         Finding.of(Kind.FINE, name + " is not throttled", "The tenant is within all its limits."));
     }

@@ -22,9 +22,9 @@ public record Finding(Kind kind, String title, String detail, String tenant, Str
         TENANT_WAITS("tenant-waits", Severity.WARNING),
         TENANT_HELD_BACK("tenant-held-back", Severity.WARNING),
         BACKLOG_GROWS("backlog-grows", Severity.WARNING),
-        CONSUMER_HUNG("consumer-hung", Severity.WARNING),
         EXPIRY_HELD("expiry-held", Severity.WARNING),
         ZONE_RISK("zone-risk", Severity.WARNING),
+        CONSUMER_HUNG("consumer-hung", Severity.WARNING),
         FINE("fine", Severity.FINE);
 
         private final String label;
@@ -49,6 +49,11 @@ public record Finding(Kind kind, String title, String detail, String tenant, Str
         BAD,
         WARNING,
         FINE
+    }
+
+    /** Returns the other finding if its kind is worse, and otherwise this one. */
+    public Finding orWorse(Finding other) {
+        return other.kind.compareTo(kind) < 0 ? other : this;
     }
 
     static Finding of(Kind kind, String title, String detail) {

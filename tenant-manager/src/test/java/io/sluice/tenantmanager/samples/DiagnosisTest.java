@@ -44,6 +44,21 @@ class DiagnosisTest {
     }
 
     @Test
+    void oneTenantsHungConsumerHidesNoFindingOfTheOperator() {
+        TenantSample hung = tenant("hung", Map.of(Figure.HUNG_QUEUES, 1.0));
+        TenantSample restored = tenant("restored", Map.of(Figure.EXPIRY_HOLDS, 1.0));
+        assertThat(kind(List.of(UP), List.of(LED), List.of(hung, restored))).isEqualTo(Kind.EXPIRY_HELD);
+
+        Finding zoneRisk = Finding.of(Kind.ZONE_RISK, "title", "detail");
+        assertThat(find(List.of(UP), List.of(LED), List.of(hung), 3).orWorse(zoneRisk))
+                .isEqualTo(zoneRisk);
+        assertThat(find(List.of(UP), List.of(LED), List.of(REFUSED), 3)
+                        .orWorse(zoneRisk)
+                        .kind())
+                .isEqualTo(Kind.TENANT_REFUSED);
+    }
+
+    @Test
     void aWaitingTenantIsNamedWithTheOneThatFillsTheLog() {
         Finding finding = find(List.of(UP), List.of(LED), List.of(WAITS, FLOODS), 3);
         assertThat(finding.title()).isEqualTo("acme waits behind noisy");

@@ -100,9 +100,7 @@ public final class NowHandlers {
     }
 
     private Finding orZoneRisk(Finding found) {
-        return found.kind() == Finding.Kind.FINE
-                ? new NodeSurvey(state, cluster).finding().orElse(found)
-                : found;
+        return new NodeSurvey(state, cluster).finding().map(found::orWorse).orElse(found);
     }
 
     /** Lists the quiet ones too. */
